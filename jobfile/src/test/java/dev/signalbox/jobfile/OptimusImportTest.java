@@ -8,39 +8,40 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.OptimusImport.Imported;
 import dev.signalbox.jobfile.OptimusImport.ImportedJob;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A project of ten jobs, with plugins, parents, hooks and assets, becomes job files. */
 class OptimusImportTest {
   private static final long START_MS = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
 
-  private static Imported imported = new Imported(List.of(), List.of(), Set.of());
+  private static final Imported IMPORTED = read();
 
-  @BeforeAll
-  static void read() throws Exception {
+  private static Imported read() {
     Path root = Path.of("src/test/resources/optimus");
     SortedMap<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> all = Files.walk(root)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
         files.put(root.relativize(file).toString(), Files.readAllBytes(file));
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    imported = OptimusImport.read(files, Map.of(), START_MS);
+    return OptimusImport.read(files, Map.of(), START_MS);
   }
 
   private static ImportedJob job(String name) {
-    return imported.jobs().stream()
+    return IMPORTED.jobs().stream()
         .filter(job -> job.name().equals(name))
         .findFirst()
         .orElseThrow();
@@ -64,9 +65,9 @@ class OptimusImportTest {
 
   @Test
   void eachFileIsReadAgainUnderItsNamespace() {
-    assertThat(imported.problems()).isEmpty();
-    assertThat(imported.jobs()).hasSize(10);
-    for (ImportedJob job : imported.jobs()) {
+    assertThat(IMPORTED.problems()).isEmpty();
+    assertThat(IMPORTED.jobs()).hasSize(10);
+    for (ImportedJob job : IMPORTED.jobs()) {
       assertThat(good(job).spec().name()).isEqualTo(job.name());
     }
   }
@@ -202,7 +203,7 @@ class OptimusImportTest {
 
   @Test
   void whatJobsNeedIsToldAsCommands() {
-    assertThat(imported.setUp())
+    assertThat(IMPORTED.setUp())
         .contains(
             "signalbox variable set sales/BUCKET 's3://shop data'",
             "signalbox variable set sales/REGION 'north'",

@@ -59,7 +59,7 @@ final class PodAttempt {
   private final Thread thread;
 
   /** Empty when the pod is known to be made. */
-  private Optional<PodSpecs> specs;
+  private Optional<PodSpecs> specs = Optional.empty();
 
   private PodLog log;
   private boolean startTold;
@@ -78,27 +78,21 @@ final class PodAttempt {
 
   /** One that begins. */
   PodAttempt(Tools tools, PodSpecs specs) {
-    this(tools, specs.order().key(), specs.name(), specs.order().output(), Optional.of(specs), "");
+    this(tools, specs.order().key(), specs.name(), specs.order().output(), "");
+    this.specs = Optional.of(specs);
   }
 
   /** One whose pod an earlier life of this program has made. */
   PodAttempt(Tools tools, AttemptKey key, String name, Note note) {
-    this(tools, key, name, tools.notes().output(note), Optional.empty(), note.logBegins());
+    this(tools, key, name, tools.notes().output(note), note.logBegins());
     note.stop().ifPresent(as -> stop(as, TaskSpec.GRACE_MS_DEFAULT));
   }
 
-  private PodAttempt(
-      Tools tools,
-      AttemptKey key,
-      String name,
-      Path output,
-      Optional<PodSpecs> specs,
-      String logBegins) {
+  private PodAttempt(Tools tools, AttemptKey key, String name, Path output, String logBegins) {
     this.tools = tools;
     this.key = key;
     this.name = name;
     this.output = output;
-    this.specs = specs;
     this.logBegins = logBegins;
     log = new PodLog(logBegins, this::logBegins);
     // Not a virtual one: it writes to the disk in calls that would hold up others.
