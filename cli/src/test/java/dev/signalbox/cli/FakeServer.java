@@ -1,10 +1,12 @@
 package dev.signalbox.cli;
 
 import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.AssetServiceGrpc;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.GetAssetsRequest;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
@@ -20,6 +22,7 @@ import dev.signalbox.api.v1.LogsRequest;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunAssets;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
@@ -71,6 +74,7 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
       return NettyServerBuilder.forAddress(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
           .addService(this)
+          .addService(new NoAssets())
           .build()
           .start();
     } catch (IOException e) {
@@ -279,5 +283,13 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   @Override
   public void close() {
     server.shutdownNow();
+  }
+
+  private static final class NoAssets extends AssetServiceGrpc.AssetServiceImplBase {
+    @Override
+    public void get(GetAssetsRequest request, StreamObserver<RunAssets> answer) {
+      answer.onNext(RunAssets.getDefaultInstance());
+      answer.onCompleted();
+    }
   }
 }
