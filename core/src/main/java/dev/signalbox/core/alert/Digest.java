@@ -29,6 +29,11 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
     return incidents.isEmpty();
   }
 
+  /** Whether there is more than a message can list. */
+  boolean isStorm() {
+    return counts.stream().anyMatch(count -> count > OF_A_KIND_MAX);
+  }
+
   public int count(AlertEvent event) {
     return counts.get(event.ordinal());
   }

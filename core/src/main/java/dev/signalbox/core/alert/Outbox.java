@@ -20,6 +20,9 @@ public record Outbox(
   /** What comes within it after the first incident goes into the same message. */
   static final long GATHER_MS = 3_000;
 
+  /** A storm is gathered for longer, so that one message tells how large it is. */
+  private static final long STORM_MS = 60_000;
+
   static Outbox of(AlertChannel channel) {
     return new Outbox(channel, Digest.EMPTY, Digest.EMPTY, 0, 0, "");
   }
@@ -36,7 +39,11 @@ public record Outbox(
   long dueMs() {
     return gathering.isEmpty() || !owed.isEmpty()
         ? Long.MAX_VALUE
-        : Math.max(gathering.sinceMs() + GATHER_MS, closedMs + channel.everyMs());
+        : Math.max(gathering.sinceMs() + gatherMs(), closedMs + channel.everyMs());
+  }
+
+  private long gatherMs() {
+    return gathering.isStorm() ? Math.clamp(channel.everyMs(), GATHER_MS, STORM_MS) : GATHER_MS;
   }
 
   Outbox closed(long nowMs) {

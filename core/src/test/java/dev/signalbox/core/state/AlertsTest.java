@@ -56,16 +56,17 @@ class AlertsTest {
   }
 
   @Test
-  void aThousandFailuresAreOneMessageAndTheirEndIsAnother() {
+  void aThousandFailuresInAMinuteAreOneMessageAndTheirEndIsAnother() {
     story.accept(channels(OPS));
     for (int job = 0; job < 1_000; job++) {
       keep("job" + job);
+      story.pass(60);
       end("job" + job, AttemptState.FAILED);
       end("job" + job, AttemptState.FAILED);
     }
-    assertThat(story.state.nextDueMs()).hasValue(story.nowMs + 3_000);
+    assertThat(story.state.nextDueMs()).hasValue(story.nowMs + 60);
     assertThat(owed().isEmpty()).isTrue();
-    story.pass(3_000);
+    story.pass(60);
     assertThat(owed().count(AlertEvent.FAILURE)).isEqualTo(1_000);
     assertThat(owed().incidents()).hasSize(Digest.OF_A_KIND_MAX);
     Incident first = owed().incidents().getFirst();

@@ -22,11 +22,18 @@ import java.util.function.Function;
  * @param url of the receiver, or where that is: {@code env:NAME} or {@code file:/PATH}
  * @param secret with which messages are signed, as such a reference; empty for none
  */
-public record AlertConfig(AlertChannel channel, Kind kind, String url, String secret) {
+public record AlertConfig(
+    AlertChannel channel, Kind kind, String url, String secret, MailConfig mail) {
   /** What a receiver understands. */
   public enum Kind {
     WEBHOOK,
-    SLACK
+    SLACK,
+    EMAIL;
+
+    /** Of a receiver of which only the address is known. */
+    private static Kind at(String url) {
+      return url.startsWith("smtp") ? EMAIL : WEBHOOK;
+    }
   }
 
   static SortedMap<String, AlertConfig> from(Settings settings) {
@@ -47,15 +54,22 @@ public record AlertConfig(AlertChannel channel, Kind kind, String url, String se
               settings.namedMany(key + "for", AlertConfig::namespace),
               settings.named(key + "every-run", ServerConfig::yesOrNo, false),
               settings.named(key + "every", every, Duration.ofMinutes(1)).toMillis());
-      channels.put(
-          name,
-          new AlertConfig(
-              channel,
-              settings.named(key + "kind", AlertConfig::kind, Kind.WEBHOOK),
-              settings.unshown(key + "url", AlertConfig::url, ""),
-              settings.unshown(key + "secret", DataSourceConfig::passwordReference, "")));
+      channels.put(name, of(channel, settings, key));
     }
     return Collections.unmodifiableSortedMap(channels);
+  }
+
+  private static AlertConfig of(AlertChannel channel, Settings settings, String key) {
+    String url = settings.unshown(key + "url", AlertConfig::url, "");
+    Kind kind = settings.named(key + "kind", AlertConfig::kind, Kind.at(url));
+    if (kind == Kind.EMAIL ? url.startsWith("http") : url.startsWith("smtp")) {
+      settings.refuse(key + "kind", "does not go with the url: smtp:// is for email alone");
+    }
+    if (kind == Kind.EMAIL) {
+      return new AlertConfig(channel, kind, url, "", MailConfig.from(settings, key));
+    }
+    String secret = settings.unshown(key + "secret", DataSourceConfig::passwordReference, "");
+    return new AlertConfig(channel, kind, url, secret, MailConfig.NONE);
   }
 
   private static AlertEvent event(String text) {
@@ -77,14 +91,14 @@ public record AlertConfig(AlertChannel channel, Kind kind, String url, String se
     try {
       return Kind.valueOf(text.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("is neither webhook nor slack", e);
+      throw new IllegalArgumentException("is not one of webhook, slack, email", e);
     }
   }
 
   private static String url(String text) {
     return text.startsWith("env:") || text.startsWith("file:")
         ? DataSourceConfig.passwordReference(text)
-        : receiver(text).toString();
+        : receiver(text, Kind.at(text)).toString();
   }
 
   /**
@@ -92,7 +106,7 @@ public record AlertConfig(AlertChannel channel, Kind kind, String url, String se
    *
    * @throws IllegalArgumentException if it is none
    */
-  public static URI receiver(String text) {
+  public static URI receiver(String text, Kind kind) {
     URI url;
     try {
       url = new URI(text);
@@ -101,8 +115,13 @@ public record AlertConfig(AlertChannel channel, Kind kind, String url, String se
       throw new IllegalArgumentException(
           "is no address: " + e.getReason() + " at character " + (e.getIndex() + 1), null);
     }
-    if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
-      throw new IllegalArgumentException("must begin with https:// and a host");
+    String scheme = kind == Kind.EMAIL ? "smtp" : "http";
+    if (url.getHost() == null || !String.valueOf(url.getScheme()).matches(scheme + "s?")) {
+      throw new IllegalArgumentException(
+          "must begin with %1$s:// or %1$ss:// and a host".formatted(scheme));
+    }
+    if (kind == Kind.EMAIL && url.getUserInfo() != null) {
+      throw new IllegalArgumentException("has a login: give it as \"user\" and \"password\"");
     }
     return url;
   }

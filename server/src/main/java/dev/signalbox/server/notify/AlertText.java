@@ -7,6 +7,8 @@ import dev.signalbox.core.run.RunId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +17,32 @@ import java.util.Map;
 final class AlertText {
   private AlertText() {}
 
-  /** The same each time that a message is sent. */
-  static String id(String channel, Digest digest) {
+  static AlertMessage message(String channel, Digest digest) {
+    return new AlertMessage(
+        id(channel, digest), subject(digest), text(digest), document(channel, digest));
+  }
+
+  /** One that tells of nothing. */
+  static AlertMessage test(String channel, long nowMs) {
+    String text = "This is a test of the alert channel " + channel + ". Nothing has failed.";
+    String id = channel + "-test-" + nowMs;
+    return new AlertMessage(
+        id, "a test", text, Map.of("id", id, "channel", channel, "text", text, "test", true));
+  }
+
+  /** A failure comes first, if there is one. */
+  private static String subject(Digest digest) {
+    Incident first = Collections.min(digest.incidents(), Comparator.comparing(Incident::event));
+    int more = digest.counts().stream().mapToInt(Integer::intValue).sum() - 1;
+    return first.job() + " " + words(first.event()) + (more > 0 ? " (+" + more + " more)" : "");
+  }
+
+  private static String id(String channel, Digest digest) {
     return channel + "-" + digest.number();
   }
 
   /** For people: how much of what, then the first ones and what to type. */
-  static String text(Digest digest) {
+  private static String text(Digest digest) {
     List<String> lines = new ArrayList<>();
     for (AlertEvent event : AlertEvent.values()) {
       List<Incident> first = digest.incidents().stream().filter(i -> i.event() == event).toList();
@@ -59,7 +80,7 @@ final class AlertText {
   }
 
   /** For programs. */
-  static Map<String, Object> document(String channel, Digest digest) {
+  private static Map<String, Object> document(String channel, Digest digest) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("id", id(channel, digest));
     document.put("channel", channel);

@@ -9,6 +9,7 @@ import dev.signalbox.server.secret.PasswordReference;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -29,8 +30,8 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ways to people that the configuration has; hands messages over, by HTTP. Secrets are read
- * each time, so that they may change.
+ * The ways to people that the configuration has; hands messages over, by HTTP or SMTP. Secrets are
+ * read each time, so that they may change.
  */
 public final class Receivers {
   static final String ID = "Signalbox-Message";
@@ -68,26 +69,12 @@ public final class Receivers {
 
   /** Waits for the answer, ten seconds at most. */
   Answer send(String channel, Digest digest) throws InterruptedException {
-    AlertConfig config = config(channel);
-    return send(
-        config,
-        AlertText.id(channel, digest),
-        config.kind() == AlertConfig.Kind.SLACK
-            ? Map.of("text", AlertText.text(digest))
-            : AlertText.document(channel, digest));
+    return send(config(channel), AlertText.message(channel, digest));
   }
 
   /** Sends a message that tells of nothing. */
   public Answer test(String channel) throws InterruptedException {
-    AlertConfig config = config(channel);
-    String text = "This is a test of the alert channel " + channel + ". Nothing has failed.";
-    String id = channel + "-test-" + System.currentTimeMillis();
-    return send(
-        config,
-        id,
-        config.kind() == AlertConfig.Kind.SLACK
-            ? Map.of("text", text)
-            : Map.of("id", id, "channel", channel, "text", text, "test", true));
+    return send(config(channel), AlertText.test(channel, System.currentTimeMillis()));
   }
 
   private AlertConfig config(String channel) {
@@ -98,14 +85,15 @@ public final class Receivers {
     return config;
   }
 
-  private Answer send(AlertConfig config, String id, Map<String, Object> document)
-      throws InterruptedException {
+  private Answer send(AlertConfig config, AlertMessage message) throws InterruptedException {
     try {
-      HttpResponse<InputStream> response =
-          client().send(request(config, id, document), HttpResponse.BodyHandlers.ofInputStream());
-      int status = response.statusCode();
-      String said = beginning(response.body());
-      return new Answer(status / 100 == 2, "HTTP " + status + (said.isEmpty() ? "" : ": " + said));
+      return switch (config.kind()) {
+        case WEBHOOK -> post(request(config, message.id(), message.document()));
+        case SLACK -> post(request(config, message.id(), Map.of("text", message.text())));
+        case EMAIL ->
+            new Mailer(address(config), config.mail(), read(config.mail().password()), PATIENCE)
+                .send(message);
+      };
     } catch (HttpTimeoutException e) {
       return new Answer(false, "no answer within " + PATIENCE.toSeconds() + " seconds");
     } catch (ConnectException e) {
@@ -116,11 +104,23 @@ public final class Receivers {
     }
   }
 
+  private URI address(AlertConfig config) throws IOException {
+    return AlertConfig.receiver(read(config.url()), config.kind());
+  }
+
+  private Answer post(HttpRequest request) throws IOException, InterruptedException {
+    HttpResponse<InputStream> response =
+        client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+    int status = response.statusCode();
+    String said = beginning(response.body());
+    return new Answer(status / 100 == 2, "HTTP " + status + (said.isEmpty() ? "" : ": " + said));
+  }
+
   private HttpRequest request(AlertConfig config, String id, Map<String, Object> document)
       throws IOException {
     byte[] body = bytes(document);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(AlertConfig.receiver(read(config.url())))
+        HttpRequest.newBuilder(address(config))
             .timeout(PATIENCE)
             .header("Content-Type", "application/json")
             .header(ID, id)

@@ -165,6 +165,17 @@ class ConfigLoaderTest {
   }
 
   @Test
+  void aMailServerMakesAnEmailChannelWhichNeedsAddresses() throws Exception {
+    AlertConfig mail = alert(good("alerts: {m: {url: 'smtp://h', from: a@b, to: [c@d]}}"), "m");
+    assertThat(mail.kind()).isEqualTo(AlertConfig.Kind.EMAIL);
+    assertThat(mail.mail().to()).containsExactly("c@d");
+    assertThat(problems("alerts: {m: {url: 'smtp://h'}}"))
+        .singleElement()
+        .asString()
+        .contains("needs \"from\" and \"to\"");
+  }
+
+  @Test
   void dataSourcesHaveNamesAndReferencesToPasswords() throws Exception {
     ServerConfig config =
         good(
