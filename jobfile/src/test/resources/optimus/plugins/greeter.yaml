@@ -6,4 +6,4 @@ entrypoint:
   script: |
     . "$JOB_DIR/in/.env"
     echo "$GREETING from $JOB_NAME of $PROJECT/$NAMESPACE"
-    cat "$JOB_DIR/in/words.txt"
+    test ! -f "$JOB_DIR/in/words.txt" || cat "$JOB_DIR/in/words.txt"

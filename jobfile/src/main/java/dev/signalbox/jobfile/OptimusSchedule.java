@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.text.Times;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -13,6 +14,8 @@ import java.util.Set;
 /** When a job of Optimus runs, on which data, after which others, and who is told of it. */
 final class OptimusSchedule {
   private static final String NO_RULE = "is no rule of cron, so that it only runs by hand";
+  private static final Map<String, String> EVENTS =
+      Map.of("failure", "failure", "job_success", "success", "sla_miss", "late");
 
   private final OptimusFields spec;
   private final OptimusProject project;
@@ -154,11 +157,15 @@ final class OptimusSchedule {
     for (OptimusFields notify : spec.map("behavior").items("notify")) {
       String event = notify.text("on");
       List<String> to = new ArrayList<>(notify.list("channels"));
-      if (event.equals("failure") || event.equals("job_success")) {
-        events.add(event.equals("failure") ? event : "success");
-        to.forEach(channel -> channels.add(channel(channel)));
-      } else {
-        notify.note("on", "nobody is told of " + event + " here; only of failures and successes");
+      String ours = EVENTS.get(event);
+      if (ours == null) {
+        notify.note("on", "nobody is told of " + event + " here");
+        continue;
+      }
+      events.add(ours);
+      to.forEach(channel -> channels.add(channel(channel)));
+      if (ours.equals("late")) {
+        deadline(notify.map("config"));
       }
     }
     if (events.size() > 1 && channels.size() > 1) {
@@ -170,6 +177,15 @@ final class OptimusSchedule {
       alerts.put("on", events);
       alerts.put("to", channels);
       job.put("alerts", alerts);
+    }
+  }
+
+  private void deadline(OptimusFields config) {
+    String duration = config.text("duration");
+    if (Spans.parse(duration).isPresent()) {
+      job.put("deadline", duration);
+    } else {
+      config.note("duration", "write it as the job's \"deadline\", such as 2h");
     }
   }
 

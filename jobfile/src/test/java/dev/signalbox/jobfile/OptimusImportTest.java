@@ -193,12 +193,20 @@ class OptimusImportTest {
             header -> assertThat(header).startsWith("dependencies[gate].http.headers.X-Key: "),
             other -> assertThat(other).startsWith("dependencies[other_project/rates].job: "));
     assertThat(job("ops/export").notes())
-        .anyMatch(note -> note.startsWith("behavior.notify[sla_miss].on: "));
+        .anyMatch(note -> note.startsWith("behavior.notify: each channel is told of all"));
     assertThat(job("sales/hourly").notes())
         .singleElement()
         .asString()
         .contains("assets/settings.yaml", ".JOB_DESTINATION", "api_key");
     assertThat(text(job("sales/hourly"), "assets/settings.yaml")).contains("{{ .secret.api_key }}");
+  }
+
+  @Test
+  void aServiceLevelBecomesADeadline() {
+    ImportedJob export = job("ops/export");
+    assertThat(text(export, export.file()))
+        .containsPattern("deadline: \"?2h")
+        .containsPattern("on\"?: .*late");
   }
 
   @Test
