@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SharedValue;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +105,9 @@ class SecretsTest {
   private static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       return files.filter(Files::isRegularFile).toList();
+    } catch (UncheckedIOException e) {
+      // A running server has removed one meanwhile.
+      return files(directory);
     }
   }
 
@@ -118,12 +122,13 @@ class SecretsTest {
     String script =
         """
         printf '%s' "$A"; printf ' and '; printf '%s' "$A" | base64; echo "$A" >&2
+        test "$A" = "$(cat "$F")" || exit 1; echo "$F" >>"$GO.files"
+        until test -e "$GO"; do sleep 0.1; done
         echo "got=$A" >>"$SIGNALBOX_VALUES"
-        test -n "$A"; until test -e "$GO"; do sleep 0.1; done
         """;
     for (int i = 0; i < COUNT; i++) {
       job.append(
-          "  t%d:\n    secrets: {A: s%d}\n    env: {GO: '%s'}\n    script: |\n"
+          "  t%d:\n    secrets: {A: s%d}\n    secret-files: {F: s%<d}\n    env: {GO: '%s'}\n    script: |\n"
               .formatted(i, i, temp.resolve("go")));
       script.lines().forEach(line -> job.append("      ").append(line).append('\n'));
     }
@@ -146,6 +151,9 @@ class SecretsTest {
         "a task has written", () -> shell("signalbox logs plant").output().contains("*** and ***"));
     for (Path process : commandLines()) {
       assertThat(found(bytes(process))).as(process.toString()).isEmpty();
+    }
+    for (Path file : files(temp)) {
+      assertThat(found(bytes(file))).as("while tasks run: %s", file).isEmpty();
     }
     Files.createFile(temp.resolve("go"));
     Shell.Result all =
@@ -171,6 +179,10 @@ class SecretsTest {
     }
     // So the log was searched, too.
     assertThat(sealed).isTrue();
+    List<Path> secretFiles =
+        Files.readAllLines(temp.resolve("go.files")).stream().map(Path::of).toList();
+    assertThat(secretFiles).hasSize(COUNT);
+    Await.until("secret files are gone", () -> secretFiles.stream().noneMatch(Files::exists));
   }
 
   @Test

@@ -13,22 +13,33 @@ import java.util.Map;
  */
 final class SecretReader {
   static final String KEY = "secrets";
+  static final String FILES_KEY = "secret-files";
 
-  private SecretReader() {}
+  private final Problems problems;
+  private final Fields fields;
+  private final Map<String, String> variables = new LinkedHashMap<>();
+
+  private SecretReader(Problems problems, Fields fields) {
+    this.problems = problems;
+    this.fields = fields;
+  }
 
   static Map<String, String> read(Problems problems, Fields fields) {
-    Map<String, String> variables = new LinkedHashMap<>();
-    if (fields.node(KEY).filter(YamlNode.Mapping.class::isInstance).isPresent()) {
-      fields
-          .variables(KEY, Bounds.ENV_MAX)
-          .forEach((variable, name) -> add(problems, fields, variables, variable, name));
-      return variables;
+    SecretReader reader = new SecretReader(problems, fields);
+    reader.read(KEY);
+    reader.read(FILES_KEY);
+    return reader.variables;
+  }
+
+  private void read(String key) {
+    if (fields.node(key).filter(YamlNode.Mapping.class::isInstance).isPresent()) {
+      fields.variables(key, Bounds.ENV_MAX).forEach((variable, name) -> add(key, variable, name));
+      return;
     }
     fields
-        .texts(KEY, Bounds.ENV_MAX, Bounds.NAME_CHARS_MAX, ": write their names, as [db-password]")
+        .texts(key, Bounds.ENV_MAX, Bounds.NAME_CHARS_MAX, ": write their names, as [db-password]")
         .orElse(List.of())
-        .forEach(name -> add(problems, fields, variables, variable(name), name));
-    return variables;
+        .forEach(name -> add(key, variable(name), name));
   }
 
   /** {@code db-password} is in {@code DB_PASSWORD}. */
@@ -37,16 +48,16 @@ final class SecretReader {
     return Character.isDigit((word + "_").charAt(0)) ? "_" + word : word;
   }
 
-  private static void add(
-      Problems problems, Fields fields, Map<String, String> to, String variable, String name) {
+  private void add(String key, String variable, String name) {
+    String reference = key.equals(KEY) ? Parameters.secret(name) : Parameters.secretFile(name);
     if (!Bounds.isName(name)) {
       problems.add(
-          fields.keyPlace(KEY),
+          fields.keyPlace(key),
           Problems.VALUE,
           Problems.quote(name) + " is not the name of a secret, such as db-password");
-    } else if (to.put(variable, Parameters.secret(name)) != null) {
+    } else if (variables.put(variable, reference) != null) {
       problems.add(
-          fields.keyPlace(KEY),
+          fields.keyPlace(key),
           Problems.DUPLICATE,
           "two secrets would be in " + variable + ": name the variables, as in {A: a, B: b}");
     }

@@ -35,6 +35,7 @@ final class TaskReader {
           "setup",
           "env",
           SecretReader.KEY,
+          SecretReader.FILES_KEY,
           "workdir",
           "retries",
           "timeout",

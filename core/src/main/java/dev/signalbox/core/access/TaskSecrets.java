@@ -8,6 +8,7 @@ import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -74,6 +75,13 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
                 + " bytes together, and "
                 + BYTES_MAX
                 + " are allowed; give long ones to tasks of their own");
+  }
+
+  /** What the task finds in files, by the variables that name these. */
+  public Map<String, String> files(TaskSpec task) {
+    Map<String, String> files = new TreeMap<>(Parameters.secretFiles(task));
+    files.replaceAll((variable, name) -> Objects.requireNonNull(values.get(name)));
+    return files;
   }
 
   /** Without the values. */

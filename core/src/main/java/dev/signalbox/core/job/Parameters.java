@@ -39,6 +39,10 @@ public final class Parameters {
   private static final Pattern OF_SECRET =
       Pattern.compile("\\$\\{secrets\\.([A-Za-z0-9_][A-Za-z0-9_.-]*)}");
 
+  /** The whole value of a variable that names a file with a secret in it. */
+  private static final Pattern OF_SECRET_FILE =
+      Pattern.compile("\\$\\{secret-files\\.([A-Za-z0-9_][A-Za-z0-9_.-]*)}");
+
   /** Both at once, so that nothing is looked for in what was put in. */
   private static final Pattern IN_ENV =
       Pattern.compile(REFERENCE.pattern() + "|" + OF_SECRET.pattern());
@@ -172,7 +176,27 @@ public final class Parameters {
   public static Set<String> secrets(TaskSpec task) {
     Set<String> names = new TreeSet<>();
     task.env().values().forEach(value -> secrets(value, names));
+    names.addAll(secretFiles(task).values());
     return names;
+  }
+
+  /** The secrets that the task gets as files, by the variables that name these. */
+  public static Map<String, String> secretFiles(TaskSpec task) {
+    Map<String, String> names = new TreeMap<>();
+    task.env()
+        .forEach(
+            (variable, value) -> {
+              Matcher file = OF_SECRET_FILE.matcher(value);
+              if (file.matches()) {
+                names.put(variable, file.group(1));
+              }
+            });
+    return names;
+  }
+
+  /** How a variable says that it names a file with a secret. */
+  public static String secretFile(String name) {
+    return "${secret-files." + name + "}";
   }
 
   /** Whether it names one where others could read it. */

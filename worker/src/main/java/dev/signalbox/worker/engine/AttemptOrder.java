@@ -4,8 +4,10 @@ import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.run.AttemptKey;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,6 +20,7 @@ import java.util.TreeMap;
  * @param output the file that its frames go to; not made before there is a first frame. The
  *     directory exists.
  * @param files that it finds, by their paths in a directory of their own
+ * @param secretFiles the variables that name those of them which hold secrets
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -25,26 +28,51 @@ public record AttemptOrder(
     TaskSpec task,
     Map<String, String> params,
     Path output,
-    Map<String, byte[]> files) {
+    Map<String, byte[]> files,
+    Set<String> secretFiles) {
   /** The variable that names the directory of its files; programs of SQL have it, too. */
   private static final String ASSETS = "SIGNALBOX_ASSETS";
+
+  // Where there are secrets the two lie apart: whoever copies the assets copies no secret.
+  private static final String ASSETS_PART = "assets";
+  private static final String SECRETS_PART = "secrets";
 
   public AttemptOrder {
     params = Map.copyOf(params);
     files = Map.copyOf(files);
+    secretFiles = Set.copyOf(secretFiles);
   }
 
   /** Of an attempt that finds no files. */
   public AttemptOrder(
       AttemptKey key, String job, TaskSpec task, Map<String, String> params, Path output) {
-    this(key, job, task, params, output, Map.of());
+    this(key, job, task, params, output, Map.of(), Set.of());
+  }
+
+  /**
+   * The same with files.
+   *
+   * @param assets by their paths
+   * @param secrets by the variables that are to name their files
+   */
+  public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
+    Map<String, byte[]> all = new TreeMap<>();
+    assets.forEach(
+        (path, bytes) -> all.put(secrets.isEmpty() ? path : ASSETS_PART + "/" + path, bytes));
+    secrets.forEach(
+        (variable, text) ->
+            all.put(SECRETS_PART + "/" + variable, text.getBytes(StandardCharsets.UTF_8)));
+    return new AttemptOrder(key, job, task, params, output, all, secrets.keySet());
   }
 
   /** The same once its files are in this directory. */
   public AttemptOrder withFilesIn(String directory) {
     Map<String, String> more = new TreeMap<>(params);
-    more.put(ASSETS, directory);
-    return new AttemptOrder(key, job, task, more, output, files);
+    more.put(ASSETS, secretFiles.isEmpty() ? directory : directory + "/" + ASSETS_PART);
+    Map<String, String> env = new TreeMap<>(task.env());
+    secretFiles.forEach(
+        variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));
+    return new AttemptOrder(key, job, task.withEnv(env), more, output, files, secretFiles);
   }
 
   /** What the attempt's environment has of its order; the task's own variables win. */

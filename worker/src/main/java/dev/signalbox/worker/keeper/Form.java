@@ -68,8 +68,29 @@ sealed interface Form {
     }
   }
 
-  /** Its base64, which programs write in lines. */
-  record InBase64(byte[] bytes) implements Form {
+  /** With a backslash before any of its bytes, as in JSON and in most languages' literals. */
+  record Escaped(byte[] bytes) implements Form {
+    @Override
+    public int take(int number, byte[] text, int at) {
+      if (text[at] != '\\') {
+        return Form.super.take(number, text, at);
+      }
+      if (at + 1 == text.length) {
+        return -1;
+      }
+      int letter =
+          switch (bytes[number]) {
+            case '\n' -> 'n';
+            case '\r' -> 'r';
+            case '\t' -> 't';
+            default -> bytes[number];
+          };
+      return text[at + 1] == letter ? 2 : 0;
+    }
+  }
+
+  /** Its base64 or its hexadecimal digits, which programs write in lines. */
+  record Wrapped(byte[] bytes) implements Form {
     @Override
     public int take(int number, byte[] text, int at) {
       int next = at;

@@ -8,7 +8,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Replaces secrets in a stream of bytes by {@code ***}, wherever its parts are cut: what may be the
@@ -18,6 +22,9 @@ import java.util.List;
 public final class Mask {
   /** What is shorter is found in words that are no secret. */
   static final int BYTES_MIN = 8;
+
+  /** The same for one line of a secret that has several. */
+  private static final int LINE_CHARS_MIN = 16;
 
   private static final byte[] STARS = "***".getBytes(UTF_8);
 
@@ -40,18 +47,40 @@ public final class Mask {
 
   private static List<Form> forms(byte[] value) {
     List<Form> forms = new ArrayList<>(List.of(new Form.Plain(value), new Form.InUrl(value)));
+    String whole = new String(value, UTF_8);
+    // Writers of JSON differ in which characters they give by number.
+    Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
+        .distinct()
+        .forEach(each -> forms.add(new Form.Escaped(each.getBytes(UTF_8))));
+    // A key of many lines is also printed indented, or with blanks for its line ends.
+    whole
+        .lines()
+        .map(String::strip)
+        .filter(line -> line.length() >= LINE_CHARS_MIN && !line.equals(whole))
+        .forEach(line -> forms.add(new Form.Plain(line.getBytes(UTF_8))));
+    for (HexFormat hex : List.of(HexFormat.of(), HexFormat.of().withUpperCase())) {
+      forms.add(new Form.Wrapped(hex.formatHex(value).getBytes(UTF_8)));
+    }
     for (Base64.Encoder code : List.of(Base64.getEncoder(), Base64.getUrlEncoder())) {
-      forms.add(new Form.InBase64(code.encode(value)));
+      forms.add(new Form.Wrapped(code.encode(value)));
       // Within a longer text it begins at any of three places, and its ends share letters.
       for (int before = 0; before < 3; before++) {
         byte[] text = new byte[before + value.length];
         System.arraycopy(value, 0, text, before, value.length);
         byte[] all = code.withoutPadding().encode(text);
         forms.add(
-            new Form.InBase64(Arrays.copyOfRange(all, (before * 8 + 5) / 6, text.length * 8 / 6)));
+            new Form.Wrapped(Arrays.copyOfRange(all, (before * 8 + 5) / 6, text.length * 8 / 6)));
       }
     }
     return forms;
+  }
+
+  /** With some characters as JSON's escapes have them after the backslash: é is u00e9. */
+  private static String numbered(String text, IntPredicate which) {
+    return text.chars()
+        .mapToObj(
+            c -> which.test(c) ? "u" + HexFormat.of().toHexDigits((char) c) : Character.toString(c))
+        .collect(Collectors.joining());
   }
 
   /** A whole text without the secrets in it. */

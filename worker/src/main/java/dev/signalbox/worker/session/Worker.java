@@ -228,7 +228,9 @@ public final class Worker implements WorkerPort, AttemptListener {
       places.put(key, place);
       place.hide(key, secrets.values().values());
       deadlines.begin(key, timeoutMs(attempt));
-      place.start(new AttemptOrder(key, run.spec().name(), task, params, output, files.files()));
+      place.start(
+          new AttemptOrder(key, run.spec().name(), task, params, output)
+              .withFiles(files.files(), secrets.files(spec)));
     } catch (IOException e) {
       // A full disk, most likely: nothing has started, and it can when there is room again.
       LOG.warn("event=start-delayed attempt={} reason=\"{}\"", key, e.toString());

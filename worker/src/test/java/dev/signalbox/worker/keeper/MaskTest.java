@@ -51,6 +51,9 @@ final class MaskTest {
             URLEncoder.encode(secret, UTF_8),
             "pass%20word%2F1",
             "pass%20word/1",
+            "pass\\ word\\/1",
+            "several\\nlines",
+            "7061737320776f\n72642f31",
             "%70ass+word%2f1")) {
       assertThat(Mask.hide("<" + form + ">", SECRETS)).as(form).isEqualTo("<***>");
     }
@@ -75,5 +78,19 @@ final class MaskTest {
     Mask mask = new Mask(SECRETS);
     assertThat(mask.pass("user: pass ".getBytes(UTF_8))).asString(UTF_8).isEqualTo("user: ");
     assertThat(mask.pass("port".getBytes(UTF_8))).asString(UTF_8).isEqualTo("pass port");
+  }
+
+  @Test
+  void secretsAreReplacedInJson() {
+    List<String> secrets = List.of("a\"b\\c&dé-0123");
+    assertThat(Mask.hide("a\\\"b\\\\c&d\\u00e9-0123 a\\\"b\\\\c\\u0026dé-0123", secrets))
+        .isEqualTo("*** ***");
+  }
+
+  @Test
+  void theLinesOfAKeyAreReplacedOneByOne() {
+    List<String> secrets = List.of("{\n  0123456789abcdef\n  fedcba9876543210\n}\n");
+    assertThat(Mask.hide("{ 0123456789abcdef fedcba9876543210 }", secrets))
+        .isEqualTo("{ *** *** }");
   }
 }

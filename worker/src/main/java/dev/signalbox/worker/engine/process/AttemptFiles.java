@@ -15,7 +15,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,9 @@ public final class AttemptFiles {
   private static final Set<PosixFilePermission> OWNERS =
       PosixFilePermissions.fromString("rwx------");
   private static final FileAttribute<?> PRIVATE = PosixFilePermissions.asFileAttribute(OWNERS);
+
+  private static final Path MEMORY = Path.of("/dev/shm");
+  private static final String IN_MEMORY = "signalbox-files-";
 
   private final Path directory;
 
@@ -55,7 +60,7 @@ public final class AttemptFiles {
 
   /** Writes several into a directory, for nobody to change: this user can read them, and run. */
   Path write(AttemptKey key, Map<String, byte[]> files) throws IOException {
-    Path made = makeDirectory(key);
+    Path made = inMemory(makeDirectory(key)).orElse(path(key));
     for (Map.Entry<String, byte[]> each : files.entrySet()) {
       Path file = made.resolve(each.getKey());
       Files.createDirectories(Objects.requireNonNull(file.getParent()), PRIVATE);
@@ -65,6 +70,28 @@ public final class AttemptFiles {
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-x------"));
     }
     return made;
+  }
+
+  /** Makes the attempt's directory a link to one in memory, which no disk and no backup sees. */
+  void placeInMemory(AttemptKey key) throws IOException {
+    Path link = path(key);
+    if (!Files.isDirectory(link)) {
+      // The link comes first, so that nothing is ever there of which nobody knows.
+      Path place = MEMORY.resolve(IN_MEMORY + UUID.randomUUID());
+      Files.deleteIfExists(link);
+      Files.createSymbolicLink(link, place);
+      Files.createDirectory(place, PRIVATE);
+    }
+  }
+
+  private static Optional<Path> inMemory(Path link) throws IOException {
+    return Files.isSymbolicLink(link)
+        ? Optional.of(Files.readSymbolicLink(link))
+            .filter(
+                to ->
+                    MEMORY.equals(to.getParent())
+                        && String.valueOf(to.getFileName()).startsWith(IN_MEMORY))
+        : Optional.empty();
   }
 
   public Path makeDirectory(AttemptKey key) throws IOException {
@@ -112,6 +139,7 @@ public final class AttemptFiles {
       return;
     }
     try {
+      inMemory(path).ifPresent(AttemptFiles::removeTree);
       Files.deleteIfExists(path);
     } catch (DirectoryNotEmptyException e) {
       Thread.ofVirtual().name("remove-" + path.getFileName()).start(() -> removeTree(path));

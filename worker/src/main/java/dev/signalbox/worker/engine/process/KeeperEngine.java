@@ -208,6 +208,9 @@ public abstract class KeeperEngine implements Engine {
 
   private void begin(AttemptOrder asked) throws IOException {
     AttemptKey key = asked.key();
+    if (!asked.secretFiles().isEmpty()) {
+      assets.placeInMemory(key);
+    }
     AttemptOrder order =
         asked.files().isEmpty()
             ? asked

@@ -138,10 +138,7 @@ final class KubernetesEngineTest extends ProgramContract {
         order(
             KEY, new Action.Script("#!/bin/sh\ncd $SIGNALBOX_ASSETS; cat a.sql lib/b | sha256sum"));
     Map<String, byte[]> files = Map.of("a.sql", "select 1".getBytes(UTF_8), "lib/b", new byte[3]);
-    current()
-        .start(
-            new AttemptOrder(
-                KEY, order.job(), order.task(), order.params(), order.output(), files));
+    current().start(order.withFiles(files, Map.of()));
     recorder.awaitEnd(KEY);
     assertThat(stdout()).startsWith("7564e853d733d683");
   }
