@@ -141,4 +141,66 @@ class KeptJobsTest {
         .contains("r3 does the work of r1 m", "r4 does the work of r2 m")
         .doesNotContain("r5");
   }
+
+  private void keep(String name, String job) throws Exception {
+    Files.writeString(Files.createDirectories(temp.resolve("work")).resolve(name + ".yaml"), job);
+    Shell.Result applied = shell("signalbox job apply " + name + ".yaml");
+    assertThat(applied.exitCode()).as(applied.output()).isZero();
+  }
+
+  @Test
+  void partsOfARunAreDoneAgain() throws Exception {
+    keep(
+        "p",
+        """
+        tasks:
+          list: {script: 'echo listing; echo "items=$(cat items)" >>"$SIGNALBOX_VALUES"'}
+          load:
+            needs: list
+            for-each: ${tasks.list.items}
+            sql: select 'half is ' || getvariable('each')::int / 2
+          report: {needs: load, script: echo reporting}
+        """);
+    assertThat(shell("signalbox graph p").output()).contains("list", "load", "report");
+    assertThat(shell("echo 2,x >items; signalbox run p").output())
+        .contains("half is 1", "r1 FAILED");
+    assertThat(shell("signalbox why r1/report").output()).contains("report: SKIPPED needs load");
+
+    assertThat(
+            shell("signalbox retry r1 --done load.x --reason typo; signalbox status r2").output())
+        .contains("reporting", "r2 SUCCEEDED", "retry of r1", "done by hand: load.x", ": typo")
+        .doesNotContain("listing", "half is");
+    assertThat(shell("echo 4 >items; signalbox retry r1 --task load").output())
+        .contains("half is 1")
+        .doesNotContain("listing", "report");
+    assertThat(shell("signalbox retry r1 --task list --downstream").output())
+        .contains("listing", "half is 2", "reporting")
+        .doesNotContain("half is 1");
+    assertThat(shell("echo 6 >items; signalbox retry r2").output())
+        .contains("listing", "half is 3", "reporting");
+    assertThat(shell("signalbox retry r1 --task lod").output()).contains("Did you mean \"load\"");
+  }
+
+  @Test
+  void aRetryHasTheWindowOfItsTimeAndTheLimitsOfToday() throws Exception {
+    String job =
+        """
+        schedule: {cron: '0 3 * * *', start: 2090-01-01}
+        window: 1d
+        queue: q
+        command: [echo, 'of ${params.window_date}']
+        """;
+    shell("mkdir -p \"$0\"; signalbox queue set q --concurrency 5");
+    keep("w", job);
+    assertThat(shell("signalbox queue delete q").output()).contains("SB-QUEUE-409: job w");
+    assertThat(shell("signalbox run w -p tick=2090-01-10T03:00:00Z").output())
+        .contains("of 2090-01-09");
+    assertThat(shell("signalbox retry w -p tick=2090-02-10T03:00:00Z").output())
+        .contains("of 2090-02-09");
+
+    keep("w", job + "concurrency: {at-most: 1, when-full: refuse}\nruns-on: nobody\n");
+    shell("signalbox submit w -p tick=2090-03-10T03:00:00Z");
+    assertThat(shell("signalbox retry r1").output()).contains("SB-RUN-409");
+    assertThat(shell("signalbox skip --name w main").output()).contains("r3/main is skipped");
+  }
 }

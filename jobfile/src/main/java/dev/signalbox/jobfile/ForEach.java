@@ -49,11 +49,7 @@ final class ForEach {
       }
       return FanOut.NONE;
     }
-    if (fields.has("sql")) {
-      wrong(
-          fields.keyPlace("for-each"),
-          "\"for-each\" goes with \"command\" and \"script\": SQL could not read the item");
-    }
+
     if (node.get() instanceof YamlNode.Scalar scalar) {
       Matcher reference = REFERENCE.matcher(scalar.text());
       if (reference.matches()) {

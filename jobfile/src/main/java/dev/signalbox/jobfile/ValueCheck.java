@@ -17,6 +17,7 @@ final class ValueCheck {
   private final Problems problems;
   private final Map<String, Place> places;
   private final Set<String> names = new TreeSet<>();
+  private final Set<String> forItems = new HashSet<>();
   private final Set<Told> told = new HashSet<>();
 
   /**
@@ -30,12 +31,13 @@ final class ValueCheck {
   /** Checks the tasks as they will run. */
   void check(List<TaskSpec> tasks) {
     tasks.forEach(task -> names.add(task.name()));
+    tasks.stream().filter(task -> task.fanOut().isDue()).forEach(task -> forItems.add(task.name()));
     for (TaskSpec task : tasks) {
       Place place = places.getOrDefault(task.name(), Place.START);
       for (String name : Parameters.references(task)) {
         // Tasks of one for-each have their place, and their slips, in common.
         if (Parameters.isOfTask(name)
-            && !task.needs().contains(Parameters.taskOf(name))
+            && (!task.needs().contains(Parameters.taskOf(name)) || isOfItems(name))
             && told.add(new Told(place, name))) {
           tell(place, name, Parameters.taskOf(name));
         }
@@ -43,9 +45,19 @@ final class ValueCheck {
     }
   }
 
+  /** Tasks that the run makes have a state together, but no values. */
+  private boolean isOfItems(String name) {
+    return forItems.contains(Parameters.taskOf(name)) && !name.endsWith(".state");
+  }
+
   private void tell(Place place, String name, String of) {
     Optional<String> item = names.stream().filter(task -> task.startsWith(of + ".")).findFirst();
-    if (names.contains(of)) {
+    if (isOfItems(name)) {
+      problems.add(
+          place,
+          Problems.VALUE,
+          name + " is of several tasks: let each write its result to a file or a table");
+    } else if (names.contains(of)) {
       problems.add(
           place,
           Problems.VALUE,

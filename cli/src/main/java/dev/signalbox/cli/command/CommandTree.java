@@ -45,6 +45,7 @@ final class CommandTree {
     commands.put("retry", RetryCommand::new);
     commands.put("cancel", CancelCommand::new);
     commands.put("mark", MarkCommand::new);
+    commands.put("skip", SkipCommand::new);
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
     commands.put("job", JobCommand::new);

@@ -1,6 +1,8 @@
 package dev.signalbox.cli.command;
 
+import dev.signalbox.api.v1.GetJobRequest;
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.cli.terminal.CliException;
@@ -8,6 +10,8 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -15,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -34,7 +40,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  signalbox graph nightly           the latest run of this job",
+      "  signalbox graph nightly           its latest run, or the job if it has none",
       "  signalbox graph pipeline.yaml"
     })
 final class GraphCommand implements Callable<Integer> {
@@ -67,16 +73,36 @@ final class GraphCommand implements Callable<Integer> {
   private Run run() {
     try (Session session = Session.open(context, target)) {
       GetRequest request = GetRequest.newBuilder().setRun(namespace.run(context, of)).build();
-      return session.call(stub -> stub.get(request));
+      try {
+        return session.call(stub -> stub.get(request));
+      } catch (CliException e) {
+        if (!e.line().startsWith("SB-RUN-404") || RunId.parse(of).isPresent()) {
+          throw e;
+        }
+        return kept(session, request.getRun());
+      }
     }
   }
 
-  /** As if it had run, without any state. */
+  /** A job that has no run yet. */
+  private Run kept(Session session, String job) {
+    GetJobRequest request = GetJobRequest.newBuilder().setJob(job).build();
+    JobDocument document = session.jobs(stub -> stub.get(request)).getDocument();
+    Map<String, byte[]> files = new TreeMap<>();
+    document.getAssetsMap().forEach((path, bytes) -> files.put(path, bytes.toByteArray()));
+    var defaults = new JobFile.Defaults(job, "/", AssetSource.of(files));
+    return withoutStates(JobFile.parse(document.getTextBytes().toByteArray(), defaults), job);
+  }
+
   private Run file() {
     InputFile input = InputFile.read(context, of, JobFile.BYTES_MAX);
     var assets = new AssetFiles(Path.of(input.directory()));
     var defaults = new JobFile.Defaults(input.name(), input.directory(), assets);
-    return switch (JobFile.parse(input.bytes(), defaults)) {
+    return withoutStates(JobFile.parse(input.bytes(), defaults), input.shownName());
+  }
+
+  private static Run withoutStates(JobFile.Result job, String source) {
+    return switch (job) {
       case Good good -> {
         Run.Builder run = Run.newBuilder().setName(good.spec().name());
         good.spec().tasks().forEach(task -> run.addTasks(task(task)));
@@ -85,7 +111,7 @@ final class GraphCommand implements Callable<Integer> {
       case Bad bad ->
           throw CliException.usage(
               bad.problems().stream()
-                  .map(problem -> problem.show(input.shownName()))
+                  .map(problem -> problem.show(source))
                   .collect(Collectors.joining("\n")));
     };
   }

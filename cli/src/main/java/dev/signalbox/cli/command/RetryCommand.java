@@ -3,7 +3,6 @@ package dev.signalbox.cli.command;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
-import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.ProtoJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +34,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  signalbox retry r42",
       "  signalbox retry nightly --failed          what its latest run left undone",
+      "  signalbox retry r42 --task load --downstream",
       "  signalbox retry --queue etl --since 6h    all that failed there"
     })
 final class RetryCommand implements Callable<Integer> {
@@ -52,6 +52,24 @@ final class RetryCommand implements Callable<Integer> {
       names = "--failed",
       description = "Only the tasks that did not succeed, and all that follows on them.")
   private boolean failed;
+
+  @Option(
+      names = "--done",
+      paramLabel = "TASK",
+      description = "As --failed, but this task was done by hand; may be repeated.")
+  private List<String> done = new ArrayList<>();
+
+  @Option(
+      names = "--task",
+      paramLabel = "TASK",
+      description = "Only this task, however it ended; may be repeated.")
+  private List<String> tasks = new ArrayList<>();
+
+  @Option(names = "--downstream", description = "With --task: also all that follows on it.")
+  private boolean downstream;
+
+  @Option(names = "--reason", paramLabel = "TEXT", description = "Why; the new run keeps it.")
+  private String reason = "";
 
   @Option(
       names = {"-p", "--param"},
@@ -89,26 +107,37 @@ final class RetryCommand implements Callable<Integer> {
         known.stream()
             .filter(old -> ENDED_BADLY.contains(old.getState()) && !retried.contains(old.getId()))
             .toList();
-    for (Run old : ended.reversed()) {
-      // The same id gives the same run: so to repeat the command is safe.
-      String id = "retry-" + old.getId() + (failed ? "-failed" : "");
-      Job job = session.submit(request(old.getId(), id));
-      context
-          .terminal()
-          .printOut(
-              target.json
-                  ? ProtoJson.line(job) + "\n"
-                  : job.getId() + " does the work of " + old.getId() + " " + old.getName() + "\n");
-    }
     if (ended.isEmpty()) {
       context.terminal().printErr("no such run has failed\n");
     }
-    return ExitCode.SUCCEEDED;
+    return RunFilters.each(context, ended.reversed(), old -> submit(session, old));
+  }
+
+  private void submit(Session session, Run old) {
+    // The same id gives the same run: so to repeat the command is safe.
+    String id = "retry-" + old.getId() + (failed ? "-failed" : "");
+    Job job = session.submit(request(old.getId(), id));
+    context
+        .terminal()
+        .printOut(
+            target.json
+                ? ProtoJson.line(job) + "\n"
+                : job.getId() + " does the work of " + old.getId() + " " + old.getName() + "\n");
   }
 
   private RunRequest request(String which, String requestId) {
     RunRequest.Builder request =
-        RunRequest.newBuilder().setRetry(which).setUnfinished(failed).setRequestId(requestId);
+        RunRequest.newBuilder()
+            .setRetry(which)
+            .setUnfinished(failed || !done.isEmpty())
+            .setRequestId(requestId);
+    request
+        .getRetryOptionsBuilder()
+        .addAllTasks(tasks)
+        .setDownstream(downstream)
+        .addAllDone(done)
+        .setReason(reason)
+        .setAuthor(JobFiles.author(context));
     JobSource.putParams(params, request);
     return request.build();
   }

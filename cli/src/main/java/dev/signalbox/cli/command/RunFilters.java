@@ -4,9 +4,11 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Times;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,5 +69,22 @@ final class RunFilters {
       request.setPageToken(page.getNextPageToken());
     } while (!page.getNextPageToken().isEmpty());
     return found;
+  }
+
+  /** Does something for each run, also after it was refused for one; gives the exit code. */
+  static int each(ProcessContext context, List<Run> runs, Consumer<Run> action) {
+    int exitCode = ExitCode.SUCCEEDED;
+    for (Run run : runs) {
+      try {
+        action.accept(run);
+      } catch (CliException e) {
+        if (e.exitCode() != ExitCode.USAGE) {
+          throw e;
+        }
+        context.terminal().printErr(run.getId() + ": " + e.line() + "\n");
+        exitCode = e.exitCode();
+      }
+    }
+    return exitCode;
   }
 }

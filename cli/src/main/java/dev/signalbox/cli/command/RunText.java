@@ -133,6 +133,11 @@ final class RunText {
     if (!run.getCause().isEmpty()) {
       facts.append("; ").append(run.getCause());
     }
+    if (!run.getRetryOf().isEmpty()) {
+      facts
+          .append(" of ")
+          .append((run.getRetryOf() + " " + Cells.printable(run.getRetryNote())).strip());
+    }
     if (!run.getBackfill().isEmpty()) {
       facts.append(' ').append(run.getBackfill());
       facts.append(" for ").append(run.getParamsOrDefault("tick", ""));

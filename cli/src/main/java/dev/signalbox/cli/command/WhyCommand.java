@@ -1,11 +1,17 @@
 package dev.signalbox.cli.command;
 
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.text.Nearest;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,19 +21,33 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "why",
     sortOptions = false,
-    customSynopsis = "signalbox why [OPTIONS] RUN",
+    customSynopsis = "signalbox why [OPTIONS] RUN [TASK]",
     description = {
       "Says what a run waits for: its queue, a worker, another task, a time, a paused job.",
       ""
     },
-    footer = {"", "Examples:", "  signalbox why r42", "  signalbox why nightly"})
+    footer = {
+      "",
+      "Examples:",
+      "  signalbox why r42",
+      "  signalbox why r42/load",
+      "  signalbox why nightly load"
+    })
 final class WhyCommand implements Callable<Integer> {
   private final ProcessContext context;
 
   @Parameters(
+      index = "0",
       paramLabel = "RUN",
       description = "A run's id or token, or a job's name: its latest run.")
   private String run = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TASK",
+      description = "Only this task. After a run's id a slash will do.")
+  private String task = "";
 
   @Mixin private NamespaceOption namespace = new NamespaceOption();
   @Mixin private TargetOptions target = new TargetOptions();
@@ -38,13 +58,45 @@ final class WhyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    String[] parts = run.split("/", 2);
+    if (parts.length == 2 && RunId.parse(parts[0]).isPresent()) {
+      run = parts[0];
+      task = parts[1];
+    }
     try (Session session = Session.open(context, target)) {
       String of = namespace.run(context, run);
       GetRequest request = GetRequest.newBuilder().setRun(of).build();
       WhyResponse why = session.call(stub -> stub.why(request));
+      if (!task.isEmpty()) {
+        why = ofTask(why, session.call(stub -> stub.get(request)));
+      }
       context.terminal().printOut(target.json ? ProtoJson.document(why) + "\n" : text(of, why));
       return ExitCode.SUCCEEDED;
     }
+  }
+
+  /** What holds up the whole run holds up the task, too. If nothing does, its state is told. */
+  private WhyResponse ofTask(WhyResponse why, Run whole) {
+    List<String> names = whole.getTasksList().stream().map(Task::getName).toList();
+    if (!names.contains(task)) {
+      throw CliException.usage(
+          "SB-TASK-404: run "
+              + whole.getId()
+              + " has no task "
+              + task
+              + Nearest.sentence(task, names));
+    }
+    WhyResponse.Builder only = why.toBuilder().clearReasons();
+    why.getReasonsList().stream()
+        .filter(reason -> reason.getTask().isEmpty() || reason.getTask().equals(task))
+        .forEach(only::addReasons);
+    if (only.getReasonsCount() == 0) {
+      Task found = whole.getTasks(names.indexOf(task));
+      only.addReasonsBuilder()
+          .setTask(task)
+          .setText((found.getState() + " " + found.getMessage()).strip());
+    }
+    return only.build();
   }
 
   private String text(String of, WhyResponse why) {

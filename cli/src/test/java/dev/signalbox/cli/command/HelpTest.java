@@ -30,6 +30,7 @@ class HelpTest {
         "results",
         "cancel",
         "mark",
+        "skip",
         "list",
         "diff",
         "job",

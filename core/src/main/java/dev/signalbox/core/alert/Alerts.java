@@ -163,9 +163,14 @@ public final class Alerts {
         .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), own, nowMs);
   }
 
-  /** One about the past, or that had begun before the failure, says nothing of how it is now. */
+  /**
+   * One about the past, of a part, or that had begun before the failure, says nothing of how it is
+   * now.
+   */
   private static boolean recovers(Run run, Failing before) {
-    return run.submission().cause() != Cause.BACKFILL && run.createdMs() >= before.sinceMs();
+    return run.submission().cause() != Cause.BACKFILL
+        && run.submission().origin().countsForJob()
+        && run.createdMs() >= before.sinceMs();
   }
 
   private static Incident incident(AlertEvent event, Run run, String detail) {

@@ -21,6 +21,9 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
   /** Of a task that runs once. */
   public static final FanOut NONE = new FanOut("", List.of(), 0, "");
 
+  /** The environment variable with a task's item. */
+  public static final String VARIABLE = "SIGNALBOX_EACH";
+
   /** In the place of this a task finds its item. */
   private static final String ITEM = "${each}";
 
@@ -84,7 +87,7 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
       return task.withName(name).withAction(wait.with(texts));
     }
     Map<String, String> env = new LinkedHashMap<>();
-    env.put("SIGNALBOX_EACH", item);
+    env.put(VARIABLE, item);
     task.env().forEach((variable, value) -> env.put(variable, value.replace(ITEM, item)));
     Action action =
         task.action() instanceof Action.Command(List<String> argv)

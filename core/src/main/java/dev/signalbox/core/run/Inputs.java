@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Locale;
@@ -19,6 +20,18 @@ final class Inputs {
 
   static Map<String, String> of(Run run, int task) {
     TaskSpec reader = run.taskSpec(task);
+    String item = reader.env().get(FanOut.VARIABLE);
+    if (item == null || !(reader.action() instanceof Action.Sql)) {
+      return withoutItem(run, task);
+    }
+    // SQL has no environment.
+    Map<String, String> all = new TreeMap<>(withoutItem(run, task));
+    all.put("each", item);
+    return all;
+  }
+
+  private static Map<String, String> withoutItem(Run run, int task) {
+    TaskSpec reader = run.taskSpec(task);
     if (!reader.parent().isEmpty()) {
       return ofSubJob(run, task, reader.parent());
     }
@@ -27,7 +40,7 @@ final class Inputs {
       return params;
     }
     Map<String, String> all = new TreeMap<>(params);
-    all.putAll(handedOn(run, task));
+    all.putAll(handedOn(run, reader));
     return all;
   }
 
@@ -37,7 +50,7 @@ final class Inputs {
       all.putAll(job.params());
     }
     String own = OF_TASKS + parent + ".";
-    handedOn(run, task)
+    handedOn(run, run.taskSpec(task))
         .forEach(
             (name, value) -> {
               if (name.startsWith(own)) {
@@ -48,8 +61,7 @@ final class Inputs {
   }
 
   /** What a task finds of those before it, by the names that they have in the run. */
-  static Map<String, String> handedOn(Run run, int task) {
-    TaskSpec reader = run.taskSpec(task);
+  static Map<String, String> handedOn(Run run, TaskSpec reader) {
     Map<String, String> all = new TreeMap<>(run.submission().effectiveParams());
     all.keySet().removeIf(name -> !Parameters.isOfTask(name));
     Set<String> asked = Parameters.references(reader);

@@ -8,13 +8,34 @@ import org.jspecify.annotations.Nullable;
  * @param version of the job that the cluster keeps under the run's name; 0 if it was made of none
  * @param retried the run whose work it does again; null if there is none
  * @param backfill the number of the backfill that it is a part of, or 0
+ * @param scope how much of its job it does
+ * @param note of a retry, for people: which part, who asked for it, and why
  */
-public record Origin(int version, @Nullable RunId retried, long backfill) {
+public record Origin(
+    int version, @Nullable RunId retried, long backfill, Scope scope, String note) {
+  /** Ordinals are part of the disk format: add at the end only. */
+  public enum Scope {
+    WHOLE,
+    /** Some tasks; earlier runs have done all others. */
+    REST,
+    /** Some tasks, and others stay undone: its success is not the job's. */
+    PART
+  }
+
   /** Of a run that brought all of itself. */
   public static final Origin NONE = new Origin(0, null);
 
   public Origin(int version, @Nullable RunId retried) {
     this(version, retried, 0);
+  }
+
+  public Origin(int version, @Nullable RunId retried, long backfill) {
+    this(version, retried, backfill, Scope.WHOLE, "");
+  }
+
+  /** Whether its success is that of a kept job. */
+  public boolean countsForJob() {
+    return version > 0 && scope != Scope.PART;
   }
 
   public static Origin ofVersion(int version) {

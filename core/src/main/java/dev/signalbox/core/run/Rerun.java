@@ -4,7 +4,6 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,20 +29,63 @@ public final class Rerun {
 
   /** The job of the new run; empty if there is nothing left to do. */
   public static Optional<JobSpec> unfinished(Run run) {
-    return new Rerun(run).job();
+    return unfinished(run, List.of());
+  }
+
+  /** The same if somebody has done the work of some tasks by hand. */
+  public static Optional<JobSpec> unfinished(Run run, List<String> done) {
+    return new Rerun(run).job(done);
+  }
+
+  /**
+   * Some of the tasks that were submitted, however they ended. Those for items and those of other
+   * jobs are made anew.
+   *
+   * @param downstream also all that follows on them
+   */
+  public static JobSpec only(Run run, List<String> names, boolean downstream) {
+    Rerun rerun = new Rerun(run);
+    JobSpec job = run.submission().spec();
+    rerun.again.addAll(named(job, names));
+    if (downstream) {
+      rerun.addFollowers(job);
+    }
+    return rerun.left(job);
+  }
+
+  /** Whether the run's work is complete once this part of it has succeeded. */
+  public static boolean completes(Run run, JobSpec part) {
+    Set<String> covered = named(run.spec(), part.tasks().stream().map(TaskSpec::name).toList());
+    return unfinished(run).stream()
+        .flatMap(job -> job.tasks().stream())
+        .allMatch(task -> covered.contains(task.name()));
+  }
+
+  /** The tasks that these names mean: {@code load} is also {@code load.north}. */
+  public static Set<String> named(JobSpec job, List<String> names) {
+    TreeSet<String> all = new TreeSet<>();
+    job.tasks().forEach(task -> all.add(task.name()));
+    Set<String> found = new TreeSet<>(names);
+    found.retainAll(all);
+    names.forEach(name -> found.addAll(all.subSet(name + ".", name + "." + Character.MAX_VALUE)));
+    return found;
   }
 
   /** What the tasks that are left out have handed on to those that are not. */
   public static Map<String, String> handedOn(Run run, JobSpec again) {
     Map<String, String> values = new TreeMap<>();
     for (TaskSpec task : again.tasks()) {
-      values.putAll(Inputs.handedOn(run, run.spec().indexOf(task.name())));
+      // Once tasks were made of one, the run's own job no longer says what that one needed.
+      JobSpec submitted = run.submission().spec();
+      JobSpec job =
+          task.standsForOthers() || submitted.indexOf(task.name()) < 0 ? run.spec() : submitted;
+      values.putAll(Inputs.handedOn(run, job.tasks().get(job.indexOf(task.name()))));
     }
     again.tasks().forEach(task -> values.keySet().removeIf(name -> Parameters.isOf(task, name)));
     return values;
   }
 
-  private Optional<JobSpec> job() {
+  private Optional<JobSpec> job(List<String> done) {
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskState state = run.task(task).state();
       boolean skippedForNothing =
@@ -54,23 +96,34 @@ public final class Rerun {
         again.add(run.taskSpec(task).name());
       }
     }
+    again.removeAll(named(run.spec(), done));
+    // What stands for others is redone only if one of these is: it follows on them.
+    run.spec().tasks().stream()
+        .filter(TaskSpec::standsForOthers)
+        .forEach(task -> again.remove(task.name()));
     if (again.isEmpty()) {
       return Optional.empty();
     }
+    addFollowers(run.spec());
+    return Optional.of(left(run.spec()));
+  }
+
+  private void addFollowers(JobSpec job) {
     boolean more = true;
     while (more) {
       more = false;
-      for (TaskSpec task : run.spec().tasks()) {
+      for (TaskSpec task : job.tasks()) {
         more |= follows(task);
       }
     }
-    List<TaskSpec> tasks = new ArrayList<>();
-    for (TaskSpec task : run.spec().tasks()) {
-      if (again.contains(task.name())) {
-        tasks.add(withoutDone(task));
-      }
-    }
-    return Optional.of(run.spec().withTasks(tasks));
+  }
+
+  private JobSpec left(JobSpec job) {
+    return job.withTasks(
+        job.tasks().stream()
+            .filter(task -> again.contains(task.name()))
+            .map(this::withoutDone)
+            .toList());
   }
 
   /** Whether something new is known of the task by what is known of its needs. */

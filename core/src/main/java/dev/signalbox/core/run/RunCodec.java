@@ -37,6 +37,9 @@ public final class RunCodec {
   /** Beside the cause, too: the origin ends with a backfill. */
   private static final int OF_BACKFILL = 0x40;
 
+  /** Beside the cause, too: after that come its scope and its note. */
+  private static final int HAS_NOTE = 0x20;
+
   private RunCodec() {}
 
   public static byte[] encode(Run run) {
@@ -141,6 +144,8 @@ public final class RunCodec {
     Origin origin = submission.origin();
     boolean made = !origin.equals(Origin.NONE);
     int flags = (made ? HAS_ORIGIN : 0) | (origin.backfill() > 0 ? OF_BACKFILL : 0);
+    boolean noted = origin.scope() != Origin.Scope.WHOLE || !origin.note().isEmpty();
+    flags |= noted ? HAS_NOTE : 0;
     out.u8(submission.cause().ordinal() | flags).string(submission.requestId());
     if (made) {
       RunId retried = origin.retried();
@@ -148,6 +153,9 @@ public final class RunCodec {
     }
     if (origin.backfill() > 0) {
       out.varint(origin.backfill());
+    }
+    if (noted) {
+      out.u8(origin.scope().ordinal()).string(origin.note());
     }
   }
 
@@ -164,9 +172,9 @@ public final class RunCodec {
         params,
         priority,
         fetchTimeoutMs,
-        cause(cause & ~(HAS_ORIGIN | OF_BACKFILL)),
+        cause(cause & ~(HAS_ORIGIN | OF_BACKFILL | HAS_NOTE)),
         requestId,
-        made ? readOrigin(in, (cause & OF_BACKFILL) != 0) : Origin.NONE);
+        made ? readOrigin(in, cause) : Origin.NONE);
   }
 
   private static Cause cause(int ordinal) {
@@ -176,11 +184,14 @@ public final class RunCodec {
     return Cause.values()[ordinal];
   }
 
-  private static Origin readOrigin(ByteReader in, boolean ofBackfill) {
+  private static Origin readOrigin(ByteReader in, int flags) {
     int version = in.count(Integer.MAX_VALUE);
-    long retried = in.varint();
-    return new Origin(
-        version, retried == 0 ? null : new RunId(retried), ofBackfill ? in.varint() : 0);
+    long number = in.varint();
+    RunId retried = number == 0 ? null : new RunId(number);
+    long backfill = (flags & OF_BACKFILL) != 0 ? in.varint() : 0;
+    return (flags & HAS_NOTE) == 0
+        ? new Origin(version, retried, backfill)
+        : new Origin(version, retried, backfill, in.oneOf(Origin.Scope.values()), in.string());
   }
 
   /** Tells two submissions apart whatever their request ids; the same on every node. */
@@ -196,6 +207,9 @@ public final class RunCodec {
       out.string(submission.spec().name()).map(submission.params());
       out.zigzag(submission.priority()).varint(submission.fetchTimeoutMs());
       out.varint(retried == null ? 0 : retried.value());
+      if (!submission.origin().note().isEmpty()) {
+        out.string(submission.origin().note());
+      }
     } else {
       writeSubmission(submission.withRequestId(""), out);
     }

@@ -84,12 +84,6 @@ public record Submission(
     return new Submission(spec, params, value, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** The same as another try of what an earlier run was to do. */
-  public Submission asRetryOf(Run run) {
-    Origin from = new Origin(run.submission().origin().version(), run.id());
-    return new Submission(spec, params, priority, fetchTimeoutMs, cause, requestId, from);
-  }
-
   public Submission withOrigin(Origin from) {
     return new Submission(spec, params, priority, fetchTimeoutMs, cause, requestId, from);
   }

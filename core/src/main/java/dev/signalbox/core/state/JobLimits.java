@@ -2,16 +2,17 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
-import dev.signalbox.core.queue.RunGroup;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What becomes of a new run when as many of its job go on or wait as may. Those of a backfill
- * always wait: they are about different times.
+ * always wait, and count for no refusal or replacement: they are about different times.
  */
 final class JobLimits {
   /** So that one entry's work stays bounded: more were there only before the job had its limit. */
@@ -23,21 +24,28 @@ final class JobLimits {
   static boolean refuses(State state, Submission next) {
     RunLimits limits = next.spec().limits();
     return limits.whenFull() == WhenFull.REFUSE
-        && state.lines().group(next).filter(g -> g.all().size() >= limits.atMost()).isPresent();
+        && limits.ofRuns()
+        && rivals(state, next).limit(limits.atMost()).count() == limits.atMost();
+  }
+
+  /** The oldest first. */
+  private static Stream<Run> rivals(State state, Submission next) {
+    return state.lines().group(next).stream()
+        .flatMap(group -> group.all().stream())
+        .map(id -> state.run(new RunId(id)).orElseThrow())
+        .filter(run -> run.submission().cause() != Cause.BACKFILL);
   }
 
   /** Stops those whose place the next run takes, if it takes any. */
   static void makeRoom(Step step, Submission next) {
     RunLimits limits = next.spec().limits();
-    Optional<RunGroup> group = step.state.lines().group(next);
-    if (limits.whenFull() != WhenFull.REPLACE || group.isEmpty()) {
+
+    if (limits.whenFull() != WhenFull.REPLACE || step.state.jobs().isPaused(next.spec().name())) {
       return;
     }
+
     List<RunId> others =
-        group.get().all().stream()
-            .map(RunId::new)
-            .filter(run -> !step.state.run(run).orElseThrow().stop().requested())
-            .toList();
+        rivals(step.state, next).filter(run -> !run.stop().requested()).map(Run::id).toList();
     String why = "replaced by " + new RunId(step.state.nextRun());
     others.stream()
         .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))

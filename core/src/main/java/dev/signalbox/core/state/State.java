@@ -324,7 +324,7 @@ public final class State {
       if (after.submission().cause() == Cause.SCHEDULE) {
         plans.ended(after.spec().name());
       }
-      if (after.state() == RunState.SUCCEEDED && after.submission().origin().version() > 0) {
+      if (after.state() == RunState.SUCCEEDED && after.submission().origin().countsForJob()) {
         Times.parse(after.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
             .ifPresent(tickMs -> plans.done(after.spec().name(), tickMs));
       }

@@ -8,6 +8,7 @@ import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
 import dev.signalbox.core.job.Schedule;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -178,5 +179,17 @@ class JobLimitsTest {
     assertThat(story.state.runs()).hasSize(1);
     assertThat(story.state.plans().delay("job", story.state.clockMs()).skippedMs())
         .isEqualTo(first + 2_000);
+  }
+
+  @Test
+  void runsOfABackfillAreNotReplacedAndLetNoneBeRefused() {
+    for (WhenFull whenFull : List.of(WhenFull.REFUSE, WhenFull.REPLACE)) {
+      JobSpec job = job(1, whenFull);
+      RunId past =
+          story.submit(
+              new Submission(job, Map.of("who", whenFull.name()), 0, 0, Cause.BACKFILL, ""));
+      RunId present = story.submit(of(job, whenFull.name()));
+      assertThat(story.state.runs()).containsKeys(past.value(), present.value());
+    }
   }
 }

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,5 +84,14 @@ class RerunTest {
     RunId run = story.submit(Story.task("a"));
     story.attempt(run, 0, AttemptState.SUCCEEDED);
     assertThat(Rerun.unfinished(story.run(run))).isEmpty();
+  }
+
+  @Test
+  void chosenTasksCompleteARunOnlyIfNothingElseWasLeftUndone() {
+    RunId id = story.submit(Story.task("a"), Story.task("b", "a"));
+    story.attempt(id, 0, AttemptState.FAILED);
+    Run run = story.run(id);
+    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), false))).isFalse();
+    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), true))).isTrue();
   }
 }

@@ -57,7 +57,7 @@ public final class RunMessages {
     }
     RunId retried = run.submission().origin().retried();
     if (retried != null) {
-      message.setRetryOf(retried.toString());
+      message.setRetryOf(retried.toString()).setRetryNote(run.submission().origin().note());
     }
     if (run.startedMs() > 0) {
       message.setStartTime(time(run.startedMs()));

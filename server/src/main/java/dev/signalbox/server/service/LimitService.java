@@ -52,6 +52,15 @@ public final class LimitService {
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       throw refused("the queue \"default\" is everybody's and stays; it can have another limit");
     }
+    replica.catchUp(RunLookup.CATCH_UP_MAX);
+    for (KeptJob job : replica.jobs().all()) {
+      if (job.spec().queue().equals(name)) {
+        throw new ServiceException(
+            ServiceException.Kind.CONFLICT,
+            "SB-QUEUE-409",
+            "job " + job.name() + " runs in queue " + name + "; give it another queue first");
+      }
+    }
     change(new Command.SetQueue(name, 0));
     return Queue.newBuilder().setName(name).build();
   }

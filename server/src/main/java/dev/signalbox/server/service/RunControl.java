@@ -83,17 +83,23 @@ public final class RunControl {
                   "state: " + SpecCheck.quote(request.getState()) + " is not SKIPPED or SUCCEEDED");
         };
     RunReference reference = references.apply(request.getRun());
-    String author = request.getAuthor().isBlank() ? "a client" : request.getAuthor();
-    String why = request.getReason().isBlank() ? "" : ": " + request.getReason();
+
     Command mark =
         new Command.MarkTask(
             reference.run(),
             Bounds.cut(request.getTask(), Bounds.NAME_CHARS_MAX),
             state,
-            "marked by " + Bounds.cut(author, Bounds.NAME_CHARS_MAX) + why);
+            "marked " + by(request.getAuthor(), request.getReason()));
     return replica
         .changeJobs(mark)
         .thenApplyAsync(decision -> marked(reference, decision), blocking);
+  }
+
+  /** Who decided something, and why, as a run keeps it. */
+  static String by(String author, String reason) {
+    return "by "
+        + (author.isBlank() ? "a client" : Bounds.cut(author, Bounds.NAME_CHARS_MAX))
+        + (reason.isBlank() ? "" : ": " + reason);
   }
 
   private dev.signalbox.api.v1.Run marked(RunReference reference, Decision decision) {

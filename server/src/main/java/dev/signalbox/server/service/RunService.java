@@ -191,8 +191,8 @@ public final class RunService {
 
   private Submission submission(RunRequest request) {
     if (!request.getRetry().isEmpty()) {
-      Run before = jobs.withAssets(found(request.getRetry()));
-      return SpecConversion.submission(request, before, rules);
+      Retries retry = new Retries(request, run -> jobs.withAssets(found(run)));
+      return retry.submission(replica.jobs(), rules);
     }
     return request.getJob().isEmpty()
         ? SpecConversion.submission(request, rules)

@@ -22,8 +22,6 @@ import dev.signalbox.core.job.SpecCheck.Problem;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.Rerun;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -34,7 +32,6 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Reads what a client asks for into the model, or says everything that is wrong with it. Lives for
@@ -76,7 +73,7 @@ final class SpecConversion {
   }
 
   /** A run by hand for a time of the schedule is about the same data as the schedule's own. */
-  private static RunRequest withWindow(RunRequest request, KeptJob job) {
+  static RunRequest withWindow(RunRequest request, KeptJob job) {
     String tick = request.getParamsOrDefault("tick", "");
     if (tick.isEmpty() || job.schedule().isNone()) {
       return request;
@@ -94,42 +91,16 @@ final class SpecConversion {
   }
 
   /**
-   * Reads a request to do an ended run's work again.
+   * Reads the rest of a request for which {@link Retries} has found the job.
    *
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
-  static Submission submission(RunRequest request, Run before, SubmissionRules rules) {
+  static Submission retry(
+      RunRequest request, dev.signalbox.core.job.JobSpec job, int priority, SubmissionRules rules) {
     SpecConversion conversion = new SpecConversion(rules);
-    String id = before.id().toString();
-    if (request.hasSpec() || request.hasDocument() || !request.getJob().isEmpty()) {
-      conversion.problem("retry", "run " + id + " says what to do: leave the rest out");
-    }
-    if (!before.state().terminal()) {
-      conversion.problem("retry", "run " + id + " has not ended: wait for it, or cancel it first");
-    }
-    if (before.spec().tasks().stream().anyMatch(task -> task.input())) {
-      conversion.problem("retry", "run " + id + " had an input, of which nothing is kept");
-    }
-    conversion.stopAtProblems();
-    Optional<dev.signalbox.core.job.JobSpec> job =
-        request.getUnfinished()
-            ? Rerun.unfinished(before)
-            : Optional.of(before.submission().spec());
-    if (job.isEmpty()) {
-      conversion.problem("unfinished", "all that run " + id + " had to do has succeeded");
-      conversion.stopAtProblems();
-    }
-    RunRequest.Builder again = request.toBuilder().clearParams();
-    again.putAllParams(Parameters.withoutVariables(before.submission().params()));
-    again.putAllParams(Rerun.handedOn(before, job.orElseThrow()));
-    again.putAllParams(request.getParamsMap());
-    Parameters.problem(before.spec(), again.getParamsMap())
-        .ifPresent(problem -> conversion.problem("params", problem));
-    int priority = request.hasPriority() ? request.getPriority() : before.submission().priority();
-    conversion.priority(priority);
-    return conversion
-        .checked(conversion.submission(again.build(), job.orElseThrow(), priority, Cause.RETRY))
-        .asRetryOf(before);
+    int wanted = request.hasPriority() ? request.getPriority() : priority;
+    conversion.priority(wanted);
+    return conversion.checked(conversion.submission(request, job, wanted, Cause.RETRY));
   }
 
   private Submission ofDocument(RunRequest request) {

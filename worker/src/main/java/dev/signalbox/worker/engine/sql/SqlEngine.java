@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.sql;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -90,7 +92,9 @@ public final class SqlEngine extends KeeperEngine {
     Map<String, String> connection = child.sources().connection(sql.datasource());
     ResourceLimits limits = order.task().limits();
     boolean serial =
-        limits.equals(ResourceLimits.NONE) && order.task().env().isEmpty() && !order.task().input();
+        limits.equals(ResourceLimits.NONE)
+            && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
+            && !order.task().input();
     SqlOrder wanted =
         new SqlOrder(
             sql,

@@ -1,0 +1,37 @@
+package dev.signalbox.cli.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox skip}: short for marking a task as skipped. */
+@Command(
+    name = "skip",
+    sortOptions = false,
+    customSynopsis = "signalbox skip [OPTIONS] RUN|FILTERS TASK",
+    description = {"Skips a task that has not begun, and what needs it.", ""},
+    footer = {"", "Examples:", "  signalbox skip r42 report --reason \"a holiday\""})
+final class SkipCommand implements Callable<Integer> {
+  private final ProcessContext context;
+
+  @Parameters(
+      arity = "1..2",
+      hideParamSyntax = true,
+      paramLabel = "RUN TASK",
+      description = "RUN is an id or token, or a job's name: its latest run.")
+  private List<String> words = new ArrayList<>();
+
+  @Mixin private MarkOptions options = new MarkOptions();
+
+  SkipCommand(ProcessContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    return options.mark(context, words, "skipped");
+  }
+}

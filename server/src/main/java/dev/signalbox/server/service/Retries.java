@@ -1,0 +1,189 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.api.v1.RetryOptions;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.KeptJob;
+import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.job.Parameters;
+import dev.signalbox.core.job.SpecCheck;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Origin.Scope;
+import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.ServiceException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Reads a request to do an ended run's work again. Lives for one request. */
+final class Retries {
+  private final RunRequest request;
+  private final RetryOptions options;
+  private final Function<String, Run> runs;
+  private final Run before;
+
+  /**
+   * @param runs finds a run with its assets, or refuses
+   */
+  Retries(RunRequest request, Function<String, Run> runs) {
+    this.request = request;
+    this.options = request.getRetryOptions();
+    this.runs = runs;
+    this.before = runs.apply(request.getRetry());
+  }
+
+  /**
+   * What the new run is made of.
+   *
+   * @throws ServiceException SB-SPEC-400 with what is wrong
+   */
+  Submission submission(KeptJobs jobs, SubmissionRules rules) {
+    check();
+    int version = before.submission().origin().version();
+    Optional<KeptJob> kept = version > 0 ? jobs.get(before.spec().name()) : Optional.empty();
+    JobSpec job = isWhole() ? whole() : request.getUnfinished() ? unfinished() : chosen();
+
+    Map<String, String> params =
+        new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
+    if (isWhole()) {
+      params.keySet().removeIf(Parameters::isOfTask);
+    } else {
+      params.putAll(Rerun.handedOn(before, job));
+    }
+    params.putAll(
+        kept.map(now -> SpecConversion.withWindow(request, now)).orElse(request).getParamsMap());
+    Parameters.problem(isWhole() ? job : before.spec(), params)
+        .ifPresent(
+            problem -> {
+              throw refused("params", problem);
+            });
+
+    // Limits are about what runs beside it now.
+    JobSpec limited = kept.map(now -> job.withLimits(now.spec().limits())).orElse(job);
+    RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
+    return SpecConversion.retry(again, limited, before.submission().priority(), rules)
+        .withOrigin(new Origin(version, before.id(), 0, scope(job), note()));
+  }
+
+  private void check() {
+    String run = "run " + before.id();
+    if (request.hasSpec() || request.hasDocument() || !request.getJob().isEmpty()) {
+      throw refused("retry", run + " says what to do: leave the rest out");
+    }
+    if (!before.state().terminal()) {
+      throw refused("retry", run + " has not ended: wait for it, or cancel it first");
+    }
+    if (before.spec().tasks().stream().anyMatch(TaskSpec::input)) {
+      throw refused("retry", run + " had an input, of which nothing is kept");
+    }
+    if (request.getUnfinished() && options.getTasksCount() > 0) {
+      throw refused("tasks", "ask for these or for all that failed, not for both");
+    }
+    if (options.getDownstream() && options.getTasksCount() == 0) {
+      throw refused("downstream", "say of which task");
+    }
+    if (options.getDoneCount() > 0 && !request.getUnfinished()) {
+      throw refused("done", "it goes with a retry of what failed");
+    }
+  }
+
+  private boolean isWhole() {
+    return !request.getUnfinished() && options.getTasksCount() == 0;
+  }
+
+  /** All tasks, also if the run itself did only some of an earlier one's. */
+  private JobSpec whole() {
+    Submission first = before.submission();
+    while (first.origin().scope() != Scope.WHOLE) {
+      first = runs.apply(String.valueOf(first.origin().retried())).submission();
+    }
+    return before.submission().spec().withTasks(first.spec().tasks());
+  }
+
+  private JobSpec unfinished() {
+    requireKnown("done", options.getDoneList(), before.spec());
+    JobSpec job =
+        Rerun.unfinished(before, options.getDoneList())
+            .orElseThrow(
+                () ->
+                    refused(
+                        "unfinished", "all that run " + before.id() + " had to do has succeeded"));
+    for (String done : options.getDoneList()) {
+      if (job.indexOf(done) >= 0) {
+        throw refused("done", done + " follows on tasks that run again: name those, too");
+      }
+    }
+    if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
+      throw refused(
+          "params",
+          "some of the tasks were made with the old values: retry the whole run, or name tasks");
+    }
+    return job;
+  }
+
+  private JobSpec chosen() {
+    JobSpec submitted = before.submission().spec();
+    if (hasMadeTasks(submitted)) {
+      throw refused(
+          "tasks", "run " + before.id() + " did only a rest: name the run that it retried");
+    }
+    requireKnown("tasks", options.getTasksList(), submitted);
+    return Rerun.only(before, options.getTasksList(), options.getDownstream());
+  }
+
+  private static boolean hasMadeTasks(JobSpec job) {
+    return job.tasks().stream().anyMatch(TaskSpec::standsForOthers);
+  }
+
+  private void requireKnown(String path, List<String> names, JobSpec job) {
+    for (String name : names) {
+      if (job.indexOf(name) < 0 && Rerun.named(job, List.of(name)).isEmpty()) {
+        List<String> known = job.tasks().stream().map(TaskSpec::name).toList();
+        throw refused(
+            path,
+            before.spec().indexOf(name) >= 0
+                ? name + " was made while the job ran: name the task that it was made of"
+                : "run "
+                    + before.id()
+                    + " has no task "
+                    + SpecCheck.quote(name)
+                    + Nearest.sentence(name, known));
+      }
+    }
+  }
+
+  private Scope scope(JobSpec job) {
+    if (isWhole()) {
+      return Scope.WHOLE;
+    }
+    boolean completes = request.getUnfinished() || Rerun.completes(before, job);
+    return completes && before.submission().origin().scope() != Scope.PART
+        ? Scope.REST
+        : Scope.PART;
+  }
+
+  private String note() {
+    StringBuilder note = new StringBuilder();
+    if (!isWhole()) {
+      note.append(request.getUnfinished() ? "(what failed" : "(")
+          .append(String.join(", ", options.getTasksList()))
+          .append(options.getDownstream() ? " and what follows" : "")
+          .append(options.getDoneCount() > 0 ? "; done by hand: " : "")
+          .append(String.join(", ", options.getDoneList()))
+          .append(") ");
+    }
+    return Bounds.message(note + RunControl.by(options.getAuthor(), options.getReason()));
+  }
+
+  private static ServiceException refused(String path, String why) {
+    return Refusals.badSpec(List.of(new SpecCheck.Problem(path, why)));
+  }
+}
