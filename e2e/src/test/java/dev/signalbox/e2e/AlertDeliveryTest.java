@@ -50,7 +50,7 @@ class AlertDeliveryTest {
 
   private void take(HttpExchange exchange) throws IOException {
     try (exchange) {
-      int status = answer;
+      int status = exchange.getRequestHeaders().containsKey("Upgrade") ? 400 : answer;
       messages.add(
           new Message(
               exchange.getRequestHeaders().getFirst("Signalbox-Message"),

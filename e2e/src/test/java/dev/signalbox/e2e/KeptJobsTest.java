@@ -201,6 +201,6 @@ class KeptJobsTest {
     keep("w", job + "concurrency: {at-most: 1, when-full: refuse}\nruns-on: nobody\n");
     shell("signalbox submit w -p tick=2090-03-10T03:00:00Z");
     assertThat(shell("signalbox retry r1").output()).contains("SB-RUN-409");
-    assertThat(shell("signalbox skip --name w main").output()).contains("r3/main is skipped");
+    assertThat(shell("signalbox skip --name w w").output()).contains("r3/w is skipped");
   }
 }

@@ -73,7 +73,13 @@ final class OptimusSchedule {
       if (!after.isEmpty()) {
         job.put("after", after);
       }
-    } else if (!rule.isEmpty()) {
+    } else if (rule.isEmpty()) {
+      if (!spec.map("task").map("window").text("size").isEmpty()) {
+        schedule.note(
+            "interval",
+            "without one it has no window: give -p window_start=… -p window_end=… to each run");
+      }
+    } else {
       schedule.note(
           isRule(rule) ? "end_date" : "interval",
           isRule(rule) ? end + " is over, so that it only runs by hand" : rule + " " + NO_RULE);

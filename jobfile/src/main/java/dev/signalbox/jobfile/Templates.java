@@ -39,7 +39,6 @@ final class Templates {
   /** Pieces of text and of program, each time that they are gone through. */
   private static final int STEPS_MAX = 20_000;
 
-  private static final int LOOP_MAX = 1_000;
   private static final int DEPTH_MAX = 10;
 
   /** They need libraries that are not here. */
@@ -49,6 +48,7 @@ final class Templates {
 
   private final Map<String, byte[]> files;
   private final Jinjava jinjava;
+  private final StrictResolver resolver = new StrictResolver();
   private int steps;
 
   /**
@@ -68,14 +68,15 @@ final class Templates {
                 .withValidationMode(syntaxOnly)
                 .withNestedInterpretationEnabled(false)
                 .withKeepTrailingNewline(true)
-                .withTrimBlocks(true)
-                .withLstripBlocks(true)
+                .withElResolver(resolver)
                 .withDisabled(Map.of(Library.FILTER, WITHOUT))
                 .withMaxOutputSize(Assets.BYTES_MAX)
                 .withMaxStringLength(Assets.BYTES_MAX)
-                .withMaxListSize(LOOP_MAX)
-                .withMaxMapSize(LOOP_MAX)
-                .withRangeLimit(LOOP_MAX)
+                .withMaxListSize(STEPS_MAX)
+                .withMaxMapSize(STEPS_MAX)
+
+                // A range ends here without a word, so one of the other limits has to come first.
+                .withRangeLimit(STEPS_MAX + 1)
                 .withMaxRenderDepth(DEPTH_MAX)
                 .withDateTimeProvider(() -> nowMs)
                 .withRandomNumberGeneratorStrategy(RandomNumberGeneratorStrategy.CONSTANT_ZERO)
@@ -84,6 +85,7 @@ final class Templates {
                         .withNodePreProcessor((node, interpreter) -> step())
                         .build())
                 .build());
+    jinjava.getGlobalContext().setDynamicVariableResolver(resolver::withoutValue);
     jinjava.setResourceLocator(
         (name, charset, interpreter) -> {
           byte[] file = files.get(name);
@@ -114,6 +116,7 @@ final class Templates {
   /** The file that is made of one of the templates. */
   String render(String name, Map<String, Object> facts) throws TemplateException {
     steps = 0;
+    resolver.missing().clear();
     RenderResult result = jinjava.renderForResult(text(name), facts);
     for (TemplateError error : result.getErrors()) {
       boolean syntax =
@@ -124,7 +127,23 @@ final class Templates {
         throw new TemplateException(name, error.getLineno(), why);
       }
     }
+    if (!jinjava.getGlobalConfig().isValidationMode()) {
+      refuseMissing(name);
+    }
     return result.getOutput();
+  }
+
+  private void refuseMissing(String template) throws TemplateException {
+    for (Map.Entry<String, Integer> missing : resolver.missing().entrySet()) {
+      String name = missing.getKey();
+      // Any of the files may have been included.
+      if (files.values().stream()
+          .noneMatch(
+              file -> StrictResolver.isOptional(name, new String(file, StandardCharsets.UTF_8)))) {
+        throw new TemplateException(
+            template, missing.getValue(), Problems.quote(name) + " has no value");
+      }
+    }
   }
 
   private static String told(TemplateError error) {

@@ -293,13 +293,7 @@ class JobFileTest {
         .isEqualTo(new Action.Command(List.of("load", "so uth.csv")));
     assertThat(bad("tasks: {a: {for-each: [], script: x}, b: {for-each: [1], sql: select 1}}"))
         .hasSize(1);
-    assertThat(
-            bad(
-                "tasks: {a: {for-each: [1], at-most: 1, script: x},"
-                    + " b: {needs: a, command: ['${tasks.a.rows}']}}"))
-        .singleElement()
-        .asString()
-        .contains("is of several tasks");
+
     assertThat(good("tasks: {a: {for-each: [2, x y], script: x}, a.1: {script: x}}").tasks())
         .extracting(TaskSpec::name)
         .containsExactly("a.2", "a.3", "a.1");

@@ -6,12 +6,14 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskFiles;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,12 @@ class RunAssetsTest {
         "{{ tick }} {{ window.start }} # 2026-02-01T03:00:00Z 2026-01-31T00:00:00Z",
         "{% for part in params.day.split('-') %}{{ part }};{% endfor %} # 2026;01;31;",
         "{{ params.shop | default('all') }} # all",
+        "FROM t {% if true %}WHERE{% endif %} # FROM t WHERE",
+        "{{ 'ab.cd'.split('.')[1] }} # cd",
+        "{{ range(1440) | length }} # 1440",
+        "{% if params.shop is defined %}a{% else %}b{% endif %} # b",
+        "{% macro m(a, b=false) %}{{ a }}{% if b %}!{% endif %}{% endmacro %}{{ m(a=1) }} # 1",
+        "{% for k, v in {'a': True}.items() %}{{ k }}{{ loop.index }}{% endfor %} # a1",
         "{% include 'lib/part.sql' %} # of 2026-01-31",
       })
   void aTemplateKnowsWhatTheRunIsAbout(String template, String file) {
@@ -77,6 +85,9 @@ class RunAssetsTest {
       delimiter = '#',
       value = {
         "{{ params.dya }} # q.j2:2: \"params.dya\" has no value",
+        "{% if params.dya == 'x' %}{% endif %} # q.j2:2: \"dya\" has no value",
+        "{{ 'a' ~ parms.day }} # q.j2:2: \"parms\" has no value",
+        "{% for a in range(50000) %}x{% endfor %} # 20000",
         "{{ secrets.db }} # q.j2:2: \"secrets.db\" has no value",
         "{{ tasks.a.rows }} # q.j2:2: \"tasks.a.rows\" has no value",
         "{% include '/etc/passwd' %} # there is no asset /etc/passwd",
@@ -121,5 +132,27 @@ class RunAssetsTest {
   void whatOnlyARunKnowsIsNoSlip() {
     String good = "{{ params.n | int + 1 }}{% for x in vars.l.split(',') %}{{ x }}{% endfor %}";
     assertThat(Templates.problem("q.j2", bytes(good))).isEmpty();
+  }
+
+  @Test
+  void aLineEndAfterATagStays() {
+    assertThat(rendered("-- {% if true %}a{% endif %}\nWHERE")).isEqualTo("-- a\nWHERE");
+  }
+
+  @Test
+  void aRunGetsTheVariablesThatAnyOfItsFilesNameIfTheyAreSet() {
+    Assets assets =
+        Assets.of(
+            Map.of(
+                "s.sh",
+                bytes("echo $SIGNALBOX_VAR_a"),
+                "part.sql",
+                bytes("{{ vars['b'] }}"),
+                "q.j2",
+                bytes("{{ vars.unset | default('x') }}")));
+    JobSpec job = JobSpec.of("j", TaskSpec.of("t", new Action.Script("true"))).withAssets(assets);
+    Variables found =
+        Variables.of(job, Map.of(), name -> Optional.of(name).filter(n -> !n.equals("unset")));
+    assertThat(found.values()).containsOnlyKeys("vars.a", "vars.b");
   }
 }

@@ -23,4 +23,9 @@ record Telling(Node node) implements AlertSender.Replica {
   public CompletionStage<Decision> report(Command command) {
     return node.report(command);
   }
+
+  @Override
+  public boolean alone() {
+    return node.alone();
+  }
 }

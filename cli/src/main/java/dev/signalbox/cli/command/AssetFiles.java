@@ -6,7 +6,9 @@ import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -90,8 +92,10 @@ final class AssetFiles implements AssetSource {
   }
 
   private static List<Path> below(Path place) throws IOException {
-    try (Stream<Path> all = Files.walk(place)) {
+    try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
       return all.filter(Files::isRegularFile).limit(Assets.COUNT_MAX + 1L).toList();
+    } catch (UncheckedIOException e) {
+      throw new IOException("it cannot be read: " + e.getCause(), e);
     }
   }
 

@@ -182,6 +182,7 @@ final class SecretCommand implements Runnable {
                 + " elsewhere; use standard input or --from-file");
       }
       char[] typed = console.get().readPassword("Value of %s (not shown): ", name);
+      refuseMoreLines();
       return typed == null ? "" : new String(typed);
     }
     try {
@@ -189,6 +190,23 @@ final class SecretCommand implements Runnable {
     } catch (IOException e) {
       throw unreadable("standard input", e);
     }
+  }
+
+  /** The rest of what was pasted is dropped, for the shell would run it. */
+  private void refuseMoreLines() {
+    InputStream in = context.input();
+    try {
+      if (in.available() == 0) {
+        return;
+      }
+      while (in.available() > 0) {
+        in.readNBytes(in.available());
+      }
+    } catch (IOException e) {
+      throw unreadable("standard input", e);
+    }
+    throw CliException.usage(
+        "SB-CLI-402: the value has several lines, and nothing was set; use --from-file");
   }
 
   private String read(Path file) {

@@ -94,7 +94,7 @@ public final class Assets {
     return Collections.unmodifiableSortedMap(files);
   }
 
-  /** The variables that its templates refer to. */
+  /** The variables that its files refer to. */
   Set<String> variables() {
     Set<String> known = variables;
     if (known == null) {
@@ -102,11 +102,8 @@ public final class Assets {
       if (isWhole()) {
         files()
             .forEach(
-                (name, bytes) -> {
-                  if (name.endsWith(TEMPLATE)) {
-                    Variables.inTemplate(new String(bytes, StandardCharsets.UTF_8), names);
-                  }
-                });
+                (name, bytes) ->
+                    Variables.inFile(new String(bytes, StandardCharsets.UTF_8), names));
       }
       known = Collections.unmodifiableSet(names);
       variables = known;

@@ -32,7 +32,8 @@ public record Variables(Map<String, String> values, String problem) {
   private static final Pattern IN_SQL = Pattern.compile("['\"`.]vars\\." + NAME + "['\"`]");
 
   private static final Pattern OF_TEMPLATE = Pattern.compile("(?s)\\{[{%].*?[%}]\\}");
-  private static final Pattern IN_TEMPLATE = Pattern.compile("(?<![A-Za-z0-9_.])vars\\." + NAME);
+  private static final Pattern IN_TEMPLATE =
+      Pattern.compile("(?<![A-Za-z0-9_.])vars(?:\\.|\\[['\"])" + NAME);
 
   public Variables {
     values = Bounds.copy(values);
@@ -55,6 +56,10 @@ public record Variables(Map<String, String> values, String problem) {
     for (String name : names) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
       Optional<String> value = kept.apply(fullName);
+      if (value.isEmpty() && !namedByTasks(job).contains(name)) {
+        // A file may have a default for it, and a template that has none says so.
+        continue;
+      }
       if (value.isEmpty()) {
         return new Variables(Map.of(), "SB-VARIABLE-404: " + missing(fullName));
       }
@@ -83,8 +88,14 @@ public record Variables(Map<String, String> values, String problem) {
         + " VALUE";
   }
 
-  /** The names of all that the job's tasks refer to, without the namespace. */
+  /** The names of all that the job's tasks and files refer to, without the namespace. */
   public static Set<String> named(JobSpec job) {
+    Set<String> names = namedByTasks(job);
+    names.addAll(job.assets().variables());
+    return names;
+  }
+
+  private static Set<String> namedByTasks(JobSpec job) {
     Set<String> names = new TreeSet<>();
     for (TaskSpec task : job.tasks()) {
       // A job within this one has had its own.
@@ -92,17 +103,17 @@ public record Variables(Map<String, String> values, String problem) {
         named(task, names);
       }
     }
-    names.addAll(job.assets().variables());
     return names;
   }
 
-  /** Those that a template refers to, where it is no plain text. */
-  static void inTemplate(String text, Set<String> names) {
-    if (text.contains("vars.")) {
+  /** Those that a file refers to, as a script or as a template. */
+  static void inFile(String text, Set<String> names) {
+    find(ENVIRONMENT, IN_SCRIPT, text, names);
+    if (text.contains("vars")) {
       OF_TEMPLATE
           .matcher(text)
           .results()
-          .forEach(part -> find("vars.", IN_TEMPLATE, part.group(), names));
+          .forEach(part -> find("vars", IN_TEMPLATE, part.group(), names));
     }
   }
 

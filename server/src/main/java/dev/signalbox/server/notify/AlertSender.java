@@ -28,6 +28,9 @@ public final class AlertSender {
   public interface Replica {
     boolean leads();
 
+    /** Whether no other server belongs to the cluster. */
+    boolean alone();
+
     Alerts alerts();
 
     CompletionStage<Decision> report(Command command);
@@ -65,14 +68,16 @@ public final class AlertSender {
       return;
     }
     Alerts alerts = replica.alerts();
-    if (!alerts.channels().equals(channels) && !configuring) {
+    // One that has joined without a configuration must not erase what the others owe.
+    boolean decides = !channels.isEmpty() || replica.alone();
+    if (decides && !alerts.channels().equals(channels) && !configuring) {
       configuring = true;
       replica
           .report(new Command.ConfigureAlerts(channels))
           .whenComplete((decision, failure) -> configuring = false);
     }
     for (Outbox box : alerts.outboxes()) {
-      if (receivers.names().contains(box.channel().name()) && !box.owed().isEmpty()) {
+      if (!box.owed().isEmpty()) {
         sendIfDue(box);
       }
     }

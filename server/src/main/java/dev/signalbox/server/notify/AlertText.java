@@ -41,18 +41,17 @@ final class AlertText {
     return channel + "-" + digest.number();
   }
 
-  /** For people: how much of what, then the first ones and what to type. */
+  /** For people: the first ones in the order of time, with what to type, and how many more. */
   private static String text(Digest digest) {
     List<String> lines = new ArrayList<>();
-    for (AlertEvent event : AlertEvent.values()) {
-      List<Incident> first = digest.incidents().stream().filter(i -> i.event() == event).toList();
-      for (Incident incident : first) {
-        lines.add(line(incident));
-        if (incident.event() == AlertEvent.FAILURE) {
-          lines.add("  signalbox logs " + new RunId(incident.run()));
-        }
+    for (Incident incident : digest.incidents()) {
+      lines.add(line(incident));
+      if (incident.event() == AlertEvent.FAILURE) {
+        lines.add("  signalbox logs " + new RunId(incident.run()));
       }
-      int more = digest.count(event) - first.size();
+    }
+    for (AlertEvent event : AlertEvent.values()) {
+      int more = digest.count(event) - Digest.OF_A_KIND_MAX;
       if (more > 0) {
         lines.add("and " + more + " more " + words(event));
       }

@@ -69,6 +69,9 @@ public final class Receivers {
 
   /** Waits for the answer, ten seconds at most. */
   Answer send(String channel, Digest digest) throws InterruptedException {
+    if (!configs.containsKey(channel)) {
+      return new Answer(false, "the server that leads has no such channel in its configuration");
+    }
     return send(config(channel), AlertText.message(channel, digest));
   }
 
@@ -181,7 +184,12 @@ public final class Receivers {
   private synchronized HttpClient client() {
     HttpClient made = http;
     if (made == null) {
-      made = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
+      // Asked to upgrade to HTTP/2, some servers drop the body and answer 200.
+      made =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(PATIENCE)
+              .build();
       http = made;
     }
     return made;

@@ -154,6 +154,11 @@ public final class Node implements ReplicatedState {
     return loop.leadingNow();
   }
 
+  /** Whether there is no other member. */
+  public boolean alone() {
+    return log.group().members().all().count() <= 1;
+  }
+
   /** The last entry that is applied here. */
   public long index() {
     return loop.state().index();
