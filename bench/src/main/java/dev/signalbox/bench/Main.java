@@ -67,6 +67,7 @@ public final class Main {
     all.put("submit_batch", Submissions::batch);
     all.put("runs_true", Runs::trues);
     all.put("submit_to_start", Runs::submitToStart);
+    all.put("first_runs", Runs::first);
     all.put("status_polls", Polls::polls);
     all.put("ready", Starts::ready);
     all.put("memory_idle", Memory::idle);

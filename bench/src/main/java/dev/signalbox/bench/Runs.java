@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunManyResponse;
+import dev.signalbox.api.v1.RunRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ final class Runs {
 
   private static final int FLAT_COUNT = 2_000;
   private static final int BATCH = 500;
+  private static final String XARGS = "xargs -P2 spawning true";
 
   private Runs() {}
 
@@ -35,10 +37,9 @@ final class Runs {
       double rate = endToEnd(server, COUNT);
       double spawns = Math.max(spawnsBefore, xargs(COUNT));
       double fetched = fetchedEach(server, COUNT);
-      String limit = "xargs -P2 spawning true";
       return List.of(
-          new Figure("runs_true", rate, "runs/s", spawns, limit, ">= 50 %", rate >= 0.5 * spawns),
-          new Figure("runs_true_fetched", fetched, "runs/s", spawns, limit, "none", true));
+          new Figure("runs_true", rate, "runs/s", spawns, XARGS, ">= 50 %", rate >= 0.5 * spawns),
+          new Figure("runs_true_fetched", fetched, "runs/s", spawns, XARGS, "none", true));
     }
   }
 
@@ -118,6 +119,34 @@ final class Runs {
     }
   }
 
+  /** What a server's first users get, from the moment at which it is ready. */
+  static List<Figure> first() throws Exception {
+    // This client is not what is measured: it warms up on another server.
+    try (BenchServer other = BenchServer.start(BenchServer.newDataDir())) {
+      oneByOne(other, 500);
+    }
+    double[] ms;
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
+      ms = latenciesMs(server, 100);
+    }
+    double rate;
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
+      rate = oneByOne(server, 500);
+    }
+    return List.of(
+        started("first_100_to_start_p50", ms, 0.5, directMs(100), 4.8),
+        new Figure("first_500_runs", rate, "runs/s", xargs(500), XARGS, ">= 250", rate >= 250));
+  }
+
+  /** Eight callers submit single runs; runs a second, until the last one has ended. */
+  private static double oneByOne(BenchServer server, int count) throws Exception {
+    RunRequest request = BenchServer.command("default", "true");
+    long beganNs = System.nanoTime();
+    Load.calls(8, count - 1, () -> server.async().run(request));
+    server.fetchAll(server.blocking().run(request).getToken());
+    return count / ((System.nanoTime() - beganNs) / 1e9);
+  }
+
   private static Figure started(
       String name, double[] ms, double part, double[] direct, double aimMs) {
     double value = ms[(int) (ms.length * part)];
@@ -127,7 +156,7 @@ final class Runs {
         "ms",
         direct[(int) (direct.length * part)],
         "a child of this JVM, from before its start",
-        Double.isNaN(aimMs) ? "none" : "<= " + (int) aimMs + " ms",
+        Double.isNaN(aimMs) ? "none" : "<= " + aimMs + " ms",
         Double.isNaN(aimMs) || value <= aimMs);
   }
 
