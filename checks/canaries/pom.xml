@@ -5,14 +5,13 @@
   <parent><groupId>dev.signalbox</groupId><artifactId>signalbox</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>signalbox-canaries</artifactId>
   <name>Signalbox canaries: code that the compile must refuse</name>
-  <properties><canary>*</canary></properties>
+  <packaging>pom</packaging>
   <build>
-    <!-- One canary a compile, so that each proves by itself that the build would fail; a folder each, so that two can run at once. -->
-    <directory>${project.basedir}/target/${canary}</directory>
+    <!-- checks/run makes a module of each canary, with its name and with this parent. -->
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration><includes><include>**/package-info.java</include><include>**/${canary}.java</include></includes></configuration>
+        <configuration><includes><include>**/package-info.java</include><include>**/${project.artifactId}.java</include></includes></configuration>
       </plugin>
     </plugins>
   </build>
