@@ -114,16 +114,20 @@ final class ListCommand implements Callable<Integer> {
         left -= found.getRunsCount();
         next = found.getNextPageToken();
       } while (left > 0 && !next.isEmpty());
-    }
-    if (!target.json) {
-      terminal.printOut(
-          shown.isEmpty() ? "no runs\n" : new RunText(terminal, context.clock()).list(shown));
-    }
+if (!target.json) { print(shown, session.options()); }
+}
     if (!next.isEmpty()) {
       terminal.flush();
       terminal.printErr("more: --page-token " + next + ", or a greater --limit\n");
     }
     return ExitCode.SUCCEEDED;
+  }
+
+  private void print(List<Run> runs, String options) {
+    Terminal terminal = context.terminal();
+    RunText text = new RunText(terminal, context.clock());
+    terminal.printOut(runs.isEmpty() ? "no runs\n" : text.list(runs));
+    if (terminal.outIsTerminal()) { terminal.printOut(text.latestFailure(runs, options)); }
   }
 
   private ListRequest.Builder filters() {

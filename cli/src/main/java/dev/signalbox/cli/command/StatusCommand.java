@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
 import java.util.Iterator;
 import java.util.List;
@@ -64,8 +65,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /**
    * The command, when its line is of the plainest form; else the option parser must read it.
-   * Scripts poll with this command, and the parser costs a third of its time: its classes are in a
-   * format too old for the JDK's AOT cache.
+   * Scripts poll with this command, and the parser would add a seventh to its time.
    */
   static Optional<StatusCommand> plain(ProcessContext context, List<String> args) {
     if (args.isEmpty() || !args.getFirst().equals("status")) {
@@ -103,12 +103,10 @@ final class StatusCommand implements Callable<Integer> {
       if (wait) {
         found = ended(session, request, found);
       }
-      context
-          .terminal()
-          .printOut(
-              target.json
-                  ? ProtoJson.document(found) + "\n"
-                  : new RunText(context.terminal(), context.clock()).show(found));
+      Terminal terminal = context.terminal();
+RunText text = new RunText(terminal, context.clock());
+terminal.printOut(target.json ? ProtoJson.document(found) + "\n" : text.show(found));
+if (!target.json && terminal.outIsTerminal()) { terminal.printOut(text.nextSteps(found, session.options())); }
       return wait ? Outcomes.exitCode(found.getState()) : ExitCode.SUCCEEDED;
     }
   }

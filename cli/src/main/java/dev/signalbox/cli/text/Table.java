@@ -1,6 +1,7 @@
 package dev.signalbox.cli.text;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -26,6 +27,7 @@ public final class Table {
 
   private final List<String> heads;
   private final List<List<Cell>> rows = new ArrayList<>();
+  private final BitSet whole = new BitSet();
 
   public Table(List<String> heads) {
     this.heads = List.copyOf(heads);
@@ -34,6 +36,11 @@ public final class Table {
   /** Adds a row; cells beyond the heads are dropped, missing ones are empty. */
   public void add(List<Cell> row) {
     rows.add(List.copyOf(row));
+  }
+
+  /** The column with this head is never cut: a part of a time, say, tells nothing. */
+  public void keepWhole(String head) {
+    whole.set(heads.indexOf(head));
   }
 
   public int size() {
@@ -106,14 +113,14 @@ public final class Table {
   }
 
   /** Cuts the widest columns until all fit; returns how many columns can be shown. */
-  private static int fit(int[] widths, int width) {
+  private int fit(int[] widths, int width) {
     int shown = widths.length;
     while (total(widths, shown) > width) {
-      int widest = 0;
-      for (int i = 1; i < shown; i++) {
-        widest = widths[i] > widths[widest] ? i : widest;
-      }
-      if (widths[widest] > COLUMN_WIDTH_MIN) {
+      int widest = -1;
+for (int i = 0; i < shown; i++) {
+if (!whole.get(i) && (widest < 0 || widths[i] > widths[widest])) { widest = i; }
+}
+if (widest >= 0 && widths[widest] > COLUMN_WIDTH_MIN) {
         widths[widest]--;
       } else if (shown > 1) {
         shown--;

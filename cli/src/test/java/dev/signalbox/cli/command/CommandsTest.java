@@ -137,6 +137,18 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
+  void aNarrowTerminalShowsTheTimeTheWholeErrorAndWhatToTypeNext() {
+    String error = "task load: statement 1 failed at line 1, column 8: column custmer not found";
+    server.run(run("r2", "FAILED").setName("nightly-customer-report").setMessage(error).build());
+    server.run(run("r1", "SUCCEEDED").build());
+    String next = "see: signalbox logs r2; again: signalbox retry r2";
+    assertThat(sessions.runOnTerminal("list").out()).contains("2026-01-31 12:00:00", error, next);
+    assertThat(sessions.runOnTerminal("status", "r2").out()).contains(error, next);
+    assertThat(sessions.runOnTerminal("status", "r1").out()).doesNotContain("see:");
+    assertThat(sessions.run("list").out()).doesNotContain("see:");
+  }
+
+  @Test
   void listGoesThroughThePages() {
     for (int i = 1; i <= 5; i++) {
       server.run(run("r" + i, "SUCCEEDED").build());
