@@ -19,31 +19,18 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox event}: what happens elsewhere, and starts jobs. */
 @Command(
     name = "event",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {"Usage: signalbox event send EVENT [OPTIONS]", ""},
     description = {"Says that something has happened: kept jobs that wait for it start.", ""},
-    commandListHeading = "%nActions:%n",
     footer = {"", "Example:", "  signalbox event send file-arrived -p path=/data/orders.csv"})
-final class EventCommand implements Runnable {
+final class EventCommand extends CommandGroup {
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   EventCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   @Command(
       name = "send",

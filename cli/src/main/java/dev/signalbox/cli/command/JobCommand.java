@@ -35,8 +35,6 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox job}: the jobs that the cluster keeps. */
 @Command(
     name = "job",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {"Usage: signalbox job ACTION [OPTIONS] [ARGS]", ""},
     description = {
       "Keeps jobs under their names: each change is a version, with who made it and when.",
@@ -46,29 +44,18 @@ import picocli.CommandLine.Spec;
       "  signalbox run nightly -p day=2026-01-31",
       ""
     },
-    commandListHeading = "%nActions:%n",
     footer = {"", "Each action has --help with examples."})
-final class JobCommand implements Runnable {
+final class JobCommand extends CommandGroup {
   private static final String JOB = "The job's name.";
 
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   JobCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   // ---- changing ------------------------------------------------------------------------------
 

@@ -20,31 +20,18 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox namespace}: who gets how much where several want the same. */
 @Command(
     name = "namespace",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {"Usage: signalbox namespace set|list [NAME] [OPTIONS]", ""},
     description = {"Says how many turns each namespace has at workers and queues.", ""},
-    commandListHeading = "%nActions:%n",
     footer = {"", "Example:", "  signalbox namespace set team-a --weight 3"})
-final class NamespaceCommand implements Runnable {
+final class NamespaceCommand extends CommandGroup {
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   NamespaceCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   @Command(
       name = "set",

@@ -25,35 +25,22 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox queue}: lines in which only so many runs go on at a time. */
 @Command(
     name = "queue",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {"Usage: signalbox queue set|list|delete [NAME] [OPTIONS]", ""},
     description = {"Makes queues, in which only so many runs go on at a time.", ""},
-    commandListHeading = "%nActions:%n",
     footer = {
       "",
       "Make one, and name it in a job file with queue: etl, or with --queue etl:",
       "  signalbox queue set etl --concurrency 5"
     })
-final class QueueCommand implements Runnable {
+final class QueueCommand extends CommandGroup {
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   QueueCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   @Command(
       name = "set",

@@ -40,39 +40,26 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox secret}: what tasks are given that nobody else may see. */
 @Command(
     name = "secret",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {"Usage: signalbox secret set|list|delete [NAME] [OPTIONS]", ""},
     description = {
       "Keeps passwords and keys for tasks that name them. No command shows a value again.",
       ""
     },
-    commandListHeading = "%nActions:%n",
     footer = {
       "",
       "Set one, and name it in a job file with secrets: [db-password]. The task has it",
       "in $DB_PASSWORD:",
       "  signalbox secret set db-password"
     })
-final class SecretCommand implements Runnable {
+final class SecretCommand extends CommandGroup {
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   SecretCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   @Command(
       name = "set",

@@ -166,24 +166,12 @@ final class Session implements AutoCloseable {
 
   /** The same for a call about kept jobs, of which there may be thousands. */
   <T> T jobs(Function<JobServiceGrpc.JobServiceBlockingStub, T> call) {
-    return link.call(
-        patience(),
-        JOBS_TIME,
-        stub ->
-            call.apply(
-                JobServiceGrpc.newBlockingStub(stub.getChannel())
-                    .withDeadline(stub.getCallOptions().getDeadline())));
+    return of(JobServiceGrpc::newBlockingStub, call);
   }
 
   /** A call about backfills. It may be repeated, as each has an id. */
   <T> T backfills(Function<BackfillServiceGrpc.BackfillServiceBlockingStub, T> call) {
-    return link.call(
-        patience(),
-        JOBS_TIME,
-        stub ->
-            call.apply(
-                BackfillServiceGrpc.newBlockingStub(stub.getChannel())
-                    .withDeadline(stub.getCallOptions().getDeadline())));
+    return of(BackfillServiceGrpc::newBlockingStub, call);
   }
 
   /** A call of another service of the server. It may be repeated. */

@@ -27,42 +27,29 @@ import picocli.CommandLine.Spec;
 /** {@code signalbox variable}: what the jobs of a namespace have in common. */
 @Command(
     name = "variable",
-    sortOptions = false,
-    synopsisHeading = "",
     customSynopsis = {
       "Usage: signalbox variable set NAME VALUE [OPTIONS]",
       "       signalbox variable list|delete [NAME] [OPTIONS]",
       ""
     },
     description = {"Keeps values that all jobs of a namespace may use, as plain text.", ""},
-    commandListHeading = "%nActions:%n",
     footer = {
       "",
       "Set one, and write $${vars.bucket} in a job file where it is to stand:",
       "  signalbox variable set bucket s3://reports"
     })
-final class VariableCommand implements Runnable {
+final class VariableCommand extends CommandGroup {
   private static final String NAME = "Letters, digits and _.";
   private static final int VALUE_CHARS_MAX = 60;
 
   private final ProcessContext context;
 
-  @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Option(
-      names = {"-h", "--help"},
-      usageHelp = true,
-      description = "Show this help.")
-  boolean help;
 
   VariableCommand(ProcessContext context) {
     this.context = context;
   }
 
-  @Override
-  public void run() {
-    throw new CommandLine.ParameterException(spec.commandLine(), "no action given");
-  }
 
   @Command(
       name = "set",
