@@ -54,7 +54,7 @@ final class JobQueries {
   ArmadaJobsResponse jobs(ArmadaJobsRequest request) throws InterruptedException {
     check(request);
     sets.loaded().toCompletableFuture().join();
-    List<Asked> asked = request.getQueriesList().stream().map(this::ask).toList();
+    List<ResolvedQuery> asked = request.getQueriesList().stream().map(this::ask).toList();
     long since = since(request.getToken());
     if (since < 0) {
       asked.stream()
@@ -115,13 +115,13 @@ final class JobQueries {
     }
   }
 
-  private Asked ask(ArmadaJobsQuery query) {
+  private ResolvedQuery ask(ArmadaJobsQuery query) {
     JobSet.Key key = new JobSet.Key(query.getQueue(), query.getJobSet());
-    return new Asked(JobQuery.of(query), sets.ask(key));
+    return new ResolvedQuery(JobQuery.of(query), sets.ask(key));
   }
 
   /** A query, and its job set if there is room for it. */
-  private record Asked(JobQuery query, Optional<JobSet> set) {
+  private record ResolvedQuery(JobQuery query, Optional<JobSet> set) {
     private Optional<Watch> watch(Semaphore changes) {
       return set.map(
           each -> {
@@ -147,7 +147,7 @@ final class JobQueries {
 
   /** What there is to tell now, the oldest changes first. */
   private final class Page {
-    private final List<Asked> asked;
+    private final List<ResolvedQuery> asked;
     private final boolean all;
     private final PriorityQueue<Found> found =
         new PriorityQueue<>(
@@ -155,7 +155,7 @@ final class JobQueries {
     private long version;
     private boolean more;
 
-    private Page(List<Asked> asked, long since) {
+    private Page(List<ResolvedQuery> asked, long since) {
       this.asked = asked;
       this.all = since < 0;
       // Before the jobs: what changes meanwhile is told next time, and only then.
@@ -200,7 +200,7 @@ final class JobQueries {
       return response.build();
     }
 
-    private ArmadaJobsAnswer.Builder answer(Asked each) {
+    private ArmadaJobsAnswer.Builder answer(ResolvedQuery each) {
       ArmadaJobsAnswer.Builder answer = ArmadaJobsAnswer.newBuilder();
       if (each.set.isEmpty()) {
         return answer.setProblem(sets.noRoom());

@@ -15,7 +15,7 @@ import dev.signalbox.api.armada.JobSubmitRequestItem;
 import dev.signalbox.api.armada.JobsGrpc;
 import dev.signalbox.api.armada.SubmitGrpc;
 import dev.signalbox.api.jobservice.JobServiceResponse.State;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
@@ -87,9 +87,9 @@ final class ArmadaMethodsTest {
     // Told when what was before is read.
     assertThat(fixture.state(Q, SET, job)).isEqualTo(State.SUBMITTED);
     assertThat(state(job)).isIn(JobState.SUBMITTED, JobState.QUEUED);
-    fixture.armada.say(Q, SET, Said.running(job));
+    fixture.armada.say(Q, SET, Events.running(job));
     Fixture.until(() -> state(job) == JobState.RUNNING);
-    fixture.armada.say(Q, SET, Said.failed(job, "exit code 3"));
+    fixture.armada.say(Q, SET, Events.failed(job, "exit code 3"));
     Fixture.until(() -> state(job) == JobState.FAILED);
     JobErrorsRequest errors = JobErrorsRequest.newBuilder().addJobIds(job).build();
     assertThat(JobsGrpc.newBlockingStub(fixture.channel()).getJobErrors(errors).getJobErrorsMap())
@@ -100,7 +100,7 @@ final class ArmadaMethodsTest {
   @Test
   void anErrorThatIsTooLongToKeepComesFromArmada() {
     String job = fixture.armada.jobs().newId();
-    fixture.armada.say(Q, SET, Said.failed(job, "no memory ".repeat(1_000)));
+    fixture.armada.say(Q, SET, Events.failed(job, "no memory ".repeat(1_000)));
     Fixture.until(() -> fixture.state(Q, SET, job) == State.FAILED);
     JobErrorsRequest errors = JobErrorsRequest.newBuilder().addJobIds(job).build();
 
@@ -119,7 +119,7 @@ final class ArmadaMethodsTest {
   void anUnknownJobIsAskedAboutOnceAndThenFollowed() {
     String job = fixture.armada.jobs().newId();
     fixture.armada.jobs().set(Q, SET, job, JobState.PENDING);
-    fixture.armada.say(Q, SET, Said.running(job));
+    fixture.armada.say(Q, SET, Events.running(job));
     assertThat(state(job)).isEqualTo(JobState.PENDING);
     Fixture.until(() -> state(job) == JobState.RUNNING);
     int questions = fixture.armada.jobs().questions();
@@ -166,7 +166,7 @@ final class ArmadaMethodsTest {
 
   @Test
   void eventStreamsGoThroughAndEndWithTheirReader() {
-    fixture.armada.say(Q, SET, Said.running("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
     io.grpc.Context.CancellableContext reader = io.grpc.Context.current().withCancellation();
     reader.run(
         () -> {
@@ -177,7 +177,7 @@ final class ArmadaMethodsTest {
           assertThat(events.next().getMessage().getRunning().getJobId()).isEqualTo("a");
           // It taught the cache that there is such a job set.
           Fixture.until(() -> fixture.armada.streams() == 2);
-          fixture.armada.say(Q, SET, Said.succeeded("a"));
+          fixture.armada.say(Q, SET, Events.succeeded("a"));
           assertThat(events.next().getMessage().getSucceeded().getJobId()).isEqualTo("a");
         });
     reader.close();
@@ -187,7 +187,7 @@ final class ArmadaMethodsTest {
   @Test
   void whileArmadaIsGoneAnswersSayHowOldTheyAre() throws Exception {
     String job = submit();
-    fixture.armada.say(Q, SET, Said.running(job));
+    fixture.armada.say(Q, SET, Events.running(job));
     Fixture.until(() -> state(job) == JobState.RUNNING);
     fixture.armada.stop();
     AtomicReference<Metadata> trailers = new AtomicReference<>();

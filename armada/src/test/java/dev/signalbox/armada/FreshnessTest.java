@@ -13,7 +13,7 @@ import dev.signalbox.api.v1.ArmadaJobsAnswer;
 import dev.signalbox.api.v1.ArmadaJobsQuery;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,12 +47,12 @@ final class FreshnessTest {
   /** Its event, and what Armada answers whoever asks there. */
   private void runs() {
     fixture.armada.jobs().set(Q, SET, job, JobState.RUNNING);
-    fixture.armada.say(Q, SET, Said.running(job));
+    fixture.armada.say(Q, SET, Events.running(job));
   }
 
   private void succeeds() {
     fixture.armada.jobs().set(Q, SET, job, JobState.SUCCEEDED);
-    fixture.armada.say(Q, SET, Said.succeeded(job));
+    fixture.armada.say(Q, SET, Events.succeeded(job));
   }
 
   private JobState state() {
@@ -148,7 +148,7 @@ final class FreshnessTest {
     fixture.end();
     fixture.begin(new Subscription.Patience(600_000, 60_000, 20, 200, 100, 200));
     String ended = fixture.armada.jobs().newId();
-    fixture.armada.say(Q, SET, Said.succeeded(ended));
+    fixture.armada.say(Q, SET, Events.succeeded(ended));
     runs();
     fixture.armada.hold();
     JobServiceResponse unknown = fixture.ask(Q, SET, job);

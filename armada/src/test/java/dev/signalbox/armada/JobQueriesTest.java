@@ -12,7 +12,7 @@ import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ArmadaJobsResponse;
 import dev.signalbox.api.v1.ForgetArmadaJobSetRequest;
 import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -65,9 +65,9 @@ final class JobQueriesTest {
 
   @Test
   void oneCallTellsOfJobsOfSeveralSetsByIdAndByKey() {
-    fixture.armada.say("etl", "one", Said.running("a"));
-    fixture.armada.say("etl", "one", Said.running("other"));
-    fixture.armada.say("etl", "two", Said.submitted("b", "my-key"));
+    fixture.armada.say("etl", "one", Events.running("a"));
+    fixture.armada.say("etl", "one", Events.running("other"));
+    fixture.armada.say("etl", "two", Events.submitted("b", "my-key"));
     ArmadaJobsQuery.Builder one = query("one").addIds("a").addIds("missing");
     ArmadaJobsQuery.Builder two = query("two").addKeys("my-key").addKeys("missing");
     Fixture.until(() -> states(ask(one, two)).size() == 3);
@@ -79,15 +79,15 @@ final class JobQueriesTest {
 
   @Test
   void whoWaitsIsToldOfTheNextChangeAndOfNothingElse() throws Exception {
-    fixture.armada.say("etl", "one", Said.running("a"));
-    fixture.armada.say("etl", "one", Said.running("b"));
+    fixture.armada.say("etl", "one", Events.running("a"));
+    fixture.armada.say("etl", "one", Events.running("b"));
     ArmadaJobsQuery.Builder query = query("one").addIds("a");
     Fixture.until(() -> states(ask(query)).equals(List.of("a RUNNING")));
     String token = ask(query).getToken();
     CompletableFuture<ArmadaJobsResponse> next =
         CompletableFuture.supplyAsync(() -> ask(token, LONG, query));
-    fixture.armada.say("etl", "one", Said.succeeded("b"));
-    fixture.armada.say("etl", "one", Said.failed("a", "exit code 3"));
+    fixture.armada.say("etl", "one", Events.succeeded("b"));
+    fixture.armada.say("etl", "one", Events.failed("a", "exit code 3"));
     ArmadaJob job = next.get().getAnswers(0).getJobs(0);
     assertThat(job.getState()).isEqualTo("FAILED");
     assertThat(job.getReason()).isEqualTo("exit code 3");
@@ -98,7 +98,7 @@ final class JobQueriesTest {
 
   @Test
   void aTokenOfBeforeARestartTellsAllAgain() throws Exception {
-    fixture.armada.say("etl", "one", Said.running("a"));
+    fixture.armada.say("etl", "one", Events.running("a"));
     Fixture.until(() -> states(ask(query("one"))).equals(List.of("a RUNNING")));
     String token = ask(query("one")).getToken();
     fixture.end();
@@ -109,7 +109,7 @@ final class JobQueriesTest {
   @Test
   void aLargeJobSetComesInPiecesAlsoAfterARestart() throws Exception {
     int jobs = 25_000;
-    IntStream.range(0, jobs).forEach(i -> fixture.armada.say("etl", "big", Said.running("j" + i)));
+    IntStream.range(0, jobs).forEach(i -> fixture.armada.say("etl", "big", Events.running("j" + i)));
     Fixture.until(() -> fixture.state("etl", "big", "j" + (jobs - 1)).getNumber() == 2);
     fixture.end();
     fixture.begin();
@@ -134,8 +134,8 @@ final class JobQueriesTest {
 
   @Test
   void jobSetsAreListedAndForgotten() {
-    fixture.armada.say("etl", "one", Said.running("a"));
-    fixture.armada.say("etl", "one", Said.succeeded("b"));
+    fixture.armada.say("etl", "one", Events.running("a"));
+    fixture.armada.say("etl", "one", Events.succeeded("b"));
     Fixture.until(() -> states(ask(query("one"))).size() == 2);
     ArmadaGrpc.ArmadaBlockingStub stub = ArmadaGrpc.newBlockingStub(fixture.channel());
     ArmadaJobSet set = stub.listJobSets(ListArmadaJobSetsRequest.getDefaultInstance()).getSets(0);

@@ -7,7 +7,7 @@ import dev.signalbox.api.armada.EventMessage;
 import dev.signalbox.api.armada.JobFailedEvent;
 import dev.signalbox.api.armada.JobState;
 import dev.signalbox.api.jobservice.JobServiceResponse.State;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -16,20 +16,20 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class JobTest {
-  private static final EventMessage SUBMITTED = Said.submitted("j");
-  private static final EventMessage QUEUED = Said.queued("j");
-  private static final EventMessage LEASED = Said.leased("j");
-  private static final EventMessage PENDING = Said.pending("j");
-  private static final EventMessage RUNNING = Said.running("j");
-  private static final EventMessage RETURNED = Said.leaseReturned("j");
-  private static final EventMessage SUCCEEDED = Said.succeeded("j");
-  private static final EventMessage FAILED = Said.failed("j", "exit code 3");
-  private static final EventMessage CANCELLED = Said.cancelled("j", "not needed");
-  private static final EventMessage PREEMPTED = Said.preempted("j", "for another job");
+  private static final EventMessage SUBMITTED = Events.submitted("j");
+  private static final EventMessage QUEUED = Events.queued("j");
+  private static final EventMessage LEASED = Events.leased("j");
+  private static final EventMessage PENDING = Events.pending("j");
+  private static final EventMessage RUNNING = Events.running("j");
+  private static final EventMessage RETURNED = Events.leaseReturned("j");
+  private static final EventMessage SUCCEEDED = Events.succeeded("j");
+  private static final EventMessage FAILED = Events.failed("j", "exit code 3");
+  private static final EventMessage CANCELLED = Events.cancelled("j", "not needed");
+  private static final EventMessage PREEMPTED = Events.preempted("j", "for another job");
   private static final EventMessage WILL_RETRY =
-      Said.failed(JobFailedEvent.newBuilder().setJobId("j").setRetryable(true));
+      Events.failed(JobFailedEvent.newBuilder().setJobId("j").setRetryable(true));
   private static final EventMessage REJECTED =
-      Said.failed(
+      Events.failed(
           JobFailedEvent.newBuilder().setJobId("j").setReason("bad").setCause(Cause.Rejected));
 
   private static Job after(List<EventMessage> events) {
@@ -111,7 +111,7 @@ final class JobTest {
 
   @Test
   void aReasonWithoutEndIsCutAndSaysSo() {
-    String reason = after(List.of(Said.failed("j", "x".repeat(10_000)))).reason();
+    String reason = after(List.of(Events.failed("j", "x".repeat(10_000)))).reason();
     assertThat(reason)
         .hasSizeLessThan(8_400)
         .endsWith("… (and 1,808 more characters, which Armada has)");
@@ -119,14 +119,14 @@ final class JobTest {
 
   @Test
   void theSubmittersNameIsKept() {
-    Job job = after(List.of(Said.submitted("j", "mine"), RUNNING, SUCCEEDED));
+    Job job = after(List.of(Events.submitted("j", "mine"), RUNNING, SUCCEEDED));
     assertThat(job.key()).isEqualTo(JobKey.of("mine")).isNotEqualTo(JobKey.of("yours"));
   }
 
   @Test
   void aJobThatHasEndedBeforeItsSubmissionWasAnsweredStaysSo() {
     for (EventMessage end :
-        List.of(SUCCEEDED, Said.failed("j", "exit 3"), Said.cancelled("j", "enough"))) {
+        List.of(SUCCEEDED, Events.failed("j", "exit 3"), Events.cancelled("j", "enough"))) {
       Job ended = Job.UNKNOWN.after(end);
       assertThat(ended.reached(JobState.SUBMITTED)).isSameAs(ended);
     }

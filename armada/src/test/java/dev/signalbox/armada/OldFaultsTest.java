@@ -6,7 +6,7 @@ import dev.signalbox.api.armada.EventMessage;
 import dev.signalbox.api.armada.EventStreamMessage;
 import dev.signalbox.api.jobservice.JobServiceResponse;
 import dev.signalbox.api.jobservice.JobServiceResponse.State;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -53,9 +53,9 @@ final class OldFaultsTest {
     set.submitted(JobId.of("a"), 0, 0);
     set.submitted(JobId.of("b"), 0, 0);
     assertThat(set.expired(1_000 * retention, retention)).isFalse();
-    set.heard(message("1", Said.succeeded("a")), 5);
+    set.heard(message("1", Events.succeeded("a")), 5);
     assertThat(set.expired(1_000 * retention, retention)).isFalse();
-    set.heard(message("2", Said.succeeded("b")), 1_000 * retention);
+    set.heard(message("2", Events.succeeded("b")), 1_000 * retention);
     assertThat(set.expired(1_001 * retention, retention)).isFalse();
     assertThat(set.expired(1_001 * retention + 1, retention)).isTrue();
   }
@@ -66,9 +66,9 @@ final class OldFaultsTest {
 
   @Test
   void aRestartForgetsNothing() throws Exception {
-    fixture.armada.say(Q, SET, Said.submitted("done"));
-    fixture.armada.say(Q, SET, Said.succeeded("done"));
-    fixture.armada.say(Q, SET, Said.running("runs"));
+    fixture.armada.say(Q, SET, Events.submitted("done"));
+    fixture.armada.say(Q, SET, Events.succeeded("done"));
+    fixture.armada.say(Q, SET, Events.running("runs"));
     await(State.RUNNING, "runs");
     fixture.end();
     fixture.armada.stop();
@@ -78,7 +78,7 @@ final class OldFaultsTest {
     assertThat(fixture.state(Q, SET, "runs")).isEqualTo(State.RUNNING);
 
     fixture.armada.begin();
-    fixture.armada.say(Q, SET, Said.failed("runs", "exit code 3"));
+    fixture.armada.say(Q, SET, Events.failed("runs", "exit code 3"));
     await(State.FAILED, "runs");
     assertThat(fixture.ask(Q, SET, "runs").getError()).isEqualTo("exit code 3");
     // Not from the beginning.
@@ -88,7 +88,7 @@ final class OldFaultsTest {
   @Test
   void aFileThatIsDamagedInTheMiddleIsMadeAnew() throws Exception {
     for (int i = 0; i < 500; i++) {
-      fixture.armada.say(Q, SET, Said.failed("job" + i, "exit code 3 of the program".repeat(5)));
+      fixture.armada.say(Q, SET, Events.failed("job" + i, "exit code 3 of the program".repeat(5)));
     }
     await(State.FAILED, "job499");
     fixture.end();
@@ -110,7 +110,7 @@ final class OldFaultsTest {
 
   @Test
   void manyPollersAtOnceGetTheStateAndNoError() throws Exception {
-    fixture.armada.say(Q, SET, Said.running("runs"));
+    fixture.armada.say(Q, SET, Events.running("runs"));
     await(State.RUNNING, "runs");
     try (ExecutorService pollers = Executors.newFixedThreadPool(16)) {
       List<Future<Long>> polls =
@@ -123,7 +123,7 @@ final class OldFaultsTest {
                                   .filter(n -> fixture.state(Q, SET, "runs") == State.RUNNING)
                                   .count()))
               .toList();
-      IntStream.range(0, 5_000).forEach(i -> fixture.armada.say(Q, SET, Said.running("job" + i)));
+      IntStream.range(0, 5_000).forEach(i -> fixture.armada.say(Q, SET, Events.running("job" + i)));
       for (Future<Long> poll : polls) {
         assertThat(poll.get()).isEqualTo(200);
       }
@@ -133,20 +133,20 @@ final class OldFaultsTest {
 
   @Test
   void aRepeatedEventDoesNotBringAJobBack() {
-    fixture.armada.say(Q, SET, Said.running("a"));
-    fixture.armada.say(Q, SET, Said.succeeded("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
+    fixture.armada.say(Q, SET, Events.succeeded("a"));
     await(State.SUCCEEDED, "a");
-    fixture.armada.say(Q, SET, Said.running("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
     fixture.armada.repeat(Q, SET);
-    fixture.armada.say(Q, SET, Said.running("marker"));
+    fixture.armada.say(Q, SET, Events.running("marker"));
     await(State.RUNNING, "marker");
     assertThat(fixture.state(Q, SET, "a")).isEqualTo(State.SUCCEEDED);
   }
 
   @Test
   void aBrokenConnectionHidesNoState() throws Exception {
-    fixture.armada.say(Q, SET, Said.succeeded("done"));
-    fixture.armada.say(Q, SET, Said.running("runs"));
+    fixture.armada.say(Q, SET, Events.succeeded("done"));
+    fixture.armada.say(Q, SET, Events.running("runs"));
     await(State.RUNNING, "runs");
     fixture.armada.stop();
     Fixture.until(() -> fixture.ask(Q, SET, "runs").getError().contains("Connection refused"));
@@ -159,9 +159,9 @@ final class OldFaultsTest {
 
   @Test
   void aNameInTwoQueuesIsTwoJobSets() {
-    fixture.armada.say("etl", SET, Said.succeeded("a"));
-    fixture.armada.say("ml", SET, Said.failed("a", "no"));
-    fixture.armada.say("ml", SET, Said.running("b"));
+    fixture.armada.say("etl", SET, Events.succeeded("a"));
+    fixture.armada.say("ml", SET, Events.failed("a", "no"));
+    fixture.armada.say("ml", SET, Events.running("b"));
     assertThat(fixture.state("etl", SET, "a")).isEqualTo(State.SUCCEEDED);
     assertThat(fixture.state("ml", SET, "a")).isEqualTo(State.FAILED);
     assertThat(fixture.state("ml", SET, "b")).isEqualTo(State.RUNNING);
@@ -171,7 +171,7 @@ final class OldFaultsTest {
   @Test
   void aStreamGoesOnWhereItWasCut() {
     for (int i = 0; i < 20; i++) {
-      fixture.armada.say(Q, SET, Said.succeeded("job" + i));
+      fixture.armada.say(Q, SET, Events.succeeded("job" + i));
       await(State.SUCCEEDED, "job" + i);
       fixture.armada.cut();
     }
@@ -183,16 +183,16 @@ final class OldFaultsTest {
   void aSilentStreamIsFoundAndRenewed() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(600_000, 100, 20, 200, 60_000, 200));
-    fixture.armada.say(Q, SET, Said.running("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
     await(State.RUNNING, "a");
     fixture.armada.fallSilent();
-    fixture.armada.say(Q, SET, Said.succeeded("a"));
+    fixture.armada.say(Q, SET, Events.succeeded("a"));
     await(State.SUCCEEDED, "a");
   }
 
   @Test
   void allWhoAskShareOneStream() throws Exception {
-    fixture.armada.say(Q, SET, Said.running("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
     try (ExecutorService pollers = Executors.newFixedThreadPool(16)) {
       List<Future<State>> polls =
           IntStream.range(0, 64)
@@ -209,12 +209,12 @@ final class OldFaultsTest {
   void hundredsOfJobSetsLiveAtATime() {
     int sets = 300;
     for (int i = 0; i < sets; i++) {
-      fixture.armada.say(Q, "set" + i, Said.running("a" + i));
+      fixture.armada.say(Q, "set" + i, Events.running("a" + i));
       assertThat(fixture.state(Q, "set" + i, "a" + i)).isEqualTo(State.RUNNING);
     }
     Fixture.until(() -> fixture.armada.streams() == sets);
     for (int i = 0; i < sets; i++) {
-      fixture.armada.say(Q, "set" + i, Said.succeeded("a" + i));
+      fixture.armada.say(Q, "set" + i, Events.succeeded("a" + i));
     }
     for (int i = 0; i < sets; i++) {
       String set = "set" + i;
@@ -227,11 +227,11 @@ final class OldFaultsTest {
   void aParkedStreamKeepsItsCursor() throws Exception {
     fixture.end();
     fixture.begin(new Subscription.Patience(500, 60_000, 20, 200, 60_000, 200));
-    fixture.armada.say(Q, SET, Said.running("a"));
+    fixture.armada.say(Q, SET, Events.running("a"));
     await(State.RUNNING, "a");
     Fixture.until(() -> fixture.armada.streams() == 1);
     Fixture.until(() -> fixture.armada.streams() == 0);
-    fixture.armada.say(Q, SET, Said.succeeded("a"));
+    fixture.armada.say(Q, SET, Events.succeeded("a"));
     await(State.SUCCEEDED, "a");
     assertThat(fixture.armada.cursors()).hasSize(2).last().asString().endsWith(":1:0:1");
   }

@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.ArmadaGrpc;
 import dev.signalbox.api.v1.ArmadaJobsQuery;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class ArmadaStates {
     Path dataDir = BenchServer.newDataDir();
     try (ScriptedArmada armada = ScriptedArmada.start()) {
       for (int i = 0; i < JOBS; i++) {
-        armada.say("bench", set(i), Said.running(job(i)));
+        armada.say("bench", set(i), Events.running(job(i)));
       }
       BenchServer first = start(dataDir, armada);
       figures.addAll(absorb(first));
@@ -142,7 +142,7 @@ final class ArmadaStates {
     for (int i = 0; i < EVENTS_TIMED; i++) {
       JobStatusRequest request = JobStatusRequest.newBuilder().addJobIds(job(i)).build();
       long saidNs = System.nanoTime();
-      armada.say("bench", set(i), Said.succeeded(job(i)));
+      armada.say("bench", set(i), Events.succeeded(job(i)));
       while (stub.getJobStatus(request).getJobStatesOrThrow(job(i)) != JobState.SUCCEEDED) {
         Thread.onSpinWait();
       }

@@ -1,9 +1,9 @@
 package dev.signalbox.cli;
 
 import dev.signalbox.cli.command.Cli;
-import dev.signalbox.cli.command.Foresight;
+import dev.signalbox.cli.command.DataDirGuess;
 import dev.signalbox.cli.command.ProcessContext;
-import dev.signalbox.cli.local.HeadStart;
+import dev.signalbox.cli.local.EagerStarter;
 import dev.signalbox.cli.local.LauncherStarter;
 import dev.signalbox.cli.terminal.Terminal;
 import java.io.BufferedOutputStream;
@@ -26,8 +26,8 @@ public final class Main {
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), BUFFER_BYTES),
             System.getenv());
-    HeadStart nodes =
-        new HeadStart(
+    EagerStarter nodes =
+        new EagerStarter(
             new LauncherStarter(System.getProperty("signalbox.launcher", ""), System.getenv()));
     ProcessContext context =
         new ProcessContext(
@@ -39,7 +39,7 @@ public final class Main {
             List.of(),
             nodes);
     List<String> line = List.of(args);
-    Foresight.directory(context, line).ifPresent(nodes::begin);
+    DataDirGuess.directory(context, line).ifPresent(nodes::begin);
     System.exit(Cli.run(context, line));
   }
 }

@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.ArmadaJobsQuery;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ForgetArmadaJobSetRequest;
 import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import java.nio.file.Path;
 import java.util.List;
@@ -76,7 +76,7 @@ class ArmadaClusterTest {
   void aJobSetIsFollowedOnceWhicheverServerIsAskedAndLost() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         ThreeServers servers = ThreeServers.start(temp, "--armada.target", armada.address())) {
-      armada.say("etl", "nightly", Said.running("first"));
+      armada.say("etl", "nightly", Events.running("first"));
       awaitEverywhere(servers, "first", "RUNNING");
       assertThat(armada.cursors()).containsExactly("");
 
@@ -91,7 +91,7 @@ class ArmadaClusterTest {
       for (ServerProcess lost : servers.all()) {
         String job = "without" + servers.all().indexOf(lost);
         lost.kill();
-        armada.say("etl", "nightly", Said.failed(job, "exit 3"));
+        armada.say("etl", "nightly", Events.failed(job, "exit 3"));
         awaitEverywhere(servers, job, "FAILED");
         lost.restart();
         awaitEverywhere(servers, job, "FAILED");

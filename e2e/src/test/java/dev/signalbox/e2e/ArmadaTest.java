@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.ArmadaGrpc;
 import dev.signalbox.api.v1.ArmadaJobsQuery;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ArmadaJobsResponse;
-import dev.signalbox.armada.scripted.Said;
+import dev.signalbox.armada.scripted.Events;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import dev.signalbox.armada.scripted.ScriptedJobs;
 import java.io.IOException;
@@ -44,8 +44,8 @@ class ArmadaTest {
   void whatWasKnownIsKnownAfterAKillWithoutArmada() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         ServerProcess server = server("data", armada)) {
-      armada.say("etl", "nightly", Said.succeeded("a"));
-      armada.say("etl", "nightly", Said.failed("b", "exit code 3"));
+      armada.say("etl", "nightly", Events.succeeded("a"));
+      armada.say("etl", "nightly", Events.failed("b", "exit code 3"));
       Await.until(
           "both jobs are known",
           () ->
@@ -71,9 +71,9 @@ class ArmadaTest {
   void aJobSetIsFollowedToItsEndAndWhatIsNotKnownIsSaid() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
         ServerProcess server = server("data", armada)) {
-      armada.say("etl", "nightly", Said.succeeded("a"));
+      armada.say("etl", "nightly", Events.succeeded("a"));
       armada.hold();
-      armada.say("etl", "nightly", Said.running("b"));
+      armada.say("etl", "nightly", Events.running("b"));
       Path out = temp.resolve("follow.out");
       Path err = temp.resolve("follow.err");
       Process follow =
@@ -91,7 +91,7 @@ class ArmadaTest {
       // It has been told of the job that has ended, and that this is not all.
       Await.until("what is wrong is said", () -> Files.readString(err).contains("SB-ARMADA-504"));
       armada.release();
-      armada.say("etl", "nightly", Said.succeeded("b"));
+      armada.say("etl", "nightly", Events.succeeded("b"));
       assertThat(follow.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(follow.exitValue()).isZero();
       assertThat(Files.readAllLines(out).getLast()).contains("\"b\"", "SUCCEEDED");
@@ -167,7 +167,7 @@ class ArmadaTest {
         first.kill();
         jobs.stream()
             .filter(job -> List.of("long", "either").contains(job.namespace()))
-            .forEach(job -> armada.say(job.queue(), job.set(), Said.succeeded(job.id())));
+            .forEach(job -> armada.say(job.queue(), job.set(), Events.succeeded(job.id())));
         // Longer than the operators try by themselves.
         TimeUnit.SECONDS.sleep(10);
         for (Airflow airflow : List.of(old, today)) {
@@ -182,11 +182,11 @@ class ArmadaTest {
 
   /** What becomes of a job at once is in the name of its namespace. */
   private static void begin(ScriptedArmada armada, ScriptedJobs.Submitted job) {
-    armada.say(job.queue(), job.set(), Said.running(job.id()));
+    armada.say(job.queue(), job.set(), Events.running(job.id()));
     switch (job.namespace()) {
-      case "good" -> armada.say(job.queue(), job.set(), Said.succeeded(job.id()));
-      case "bad" -> armada.say(job.queue(), job.set(), Said.failed(job.id(), "exit 3"));
-      case "stopped" -> armada.say(job.queue(), job.set(), Said.cancelled(job.id(), ""));
+      case "good" -> armada.say(job.queue(), job.set(), Events.succeeded(job.id()));
+      case "bad" -> armada.say(job.queue(), job.set(), Events.failed(job.id(), "exit 3"));
+      case "stopped" -> armada.say(job.queue(), job.set(), Events.cancelled(job.id(), ""));
       default -> {}
     }
   }

@@ -25,14 +25,14 @@ public final class Main {
         .onSubmit(
             job -> {
               Stage stage = new Stage(armada, job, time);
-              stage.at(100, JobState.LEASED, Said.leased(job.id()));
-              stage.at(200, JobState.PENDING, Said.pending(job.id()));
-              stage.at(500, JobState.RUNNING, Said.running(job.id()));
+              stage.at(100, JobState.LEASED, Events.leased(job.id()));
+              stage.at(200, JobState.PENDING, Events.pending(job.id()));
+              stage.at(500, JobState.RUNNING, Events.running(job.id()));
               if (job.namespace().equals("fail")) {
-                stage.at(2_000, JobState.FAILED, Said.failed(job.id(), "exit code 3"));
+                stage.at(2_000, JobState.FAILED, Events.failed(job.id(), "exit code 3"));
               } else {
                 long ms = job.namespace().equals("long") ? 20_000 : 2_000;
-                stage.at(ms, JobState.SUCCEEDED, Said.succeeded(job.id()));
+                stage.at(ms, JobState.SUCCEEDED, Events.succeeded(job.id()));
               }
             });
     System.out.println("an Armada that runs nothing listens at " + armada.address());

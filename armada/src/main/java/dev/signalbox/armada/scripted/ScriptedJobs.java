@@ -92,7 +92,7 @@ public final class ScriptedJobs {
         set(request.getQueue(), request.getJobSetId(), id, JobState.QUEUED);
         String key =
             item.getExternalJobUri().isEmpty() ? item.getClientId() : item.getExternalJobUri();
-        armada.say(request.getQueue(), request.getJobSetId(), Said.submitted(id, key));
+        armada.say(request.getQueue(), request.getJobSetId(), Events.submitted(id, key));
         onSubmit.accept(
             new Submitted(request.getQueue(), request.getJobSetId(), id, item.getNamespace()));
         response.addJobResponseItems(JobSubmitResponseItem.newBuilder().setJobId(id));
@@ -106,7 +106,7 @@ public final class ScriptedJobs {
       String id = request.getJobId();
       set(request.getQueue(), request.getJobSetId(), id, JobState.CANCELLED);
       armada.say(
-          request.getQueue(), request.getJobSetId(), Said.cancelled(id, request.getReason()));
+          request.getQueue(), request.getJobSetId(), Events.cancelled(id, request.getReason()));
       observer.onNext(CancellationResult.newBuilder().addCancelledIds(id).build());
       observer.onCompleted();
     }

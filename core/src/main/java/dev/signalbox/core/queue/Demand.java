@@ -37,7 +37,7 @@ final class Demand {
   private final boolean slot;
   private final TreeMap<Line, TreeSet<QueuePosition>> lines = new TreeMap<>();
 
-  Demand(Asked asked) {
+  Demand(Requirements asked) {
     String all = asked.labels();
     this.labels = all.isEmpty() ? List.of() : List.of(all.split(",", -1));
     this.slot = asked.slot();

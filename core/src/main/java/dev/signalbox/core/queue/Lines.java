@@ -25,10 +25,10 @@ public final class Lines {
   private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
 
   /** What waits, by what it asks for. */
-  private final TreeMap<Asked, Demand> demands = new TreeMap<>();
+  private final TreeMap<Requirements, Demand> demands = new TreeMap<>();
 
   /** Those that some worker can meet. Of the others there may be many, and they cost nothing. */
-  private final TreeMap<Asked, Demand> open = new TreeMap<>();
+  private final TreeMap<Requirements, Demand> open = new TreeMap<>();
 
   /** By what their runs have in common; most runs are in none. */
   private final TreeMap<String, RunGroup> groups = new TreeMap<>();
@@ -36,7 +36,7 @@ public final class Lines {
   private final Namespaces namespaces = new Namespaces();
 
   public Lines() {
-    open.put(Asked.ANY_WORKER, demands.computeIfAbsent(Asked.ANY_WORKER, Demand::new));
+    open.put(Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
   }
 
   public Collection<QueueLine> queues() {
@@ -84,7 +84,7 @@ public final class Lines {
    * any thread.
    */
   public Optional<String> lacking(TaskSpec task) {
-    Asked asked = Asked.by(task);
+    Requirements asked = Requirements.of(task);
     Demand demand = new Demand(asked);
     return workers.values().stream().anyMatch(w -> w.slots() > 0 && demand.metBy(w))
         ? Optional.empty()
@@ -119,13 +119,13 @@ public final class Lines {
     demands.forEach(this::openIfMet);
   }
 
-  private void openIfMet(Asked asked, Demand demand) {
-    if (asked.equals(Asked.ANY_WORKER) || workers.values().stream().anyMatch(demand::metBy)) {
+  private void openIfMet(Requirements asked, Demand demand) {
+    if (asked.equals(Requirements.ANY_WORKER) || workers.values().stream().anyMatch(demand::metBy)) {
       open.put(asked, demand);
     }
   }
 
-  private Demand demand(Asked asked) {
+  private Demand demand(Requirements asked) {
     Demand known = demands.get(asked);
     if (known != null) {
       return known;
@@ -136,8 +136,8 @@ public final class Lines {
     return made;
   }
 
-  private void dropIfEmpty(Asked asked, Demand demand) {
-    if (demand.isEmpty() && !asked.equals(Asked.ANY_WORKER)) {
+  private void dropIfEmpty(Requirements asked, Demand demand) {
+    if (demand.isEmpty() && !asked.equals(Requirements.ANY_WORKER)) {
       demands.remove(asked);
       open.remove(asked);
     }
@@ -220,21 +220,21 @@ public final class Lines {
   /** One task of a RUNNING run. */
   public void enlist(Run run, int task) {
     if (assignable(run, task)) {
-      demand(Asked.by(run.taskSpec(task))).add(Demand.Line.begun(run), position(run, task));
+      demand(Requirements.of(run.taskSpec(task))).add(Demand.Line.begun(run), position(run, task));
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task).ifPresent(worker -> worker.hold(ref, Asked.by(run.taskSpec(task)).slot()));
+    holder(run, task).ifPresent(worker -> worker.hold(ref, Requirements.of(run.taskSpec(task)).slot()));
   }
 
   public void delist(Run run, int task) {
     if (assignable(run, task)) {
-      Asked asked = Asked.by(run.taskSpec(task));
+      Requirements asked = Requirements.of(run.taskSpec(task));
       Demand demand = demand(asked);
       demand.remove(Demand.Line.begun(run), position(run, task));
       dropIfEmpty(asked, demand);
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task).ifPresent(worker -> worker.release(ref, Asked.by(run.taskSpec(task)).slot()));
+    holder(run, task).ifPresent(worker -> worker.release(ref, Requirements.of(run.taskSpec(task)).slot()));
   }
 
   /** The run has ended, and is no longer in its queue. */

@@ -67,7 +67,7 @@ public final class Namespaces {
     if (event instanceof RunEvent.RunStarted) {
       taken(run.spec().queue(), run);
     } else if (event instanceof RunEvent.AttemptAssigned assigned
-        && Asked.by(run.taskSpec(assigned.task())).slot()) {
+        && Requirements.of(run.taskSpec(assigned.task())).slot()) {
       taken(SLOTS, run);
     }
   }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param line in which it waits
  * @param beginnings by what it asks for, the first task that it can begin with
  */
-record Waiting(QueuePosition place, Demand.Line line, Map<Asked, Integer> beginnings)
+record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, Integer> beginnings)
     implements Comparable<Waiting> {
   static Waiting of(Run run) {
     return new Waiting(
@@ -21,14 +21,14 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Asked, Integer> beginn
         beginnings(run));
   }
 
-  private static Map<Asked, Integer> beginnings(Run run) {
+  private static Map<Requirements, Integer> beginnings(Run run) {
     if (run.tasks().size() == 1) {
-      return Map.of(Asked.by(run.taskSpec(0)), 0);
+      return Map.of(Requirements.of(run.taskSpec(0)), 0);
     }
-    TreeMap<Asked, Integer> beginnings = new TreeMap<>();
+    TreeMap<Requirements, Integer> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       if (run.taskSpec(task).needs().isEmpty()) {
-        beginnings.putIfAbsent(Asked.by(run.taskSpec(task)), task);
+        beginnings.putIfAbsent(Requirements.of(run.taskSpec(task)), task);
       }
     }
     return beginnings;

@@ -209,7 +209,7 @@ public final class RunRules {
         }
       }
       if (makeRoom) {
-        Turns.next(run, over).ifPresent(this::letIn);
+        FanOutLimit.next(run, over).ifPresent(this::letIn);
       }
     }
   }
@@ -242,7 +242,7 @@ public final class RunRules {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
     } else if (spec.fanOut().isDue() || spec.action() instanceof Action.SubJob) {
       makers.add(task);
-    } else if (!Turns.waits(run, task)) {
+    } else if (!FanOutLimit.waits(run, task)) {
       emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
     }
   }

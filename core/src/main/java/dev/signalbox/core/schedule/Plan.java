@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param ticks those that are known and not decided yet, in order
  * @param knownMs all ticks up to here are decided, or among {@code ticks}
  * @param lastRun the number of the run that the last tick has begun; 0 if none has
- * @param ran the last ticks that began a run, as {@link Ran} has them: a clock that is set back may
+ * @param ran the last ticks that began a run, as {@link TickRanges} has them: a clock that is set back may
  *     not begin them again
  * @param waits whether the next tick was found to be run, and waits for other jobs
  * @param undone ticks whose run has not succeeded so far; other jobs may wait for them. Of more
@@ -104,7 +104,7 @@ public record Plan(
     if (paused || ticks.isEmpty() || ticks.getFirst().timeMs() > nowMs) {
       return Verdict.NOT_YET;
     }
-    if (Ran.contains(ran, ticks.getFirst().timeMs())) {
+    if (TickRanges.contains(ran, ticks.getFirst().timeMs())) {
       return Verdict.SKIP;
     }
     long lateMs = nowMs - ticks.getFirst().timeMs();
@@ -143,8 +143,8 @@ public record Plan(
     List<Tick> rest = ticks.subList(1, ticks.size());
     long timeMs = ticks.getFirst().timeMs();
     if (run == 0) {
-      List<Long> left = Ran.without(ran, timeMs);
-      long skipped = Ran.contains(ran, timeMs) ? skippedMs : timeMs;
+      List<Long> left = TickRanges.without(ran, timeMs);
+      long skipped = TickRanges.contains(ran, timeMs) ? skippedMs : timeMs;
       return new Plan(job, schedule, paused, rest, knownMs, lastRun, left, false, undone, skipped);
     }
     return new Plan(
@@ -154,7 +154,7 @@ public record Plan(
         rest,
         knownMs,
         run,
-        Ran.with(ran, timeMs),
+        TickRanges.with(ran, timeMs),
         false,
         last(undone, new Undone(timeMs, run), UNDONE_MAX),
         0);
@@ -210,7 +210,7 @@ public record Plan(
    */
   Plan setBack(long clockMs) {
     long nowMs = clockMs - delayMs();
-    long fromMs = Ran.forgottenMs(ran, nowMs);
+    long fromMs = TickRanges.forgottenMs(ran, nowMs);
     if (fromMs >= knownMs) {
       return this;
     }

@@ -1,6 +1,6 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.Asked;
+import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.TaskRef;
@@ -37,7 +37,7 @@ final class LeaderCommands {
     while (next.isPresent() && waits < WAITS_MAX) {
       TaskRef ref = next.get().task();
       Run run = step.state.run(ref);
-      waits += Asked.by(run.taskSpec(ref.task())).slot() ? 0 : 1;
+      waits += Requirements.of(run.taskSpec(ref.task())).slot() ? 0 : 1;
       if (run.task(ref.task()).state() == TaskState.READY) {
         assign(step, run, ref.task(), next.get().worker().id());
       } else {
@@ -63,7 +63,7 @@ final class LeaderCommands {
     if (worker.isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_WORKER, assign.worker().value());
     }
-    if (worker.get().free() == 0 && Asked.by(run.taskSpec(assign.task())).slot()) {
+    if (worker.get().free() == 0 && Requirements.of(run.taskSpec(assign.task())).slot()) {
       return Step.rejected(Reason.WORKER_FULL, assign.worker().value());
     }
     if (run.state() == RunState.QUEUED

@@ -69,7 +69,7 @@ public final class StateApplier implements Applier {
   private final TreeMap<Long, List<CompletableFuture<Boolean>>> appliedWaiters = new TreeMap<>();
   private State state = new State();
   // What readers see. While the log is read again, in a life that had been further, that is the
-  // state of before: nobody un-sees what they saw.
+  // state of before: reads never go back in time.
   private volatile State shown = state;
   private @Nullable Proposer proposer;
   private Group group = Group.ALONE;

@@ -18,7 +18,7 @@ final class Lease {
 
   private final Timers timers;
   private final Supervisor supervisor;
-  private final LastWords words;
+  private final LeaseEndRequests words;
   private final LongSupplier clock;
   private final Set<AttemptKey> refused = new HashSet<>();
   private long endNs = ENDLESS;
@@ -31,7 +31,7 @@ final class Lease {
     this.timers = timers;
     this.supervisor = supervisor;
     this.clock = clock;
-    words = new LastWords(timers);
+    words = new LeaseEndRequests(timers);
   }
 
   /**

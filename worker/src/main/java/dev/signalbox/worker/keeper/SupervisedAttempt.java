@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the keeper knows of an attempt. Belongs to the loop's thread. */
 final class SupervisedAttempt {
-  /** Who asked for its end, so to speak: how it shall be called, and when politeness is over. */
+  /** A request to stop: the state it will end in, and when SIGKILL follows SIGTERM. */
   record StopRequest(AttemptState state, long killAtNs) {}
 
   /** By their numbers; those beyond have no names. */

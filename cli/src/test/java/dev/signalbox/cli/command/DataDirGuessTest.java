@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ForesightTest {
+class DataDirGuessTest {
   @TempDir Path home;
   private Sessions sessions;
 
@@ -30,7 +30,7 @@ class ForesightTest {
   private Optional<Path> foreseen(String line) {
     var out = new ByteArrayOutputStream();
     Terminal terminal = new Terminal(out, out, false, false, WindowSize.fixed(80, 24), false);
-    return Foresight.directory(sessions.context(terminal), List.of(line.split(" ")));
+    return DataDirGuess.directory(sessions.context(terminal), List.of(line.split(" ")));
   }
 
   @ParameterizedTest

@@ -14,11 +14,11 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 
 /**
- * Rewrites a jar's classes of the days of Java 5 as classes of Java 8: {@code java Modernize.java
+ * Rewrites a jar's classes of the days of Java 5 as classes of Java 8: {@code java UpgradeClassVersion.java
  * IN.jar OUT.jar}. The JVM puts no class that old into an AOT cache, and verifies it the slow way at
  * every start; picocli is all of that kind.
  */
-final class Modernize {
+final class UpgradeClassVersion {
   private static final int STACK_MAPS_SINCE = 50;
 
   public static void main(String[] args) throws IOException {

@@ -7,8 +7,8 @@ import java.util.OptionalInt;
  * Lets tasks that were made of one begin in their order, at most so many at a time. They stand side
  * by side in the run: the first ones begin, and each that ends lets the next one in.
  */
-final class Turns {
-  private Turns() {}
+final class FanOutLimit {
+  private FanOutLimit() {}
 
   /** Whether the task waits until another one lets it in. */
   static boolean waits(Run run, int task) {

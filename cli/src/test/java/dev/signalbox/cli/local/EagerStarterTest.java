@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class HeadStartTest {
+class EagerStarterTest {
   @TempDir Path dataDir;
   private final BlockingQueue<Path> started = new LinkedBlockingQueue<>();
 
@@ -48,7 +48,7 @@ class HeadStartTest {
 
   @Test
   void whatWasBegunIsTakenOnce() throws Exception {
-    HeadStart nodes = new HeadStart(starter);
+    EagerStarter nodes = new EagerStarter(starter);
     nodes.begin(dataDir);
     assertThat(started.poll(10, TimeUnit.SECONDS)).isEqualTo(dataDir);
     nodes.start(dataDir);
@@ -59,7 +59,7 @@ class HeadStartTest {
 
   @Test
   void anotherDirectoryGetsItsOwn() throws Exception {
-    HeadStart nodes = new HeadStart(starter);
+    EagerStarter nodes = new EagerStarter(starter);
     nodes.begin(dataDir);
     Path other = dataDir.resolve("other");
     assertThat(nodes.start(other).lastWords()).isEqualTo(other.toString());
@@ -70,7 +70,7 @@ class HeadStartTest {
     try (ServerSocket alive = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Files.writeString(
           dataDir.resolve("server.address"), "127.0.0.1:" + alive.getLocalPort() + "\n");
-      HeadStart nodes = new HeadStart(starter);
+      EagerStarter nodes = new EagerStarter(starter);
       nodes.begin(dataDir);
       nodes.start(dataDir);
       assertThat(started).as("only the one that was asked for").hasSize(1);
@@ -79,7 +79,7 @@ class HeadStartTest {
 
   @Test
   void whyItCouldNotBeStartedIsToldToWhoAsks() {
-    HeadStart nodes = new HeadStart(starter);
+    EagerStarter nodes = new EagerStarter(starter);
     Path bad = dataDir.resolve("bad");
     nodes.begin(bad);
     assertThatThrownBy(() -> nodes.start(bad)).hasMessage("SB-TEST-001: no");

@@ -13,13 +13,13 @@ import java.util.Set;
  * long before the option parser is there to read it. What is guessed wrong costs a start too late,
  * or one too many, and nothing else.
  */
-public final class Foresight {
+public final class DataDirGuess {
   private static final Set<String> OF_A_NODE =
       Set.of(
           "run", "submit", "sql", "fetch", "status", "results", "logs", "cancel", "list", "diff");
   private static final Set<String> OF_WORK = Set.of("run", "submit");
 
-  private Foresight() {}
+  private DataDirGuess() {}
 
   /** The directory whose node will be needed. */
   public static Optional<Path> directory(ProcessContext context, List<String> args) {

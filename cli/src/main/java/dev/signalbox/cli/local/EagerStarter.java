@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Starts a node before it is asked for, so that it comes up while this program still loads its own
  * classes. Whoever asks for the node then gets the one that was begun.
  */
-public final class HeadStart implements NodeStarter {
+public final class EagerStarter implements NodeStarter {
   private final NodeStarter starter;
   private @Nullable Path directory;
   private @Nullable CompletableFuture<Optional<StartedNode>> begun;
 
-  public HeadStart(NodeStarter starter) {
+  public EagerStarter(NodeStarter starter) {
     this.starter = starter;
   }
 
@@ -26,7 +26,7 @@ public final class HeadStart implements NodeStarter {
     begun = node;
     Thread.ofPlatform()
         .daemon()
-        .name("head-start")
+        .name("node-start")
         .start(
             () -> {
               try {

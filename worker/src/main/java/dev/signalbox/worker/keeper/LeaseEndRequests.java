@@ -12,20 +12,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What is said to somebody else when the lease is over, about attempts that are no processes of the
- * keeper's. They are in no journal: a client that connects says them again.
+ * Requests that stop attempts which are not the keeper's processes, such as containers, sent when the lease ends. They are in no journal: a client that connects registers them again.
  */
-final class LastWords {
+final class LeaseEndRequests {
   private static final long RETRY_MS = 500;
 
   private final Timers timers;
   private final Map<AttemptKey, Message.AtLeaseEnd> all = new ConcurrentHashMap<>();
-  private final Set<AttemptKey> beingSaid = ConcurrentHashMap.newKeySet();
+  private final Set<AttemptKey> inFlight = ConcurrentHashMap.newKeySet();
 
-  /** Of which the log has a line already. */
-  private final Set<AttemptKey> unheard = ConcurrentHashMap.newKeySet();
+  private final Set<AttemptKey> failureLogged = ConcurrentHashMap.newKeySet();
 
-  LastWords(Timers timers) {
+  LeaseEndRequests(Timers timers) {
     this.timers = timers;
   }
 
@@ -33,44 +31,44 @@ final class LastWords {
     return all.isEmpty();
   }
 
-  void add(Message.AtLeaseEnd word) {
-    all.put(word.key(), word);
+  void add(Message.AtLeaseEnd message) {
+    all.put(message.key(), message);
   }
 
   void forget(AttemptKey key) {
     all.remove(key);
-    unheard.remove(key);
+    failureLogged.remove(key);
   }
 
-  /** Says all, each on a thread of its own, and again until it was heard. */
-  void say() {
-    for (Message.AtLeaseEnd word : all.values()) {
-      if (beingSaid.add(word.key())) {
-        Thread.ofPlatform().daemon().name("last-word").start(() -> say(word));
+  /** Sends all, each on a thread of its own, and again until it is answered. */
+  void send() {
+    for (Message.AtLeaseEnd message : all.values()) {
+      if (inFlight.add(message.key())) {
+        Thread.ofPlatform().daemon().name("lease-end-request").start(() -> send(message));
       }
     }
     if (!all.isEmpty()) {
-      timers.after(RETRY_MS, this::say);
+      timers.after(RETRY_MS, this::send);
     }
   }
 
-  private void say(Message.AtLeaseEnd word) {
-    try (SocketChannel channel = SocketChannel.open(address(word.address()))) {
-      ByteBuffer request = ByteBuffer.wrap(word.request());
+  private void send(Message.AtLeaseEnd message) {
+    try (SocketChannel channel = SocketChannel.open(address(message.address()))) {
+      ByteBuffer request = ByteBuffer.wrap(message.request());
       while (request.hasRemaining()) {
         channel.write(request);
       }
       // Whoever answers has understood.
       if (channel.read(ByteBuffer.allocate(1)) > 0) {
-        all.remove(word.key(), word);
+        all.remove(message.key(), message);
       }
     } catch (IOException e) {
-      if (unheard.add(word.key())) {
+      if (failureLogged.add(message.key())) {
         System.err.println(
-            "keeper: " + word.address() + " does not hear of " + word.key() + ": " + e);
+            "keeper: " + message.address() + " does not hear of " + message.key() + ": " + e);
       }
     } finally {
-      beingSaid.remove(word.key());
+      inFlight.remove(message.key());
     }
   }
 

@@ -11,8 +11,8 @@ import dev.signalbox.api.armada.JobSubmittedEvent;
 import java.time.Instant;
 
 /** Events as Armada words them. */
-public final class Said {
-  private Said() {}
+public final class Events {
+  private Events() {}
 
   private static Timestamp now() {
     return Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond()).build();

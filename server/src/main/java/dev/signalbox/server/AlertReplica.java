@@ -8,7 +8,7 @@ import dev.signalbox.server.replica.Node;
 import java.util.concurrent.CompletionStage;
 
 /** What those who send alerts need of a node. */
-record Telling(Node node) implements AlertSender.Replica {
+record AlertReplica(Node node) implements AlertSender.Replica {
   @Override
   public boolean leads() {
     return node.leads();

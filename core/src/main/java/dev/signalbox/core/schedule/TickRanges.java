@@ -1,0 +1,64 @@
+package dev.signalbox.core.schedule;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Which ticks of a schedule have begun a run: the first and the last time of each range of ticks that
+ * all have, one range after the other. After a tick that was skipped the last range is empty: it begins
+ * after its end.
+ */
+final class TickRanges {
+  private static final int RANGES_MAX = 16;
+
+  /** Rather than silence a schedule for longer, ticks that are forgotten may run once more. */
+  private static final long SILENCE_MS_MAX = 3_600_000;
+
+  private TickRanges() {}
+
+  static boolean contains(List<Long> ranges, long timeMs) {
+    for (int i = 0; i + 1 < ranges.size(); i += 2) {
+      if (ranges.get(i) <= timeMs && timeMs <= ranges.get(i + 1)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The next tick has begun a run. */
+  static List<Long> with(List<Long> ranges, long timeMs) {
+    List<Long> all = new ArrayList<>(ranges);
+    int last = all.size() - 2;
+    if (last >= 0 && all.get(last) > all.get(last + 1)) {
+      all.set(last, timeMs);
+      all.set(last + 1, timeMs);
+    } else if (last >= 0 && all.get(last + 1) < timeMs) {
+      all.set(last + 1, timeMs);
+    } else {
+      all.addAll(List.of(timeMs, timeMs));
+    }
+    return bounded(all);
+  }
+
+  /** The next tick was skipped, so the range has ended. */
+  static List<Long> without(List<Long> ranges, long timeMs) {
+    int last = ranges.size() - 2;
+    if (last < 0 || ranges.get(last) > ranges.get(last + 1) || contains(ranges, timeMs)) {
+      return ranges;
+    }
+    List<Long> all = new ArrayList<>(ranges);
+    all.addAll(List.of(timeMs, timeMs - 1));
+    return bounded(all);
+  }
+
+  private static List<Long> bounded(List<Long> ranges) {
+    return ranges.subList(Math.max(0, ranges.size() - 2 * RANGES_MAX), ranges.size());
+  }
+
+  /** When the clock is set back to a time: from when on it is known which ticks have run. */
+  static long forgottenMs(List<Long> ranges, long nowMs) {
+    return ranges.size() < 2 * RANGES_MAX
+        ? nowMs
+        : Math.clamp(ranges.getFirst() - 1, nowMs, nowMs + SILENCE_MS_MAX);
+  }
+}
