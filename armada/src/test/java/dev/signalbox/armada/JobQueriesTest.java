@@ -109,7 +109,8 @@ final class JobQueriesTest {
   @Test
   void aLargeJobSetComesInPiecesAlsoAfterARestart() throws Exception {
     int jobs = 25_000;
-    IntStream.range(0, jobs).forEach(i -> fixture.armada.say("etl", "big", Events.running("j" + i)));
+    IntStream.range(0, jobs)
+        .forEach(i -> fixture.armada.say("etl", "big", Events.running("j" + i)));
     Fixture.until(() -> fixture.state("etl", "big", "j" + (jobs - 1)).getNumber() == 2);
     fixture.end();
     fixture.begin();

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The log, history, output and key that a server of commit a5fa7f0f left after one run. They are never to be made anew: users have such directories.
+ * The log, history, output and key that a server of commit a5fa7f0f left after one run. They are
+ * never to be made anew: users have such directories.
  */
 @Tag("slow")
 class OldDataDirTest {
@@ -21,7 +22,8 @@ class OldDataDirTest {
   void itsTokensStillWorkAndItsRunNumbersGoOn(@TempDir Path temp) throws Exception {
     Path dataDir = temp.resolve("data");
     copy(Launcher.root().resolve("e2e/src/test/resources/old-data-dir"), dataDir);
-    try (ServerProcess server = ServerProcess.start(dataDir)) {
+    Path config = Files.writeString(temp.resolve("config.yaml"), "retention: 36500d\n");
+    try (ServerProcess server = ServerProcess.start(dataDir, "--config", config.toString())) {
       Launcher.Result old = Launcher.run("fetch", "--server", server.address(), OLD_TOKEN);
       assertThat(old.out()).as(old.err()).contains("written long ago");
       Launcher.Result again = Launcher.run("retry", "--server", server.address(), "r1");

@@ -170,7 +170,8 @@ final class Server implements AutoCloseable {
   }
 
   private void sendAlerts(Receivers receivers, Node node) {
-    AlertSender alerts = new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
+    AlertSender alerts =
+        new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
     ticker.every(LEASE_ROUND_MS, alerts::round);
   }
 

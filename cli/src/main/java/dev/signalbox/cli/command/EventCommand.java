@@ -8,13 +8,10 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.ProtoJson;
 import java.util.List;
 import java.util.UUID;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox event}: what happens elsewhere, and starts jobs. */
 @Command(
@@ -25,12 +22,9 @@ import picocli.CommandLine.Spec;
 final class EventCommand extends CommandGroup {
   private final ProcessContext context;
 
-
-
   EventCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   @Command(
       name = "send",

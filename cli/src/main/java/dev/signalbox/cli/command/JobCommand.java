@@ -24,13 +24,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox job}: the jobs that the cluster keeps. */
 @Command(
@@ -50,12 +47,9 @@ final class JobCommand extends CommandGroup {
 
   private final ProcessContext context;
 
-
-
   JobCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   // ---- changing ------------------------------------------------------------------------------
 

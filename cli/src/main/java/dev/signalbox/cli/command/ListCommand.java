@@ -114,8 +114,10 @@ final class ListCommand implements Callable<Integer> {
         left -= found.getRunsCount();
         next = found.getNextPageToken();
       } while (left > 0 && !next.isEmpty());
-if (!target.json) { print(shown, session.options()); }
-}
+      if (!target.json) {
+        print(shown, session.options());
+      }
+    }
     if (!next.isEmpty()) {
       terminal.flush();
       terminal.printErr("more: --page-token " + next + ", or a greater --limit\n");
@@ -127,7 +129,9 @@ if (!target.json) { print(shown, session.options()); }
     Terminal terminal = context.terminal();
     RunText text = new RunText(terminal, context.clock());
     terminal.printOut(runs.isEmpty() ? "no runs\n" : text.list(runs));
-    if (terminal.outIsTerminal()) { terminal.printOut(text.latestFailure(runs, options)); }
+    if (terminal.outIsTerminal()) {
+      terminal.printOut(text.latestFailure(runs, options));
+    }
   }
 
   private ListRequest.Builder filters() {

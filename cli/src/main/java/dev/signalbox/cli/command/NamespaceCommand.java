@@ -9,13 +9,10 @@ import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox namespace}: who gets how much where several want the same. */
 @Command(
@@ -26,12 +23,9 @@ import picocli.CommandLine.Spec;
 final class NamespaceCommand extends CommandGroup {
   private final ProcessContext context;
 
-
-
   NamespaceCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   @Command(
       name = "set",

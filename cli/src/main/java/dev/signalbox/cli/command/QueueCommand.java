@@ -14,13 +14,10 @@ import dev.signalbox.cli.text.Table.Cell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox queue}: lines in which only so many runs go on at a time. */
 @Command(
@@ -35,12 +32,9 @@ import picocli.CommandLine.Spec;
 final class QueueCommand extends CommandGroup {
   private final ProcessContext context;
 
-
-
   QueueCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   @Command(
       name = "set",

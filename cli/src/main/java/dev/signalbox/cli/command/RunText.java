@@ -91,7 +91,7 @@ final class RunText {
     }
     head.add("MESSAGE");
     Table table = new Table(head);
- table.keepWhole("CREATED");
+    table.keepWhole("CREATED");
     for (Run run : runs) {
       List<Cell> cells = new ArrayList<>();
       cells.add(Cell.left(run.getId()));
@@ -114,15 +114,27 @@ final class RunText {
 
   /** For below a list, whose lines have room for the first words of an error only. */
   String latestFailure(List<Run> newestFirst, String options) {
-    return newestFirst.stream().filter(RunText::failed).findFirst()
-        .map(run -> "\n" + run.getId() + " failed: " + Cells.printable(run.getMessage()) + nextSteps(run, options))
+    return newestFirst.stream()
+        .filter(RunText::failed)
+        .findFirst()
+        .map(
+            run ->
+                "\n"
+                    + run.getId()
+                    + " failed: "
+                    + Cells.printable(run.getMessage())
+                    + nextSteps(run, options))
         .orElse("");
   }
 
   /** What to type after a failure; {@code options} lead to the same server. */
   String nextSteps(Run run, String options) {
     String target = options + run.getId();
-    return failed(run) ? "\n" + style.dim("see: signalbox logs " + target + "; again: signalbox retry " + target) + "\n" : "";
+    return failed(run)
+        ? "\n"
+            + style.dim("see: signalbox logs " + target + "; again: signalbox retry " + target)
+            + "\n"
+        : "";
   }
 
   private static boolean failed(Run run) {

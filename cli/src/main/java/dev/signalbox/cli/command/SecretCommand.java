@@ -29,13 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox secret}: what tasks are given that nobody else may see. */
 @Command(
@@ -54,12 +51,9 @@ import picocli.CommandLine.Spec;
 final class SecretCommand extends CommandGroup {
   private final ProcessContext context;
 
-
-
   SecretCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   @Command(
       name = "set",

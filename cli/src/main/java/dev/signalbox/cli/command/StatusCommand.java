@@ -65,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /**
    * The command, when its line is of the plainest form; else the option parser must read it.
-   * Scripts poll with this command, and the parser would add a seventh to its time.
+   * Scripts poll with this command, and the parser would add a sixth to its time.
    */
   static Optional<StatusCommand> plain(ProcessContext context, List<String> args) {
     if (args.isEmpty() || !args.getFirst().equals("status")) {
@@ -104,9 +104,11 @@ final class StatusCommand implements Callable<Integer> {
         found = ended(session, request, found);
       }
       Terminal terminal = context.terminal();
-RunText text = new RunText(terminal, context.clock());
-terminal.printOut(target.json ? ProtoJson.document(found) + "\n" : text.show(found));
-if (!target.json && terminal.outIsTerminal()) { terminal.printOut(text.nextSteps(found, session.options())); }
+      RunText text = new RunText(terminal, context.clock());
+      terminal.printOut(target.json ? ProtoJson.document(found) + "\n" : text.show(found));
+      if (!target.json && terminal.outIsTerminal()) {
+        terminal.printOut(text.nextSteps(found, session.options()));
+      }
       return wait ? Outcomes.exitCode(found.getState()) : ExitCode.SUCCEEDED;
     }
   }

@@ -16,13 +16,9 @@ import dev.signalbox.cli.text.Times;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code signalbox variable}: what the jobs of a namespace have in common. */
 @Command(
@@ -44,12 +40,9 @@ final class VariableCommand extends CommandGroup {
 
   private final ProcessContext context;
 
-
-
   VariableCommand(ProcessContext context) {
     this.context = context;
   }
-
 
   @Command(
       name = "set",

@@ -117,10 +117,12 @@ public final class Table {
     int shown = widths.length;
     while (total(widths, shown) > width) {
       int widest = -1;
-for (int i = 0; i < shown; i++) {
-if (!whole.get(i) && (widest < 0 || widths[i] > widths[widest])) { widest = i; }
-}
-if (widest >= 0 && widths[widest] > COLUMN_WIDTH_MIN) {
+      for (int i = 0; i < shown; i++) {
+        if (!whole.get(i) && (widest < 0 || widths[i] > widths[widest])) {
+          widest = i;
+        }
+      }
+      if (widest >= 0 && widths[widest] > COLUMN_WIDTH_MIN) {
         widths[widest]--;
       } else if (shown > 1) {
         shown--;

@@ -36,7 +36,8 @@ public final class Lines {
   private final Namespaces namespaces = new Namespaces();
 
   public Lines() {
-    open.put(Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
+    open.put(
+        Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
   }
 
   public Collection<QueueLine> queues() {
@@ -120,7 +121,8 @@ public final class Lines {
   }
 
   private void openIfMet(Requirements asked, Demand demand) {
-    if (asked.equals(Requirements.ANY_WORKER) || workers.values().stream().anyMatch(demand::metBy)) {
+    if (asked.equals(Requirements.ANY_WORKER)
+        || workers.values().stream().anyMatch(demand::metBy)) {
       open.put(asked, demand);
     }
   }
@@ -223,7 +225,8 @@ public final class Lines {
       demand(Requirements.of(run.taskSpec(task))).add(Demand.Line.begun(run), position(run, task));
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task).ifPresent(worker -> worker.hold(ref, Requirements.of(run.taskSpec(task)).slot()));
+    holder(run, task)
+        .ifPresent(worker -> worker.hold(ref, Requirements.of(run.taskSpec(task)).slot()));
   }
 
   public void delist(Run run, int task) {
@@ -234,7 +237,8 @@ public final class Lines {
       dropIfEmpty(asked, demand);
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
-    holder(run, task).ifPresent(worker -> worker.release(ref, Requirements.of(run.taskSpec(task)).slot()));
+    holder(run, task)
+        .ifPresent(worker -> worker.release(ref, Requirements.of(run.taskSpec(task)).slot()));
   }
 
   /** The run has ended, and is no longer in its queue. */

@@ -14,8 +14,8 @@ import java.util.Optional;
  * @param ticks those that are known and not decided yet, in order
  * @param knownMs all ticks up to here are decided, or among {@code ticks}
  * @param lastRun the number of the run that the last tick has begun; 0 if none has
- * @param ran the last ticks that began a run, as {@link TickRanges} has them: a clock that is set back may
- *     not begin them again
+ * @param ran the last ticks that began a run, as {@link TickRanges} has them: a clock that is set
+ *     back may not begin them again
  * @param waits whether the next tick was found to be run, and waits for other jobs
  * @param undone ticks whose run has not succeeded so far; other jobs may wait for them. Of more
  *     than 1,000 the oldest are forgotten

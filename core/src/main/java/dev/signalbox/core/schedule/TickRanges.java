@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which ticks of a schedule have begun a run: the first and the last time of each range of ticks that
- * all have, one range after the other. After a tick that was skipped the last range is empty: it begins
- * after its end.
+ * Which ticks of a schedule have begun a run: the first and the last time of each range of ticks
+ * that all have, one range after the other. After a tick that was skipped the last range is empty:
+ * it begins after its end.
  */
 final class TickRanges {
   private static final int RANGES_MAX = 16;

@@ -1,7 +1,7 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.Placement;
+import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;

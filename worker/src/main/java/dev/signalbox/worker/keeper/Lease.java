@@ -18,7 +18,7 @@ final class Lease {
 
   private final Timers timers;
   private final Supervisor supervisor;
-  private final LeaseEndRequests words;
+  private final LeaseEndRequests requests;
   private final LongSupplier clock;
   private final Set<AttemptKey> refused = new HashSet<>();
   private long endNs = ENDLESS;
@@ -31,7 +31,7 @@ final class Lease {
     this.timers = timers;
     this.supervisor = supervisor;
     this.clock = clock;
-    words = new LeaseEndRequests(timers);
+    requests = new LeaseEndRequests(timers);
   }
 
   /**
@@ -55,7 +55,7 @@ final class Lease {
 
   /** Says this to somebody else when it is over; at once if it is. */
   void atEnd(Message.AtLeaseEnd word) {
-    words.add(word);
+    requests.add(word);
     endIfOver();
   }
 
@@ -74,12 +74,12 @@ final class Lease {
   /** The attempt has ended: nothing need be said of it. */
   void forget(AttemptKey key) {
     refused.remove(key);
-    words.forget(key);
+    requests.forget(key);
   }
 
   /** Whether somebody must be told when it is over, though no process is left. */
   boolean hasWords() {
-    return endNs != ENDLESS && !words.isEmpty();
+    return endNs != ENDLESS && !requests.isEmpty();
   }
 
   boolean isOver() {
@@ -89,7 +89,7 @@ final class Lease {
   private void endIfOver() {
     if (isOver()) {
       supervisor.loseAll();
-      words.say();
+      requests.send();
     }
   }
 }

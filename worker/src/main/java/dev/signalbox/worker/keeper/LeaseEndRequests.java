@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Requests that stop attempts which are not the keeper's processes, such as containers, sent when the lease ends. They are in no journal: a client that connects registers them again.
+ * Requests that stop attempts which are not the keeper's processes, such as containers, sent when
+ * the lease ends. They are in no journal: a client that connects registers them again.
  */
 final class LeaseEndRequests {
   private static final long RETRY_MS = 500;
