@@ -1,8 +1,10 @@
 package dev.signalbox.core.job;
 
 import java.util.AbstractCollection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -66,6 +68,9 @@ public final class ByName<V> {
 
   /** With these, and without those that are gone. */
   public ByName<V> with(Map<String, V> changed, Collection<String> gone) {
+    if (size == 0 && gone.isEmpty() && !changed.isEmpty()) {
+      return of(inOrder(changed));
+    }
     NavigableMap<String, NavigableMap<String, V>> all = new TreeMap<>(parts);
     Set<String> copied = new TreeSet<>();
     int count = size;
@@ -89,6 +94,17 @@ public final class ByName<V> {
     // But for the first, which is where names belong that are before all others.
     all.tailMap("", false).values().removeIf(Map::isEmpty);
     return new ByName<>(all, count);
+  }
+
+  private static <V> ByName<V> of(SortedMap<String, V> all) {
+    List<Map.Entry<String, V>> entries = new ArrayList<>(all.entrySet());
+    NavigableMap<String, NavigableMap<String, V>> parts = new TreeMap<>();
+    for (int first = 0; first < entries.size(); first += PART_MAX) {
+      TreeMap<String, V> part = new TreeMap<>();
+      TreeMaps.putAll(part, entries.subList(first, Math.min(entries.size(), first + PART_MAX)));
+      parts.put(first == 0 ? "" : part.firstKey(), part);
+    }
+    return new ByName<>(parts, entries.size());
   }
 
   private static <V> SortedMap<String, V> inOrder(Map<String, V> changed) {

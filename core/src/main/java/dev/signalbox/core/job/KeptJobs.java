@@ -188,7 +188,7 @@ public final class KeptJobs {
   /** With these instead of what was there, and without those that are gone. */
   public KeptJobs with(Collection<KeptJob> jobs, Collection<String> gone) {
     TreeMap<String, KeptJob> changed = new TreeMap<>();
-    jobs.forEach(job -> changed.put(job.name(), job));
+    TreeMaps.putAll(changed, jobs.stream().map(job -> Map.entry(job.name(), job)).toList());
     List<String> touched = new ArrayList<>(gone);
     if (byName.size() > 0) {
       touched.addAll(changed.keySet());

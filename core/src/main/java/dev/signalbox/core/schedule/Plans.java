@@ -1,9 +1,12 @@
 package dev.signalbox.core.schedule;
 
 import dev.signalbox.core.job.Schedule;
+import dev.signalbox.core.job.TreeMaps;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -23,7 +26,7 @@ public final class Plans {
   private static final TreeSet<String> NOBODY = new TreeSet<>();
 
   private final TreeMap<String, Plan> plans = new TreeMap<>();
-  private final TreeSet<Due> due = new TreeSet<>();
+  private final TreeMap<Due, Plan> due = new TreeMap<>();
   private final TreeSet<String> wanting = new TreeSet<>();
 
   /** By a job, those that need its data. */
@@ -50,15 +53,15 @@ public final class Plans {
 
   /** When the next tick is due, by the wall clock. */
   public OptionalLong nextDueMs() {
-    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().timeMs());
+    return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.firstKey().timeMs());
   }
 
   /** Those that have a due tick, the longest due first, at most so many. */
   public List<Plan> due(long nowMs, int countMax) {
-    return due.stream()
-        .takeWhile(next -> next.timeMs() <= nowMs)
+    return due.entrySet().stream()
+        .takeWhile(next -> next.getKey().timeMs() <= nowMs)
         .limit(countMax)
-        .map(next -> plans.get(next.job()))
+        .map(Map.Entry::getValue)
         .toList();
   }
 
@@ -157,16 +160,17 @@ public final class Plans {
     get(job).ifPresent(plan -> put(plan.done(timeMs)));
   }
 
-  /**
-   * All that a restored state has. Its runs are there already: a tick may wait for one. What comes
-   * in order finds its place in a tree much faster.
-   */
+  /** All that a restored state has. Its runs are there already: a tick may wait for one. */
   public void restore(List<Plan> all) {
+    TreeMaps.putAll(plans, all.stream().map(plan -> Map.entry(plan.job(), plan)).toList());
+    List<Map.Entry<Due, Plan>> coming = new ArrayList<>(all.size());
     for (Plan plan : all) {
-      plans.put(plan.job(), plan);
       enlist(plan);
+      next(plan).ifPresent(next -> coming.add(Map.entry(next, plan)));
     }
-    all.stream().flatMap(plan -> next(plan).stream()).sorted().forEach(due::add);
+    // They come by name, and the sort is stable: to compare names again would take seconds.
+    coming.sort((a, b) -> Long.compare(a.getKey().timeMs(), b.getKey().timeMs()));
+    TreeMaps.putAll(due, coming);
   }
 
   private void put(Plan plan) {
@@ -175,7 +179,7 @@ public final class Plans {
       delist(before);
     }
     enlist(plan);
-    next(plan).ifPresent(due::add);
+    next(plan).ifPresent(next -> due.put(next, plan));
     relistFollowers(plan.job());
   }
 
@@ -232,7 +236,7 @@ public final class Plans {
           .ifPresent(
               plan -> {
                 delistDue(plan);
-                next(plan).ifPresent(due::add);
+                next(plan).ifPresent(next -> due.put(next, plan));
               });
     }
   }
