@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param count how many ticks it has
  * @param begun how many of them have begun their run
  * @param live those whose run goes on
- * @param failures how many runs have not succeeded
+ * @param failures how many runs have not succeeded, and were not repaired
  * @param failed the last of those
  * @param beganMs when it was asked for
  * @param endedMs when it ended, or 0
@@ -153,6 +153,16 @@ public record Backfill(
         all.subList(Math.max(0, all.size() - FAILED_MAX), all.size()),
         beganMs,
         endedMs);
+  }
+
+  /** Another run for this time has succeeded, whoever began it: it is no failure any more. */
+  Backfill repaired(long timeMs) {
+    List<Ran> left = failed.stream().filter(ran -> ran.tick().timeMs() != timeMs).toList();
+    int failuresLeft = failures - (failed.size() - left.size());
+    Phase now = phase == Phase.FAILED && failuresLeft == 0 ? Phase.SUCCEEDED : phase;
+    String why = phase == Phase.PAUSED && failuresLeft == 0 ? "" : message;
+    return new Backfill(
+        number, order, now, why, count, begun, live, failuresLeft, left, beganMs, endedMs);
   }
 
   Backfill paused(boolean now) {

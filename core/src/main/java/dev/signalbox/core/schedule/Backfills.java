@@ -92,6 +92,17 @@ public final class Backfills {
             });
   }
 
+  /** A run of the job for this time has succeeded. */
+  public Backfills done(String job, long timeMs) {
+    Backfills all = this;
+    for (Backfill backfill : byNumber.values()) {
+      if (backfill.failures() > 0 && backfill.job().equals(job)) {
+        all = all.with(backfill.repaired(timeMs));
+      }
+    }
+    return all;
+  }
+
   /** The job is kept no more. */
   public Backfills without(String job, long nowMs) {
     Backfills all = this;

@@ -326,7 +326,7 @@ public final class State {
       }
       if (after.state() == RunState.SUCCEEDED && after.submission().origin().countsForJob()) {
         Times.parse(after.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
-            .ifPresent(tickMs -> plans.done(after.spec().name(), tickMs));
+            .ifPresent(tickMs -> done(after.spec().name(), tickMs));
       }
       long backfill = after.submission().origin().backfill();
       if (backfill > 0) {
@@ -341,6 +341,11 @@ public final class State {
       enlist(after, task);
     }
     return after;
+  }
+
+  private void done(String job, long tickMs) {
+    plans.done(job, tickMs);
+    backfills = backfills.done(job, tickMs);
   }
 
   /** Whatever waits for a time, or is about to, moves with the clock. */

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -190,5 +191,22 @@ class BackfillsTest {
     story.accept(new Command.FillSlots(List.of(Story.WORKER)));
     assertThat(story.run(present).state()).isEqualTo(RunState.RUNNING);
     assertThat(story.run(new RunId(1)).state()).isEqualTo(RunState.QUEUED);
+  }
+
+  @Test
+  void aTimeThatHasSucceededSinceIsNoFailure() {
+    begin(order("x", 2, true, 1, 2));
+    end(1, AttemptState.FAILED);
+    end(
+        story.submit(story.run(new RunId(1)).submission().withOrigin(Origin.ofVersion(1))).value(),
+        AttemptState.SUCCEEDED);
+    assertThat(backfill(1).failures()).isZero();
+
+    end(2, AttemptState.FAILED);
+    begin(order("y", 1, false, 3, 2));
+    end(4, AttemptState.SUCCEEDED);
+    assertThat(backfill(1).phase()).as("that was another time").isEqualTo(Phase.FAILED);
+    end(5, AttemptState.SUCCEEDED);
+    assertThat(backfill(1).phase()).isEqualTo(Phase.SUCCEEDED);
   }
 }
