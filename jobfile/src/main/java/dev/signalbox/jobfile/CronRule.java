@@ -2,6 +2,7 @@ package dev.signalbox.jobfile;
 
 import static dev.signalbox.jobfile.CronField.edge;
 
+import dev.signalbox.core.job.Schedule.Dst;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A rule that names hours means the clock on the wall: once a day, whatever the day does. An
  * hour that a day skips is made up for right after the gap, and of one that comes twice the first
- * counts. A rule for every hour means time as it passes: it neither pauses nor doubles.
+ * counts. A rule for every hour means time as it passes: it neither pauses nor doubles. With {@link
+ * Dst#EXACT} all rules do.
  */
 final class CronRule {
   /** Nothing is rarer than 29 February on a certain weekday: across 2100 that takes 40 years. */
@@ -44,14 +46,16 @@ final class CronRule {
   private final long hours;
   private final long months;
   private final CronDays days;
+  private final boolean exact;
 
-  private CronRule(String[] fields) {
+  private CronRule(String[] fields, Dst dst) {
     int minute = fields.length - 5;
     seconds = minute == 0 ? 1 : CronField.SECOND.read(fields[0]);
     minutes = CronField.MINUTE.read(fields[minute]);
     hours = CronField.HOUR.read(fields[minute + 1]);
     days = CronDays.read(fields[minute + 2], fields[minute + 4]);
     months = CronField.MONTH.read(fields[minute + 3]);
+    exact = dst == Dst.EXACT || hours == ALL_HOURS;
   }
 
   /**
@@ -60,6 +64,10 @@ final class CronRule {
    * @throws IllegalArgumentException if it is none; the message says why
    */
   static CronRule parse(String text) {
+    return parse(text, Dst.ONCE);
+  }
+
+  static CronRule parse(String text, Dst dst) {
     String rule = text.strip();
     String[] fields = NAMES.getOrDefault(rule, rule).split("\\s+");
     if (fields.length != 5 && fields.length != 6) {
@@ -68,13 +76,13 @@ final class CronRule {
               ? "there is no " + rule
               : "it has " + (rule.isEmpty() ? 0 : fields.length) + " fields, not 5 or 6");
     }
-    return new CronRule(fields);
+    return new CronRule(fields, dst);
   }
 
   /** The first time after another. */
   Optional<Instant> after(Instant time, ZoneId zone) {
     ZoneRules rules = zone.getRules();
-    return hours == ALL_HOURS
+    return exact
         ? asItPasses(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), rules, 1)
         : nearest(wall(time, rules).plusSeconds(1), 1).map(wall -> instant(wall, rules));
   }
@@ -83,7 +91,7 @@ final class CronRule {
   Optional<Instant> before(Instant time, ZoneId zone) {
     ZoneRules rules = zone.getRules();
     Instant last = time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS);
-    return hours == ALL_HOURS
+    return exact
         ? asItPasses(last, rules, -1)
         : nearest(wall(last, rules), -1).map(wall -> instant(wall, rules));
   }
@@ -107,19 +115,22 @@ final class CronRule {
 
   private Optional<Instant> asItPasses(Instant first, ZoneRules zone, int step) {
     Instant from = first;
-    while (true) {
+    // A rule may name nothing but times that are skipped. No clock is changed each month.
+    for (int changes = 0; changes < MONTHS_MAX; changes++) {
       ZoneOffset offset = zone.getOffset(from);
       Optional<Instant> found =
           nearest(LocalDateTime.ofInstant(from, offset), step).map(wall -> wall.toInstant(offset));
-      if (found.isEmpty() || zone.getOffset(found.get()).equals(offset)) {
+      ZoneOffsetTransition change =
+          step > 0 ? zone.nextTransition(from) : zone.previousTransition(from.plusNanos(1));
+      if (found.isEmpty()
+          || change == null
+          || found.get().isBefore(change.getInstant()) == (step > 0)) {
         return found;
       }
       // The clock is set in between: from there on it shows other hours.
-      from =
-          step > 0
-              ? zone.nextTransition(from).getInstant()
-              : zone.previousTransition(from.plusNanos(1)).getInstant().minusSeconds(1);
+      from = step > 0 ? change.getInstant() : change.getInstant().minusSeconds(1);
     }
+    return Optional.empty();
   }
 
   /**

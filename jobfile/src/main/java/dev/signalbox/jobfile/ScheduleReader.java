@@ -18,7 +18,16 @@ import java.util.OptionalLong;
 final class ScheduleReader {
   private static final List<String> KEYS =
       List.of(
-          "cron", "every", "timezone", "start", "end", "catchup", "overlap", "except", "jitter");
+          "cron",
+          "every",
+          "timezone",
+          "start",
+          "end",
+          "catchup",
+          "overlap",
+          "except",
+          "jitter",
+          "dst");
   private static final int RULES_MAX = 20;
   private static final int DAY_BYTES = 10;
   private static final long EVERY_MS_MIN = 1_000;
@@ -59,7 +68,17 @@ final class ScheduleReader {
             catchUp,
             catchUp == CatchUp.WITHIN ? fields.durationMs("catchup").orElse(0) : 0,
             overlap(fields));
-    return schedule.but(except(fields), fields.durationMs("jitter").orElse(0));
+    return schedule.but(except(fields), fields.durationMs("jitter").orElse(0)).withDst(dst(fields));
+  }
+
+  private static Schedule.Dst dst(Fields fields) {
+    return fields
+        .checked(
+            "dst",
+            text -> text.matches("once|exact"),
+            "once (a day), or exact (whenever the clock shows the time)")
+        .map(text -> Schedule.Dst.valueOf(text.toUpperCase(Locale.ROOT)))
+        .orElse(Schedule.Dst.ONCE);
   }
 
   private List<String> except(Fields fields) {

@@ -8,12 +8,15 @@ import dev.signalbox.core.schedule.Windows;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -36,7 +39,7 @@ public final class ScheduleTimes {
   public ScheduleTimes(Schedule schedule) {
     this.schedule = schedule;
     zone = ZoneId.of(schedule.timezone());
-    rules = schedule.cron().stream().map(CronRule::parse).toList();
+    rules = schedule.cron().stream().map(rule -> CronRule.parse(rule, schedule.dst())).toList();
     except = schedule.except().stream().map(LocalDate::parse).collect(Collectors.toSet());
   }
 
@@ -69,6 +72,43 @@ public final class ScheduleTimes {
       next = after(next.get());
     }
     return ticks;
+  }
+
+  /**
+   * The days between two times on which a rule has a time that is no tick, with why, for people.
+   */
+  public SortedMap<LocalDate, String> skipped(long firstMs, long lastMs) {
+    Instant before = Instant.ofEpochMilli(Math.max(firstMs, schedule.startMs()) - 1);
+    Instant last = Instant.ofEpochMilli(Math.min(lastMs, schedule.endMs()));
+    SortedMap<LocalDate, String> days = new TreeMap<>();
+    ZoneOffsetTransition change = zone.getRules().nextTransition(before);
+    while (change != null && !change.getInstant().isAfter(last)) {
+      if (schedule.dst() == Schedule.Dst.EXACT && skipsATime(change)) {
+        days.put(
+            day(change.getInstant()),
+            "the clocks go from %s to %s, and \"dst\" is exact"
+                .formatted(
+                    change.getDateTimeBefore().toLocalTime(),
+                    change.getDateTimeAfter().toLocalTime()));
+      }
+      change = zone.getRules().nextTransition(change.getInstant());
+    }
+    for (LocalDate day : except) {
+      Instant eve = day.atStartOfDay(zone).toInstant().minusMillis(1);
+      ruledAfter(eve.isAfter(before) ? eve : before)
+          .filter(time -> day(time).equals(day) && !time.isAfter(last))
+          .ifPresent(time -> days.put(day, "the day is in \"except\""));
+    }
+    return days;
+  }
+
+  private boolean skipsATime(ZoneOffsetTransition change) {
+    Instant at = change.getInstant();
+    return first(
+            rule -> rule.after(at.minusSeconds(1), change.getOffsetBefore()),
+            Comparator.naturalOrder())
+        .filter(time -> time.isBefore(at.plus(change.getDuration())))
+        .isPresent();
   }
 
   /** The first ticks after a time. */

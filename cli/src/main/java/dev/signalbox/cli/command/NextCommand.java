@@ -2,6 +2,7 @@ package dev.signalbox.cli.command;
 
 import dev.signalbox.api.v1.GetJobRequest;
 import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.api.v1.KeptJob;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Durations;
@@ -10,14 +11,18 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.core.job.Schedule;
 import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.text.Times;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.ScheduleTimes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -43,6 +48,7 @@ import picocli.CommandLine.Parameters;
     })
 final class NextCommand implements Callable<Integer> {
   private static final int COUNT_MAX = 10_000;
+  private static final int COUNT_DEFAULT = 5;
 
   private final ProcessContext context;
 
@@ -51,8 +57,20 @@ final class NextCommand implements Callable<Integer> {
       description = "A job file, - for standard input, or the name of a job that is kept.")
   private String job = "";
 
-  @Option(names = "--count", paramLabel = "N", description = "So many times. Default: 5.")
-  private int count = 5;
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "So many times. Default: 5, or all up to --to.")
+  private @Nullable Integer count;
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      description = "A day, or a time, also a past one. Default: now.")
+  private @Nullable String from;
+
+  @Option(names = "--to", paramLabel = "TIME", description = "The last day or time, included.")
+  private @Nullable String to;
 
   @Mixin private NamespaceOption namespace = new NamespaceOption();
   @Mixin private TargetOptions target = new TargetOptions();
@@ -63,7 +81,8 @@ final class NextCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (count < 1 || count > COUNT_MAX) {
+    int countMax = count != null ? count : to == null ? COUNT_DEFAULT : COUNT_MAX;
+    if (countMax < 1 || countMax > COUNT_MAX) {
       throw CliException.usage("SB-CLI-402: --count is 1 to " + COUNT_MAX + ", not " + count);
     }
     Schedule schedule = schedule();
@@ -72,9 +91,37 @@ final class NextCommand implements Callable<Integer> {
           "SB-CLI-416: " + job + " has no \"schedule\"; add one, such as schedule: \"0 3 * * *\"");
     }
     Instant now = context.clock().instant();
-    List<Tick> ticks = new ScheduleTimes(schedule).after(now.toEpochMilli(), count).ticks();
+    ZoneId zone = ZoneId.of(schedule.timezone());
+    long firstMs = from == null ? now.toEpochMilli() + 1 : time("--from", Times.parse(from, zone));
+    long lastMs = to == null ? Long.MAX_VALUE : time("--to", Times.parseLast(to, zone));
+    ScheduleTimes times = new ScheduleTimes(schedule);
+    List<Tick> found = times.between(firstMs, lastMs, countMax + 1);
+    List<Tick> ticks = found.stream().limit(countMax).toList();
     context.terminal().printOut(target.json ? json(ticks) : text(schedule, ticks, now));
+
+    boolean more = found.size() > countMax;
+    long shownMs = ticks.isEmpty() ? firstMs : ticks.getLast().timeMs();
+    times
+        .skipped(firstMs, to == null || more ? shownMs : lastMs)
+        .forEach((day, why) -> note("skipped on " + day + ": " + why));
+    if (to != null && more) {
+      note("these are the first " + countMax + "; see the others with a later --from");
+    }
     return ExitCode.SUCCEEDED;
+  }
+
+  private static long time(String option, OptionalLong parsed) {
+    return parsed.orElseThrow(
+        () ->
+            CliException.usage(
+                "SB-CLI-402: "
+                    + option
+                    + " is a day such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z"));
+  }
+
+  private void note(String text) {
+    context.terminal().flush();
+    context.terminal().printErr(text + "\n");
   }
 
   private Schedule schedule() {
@@ -85,7 +132,11 @@ final class NextCommand implements Callable<Integer> {
     try (Session session = Session.open(context, target)) {
       GetJobRequest request =
           GetJobRequest.newBuilder().setJob(namespace.job(context, job)).build();
-      JobDocument document = session.jobs(stub -> stub.get(request)).getDocument();
+      KeptJob kept = session.jobs(stub -> stub.get(request));
+      if (kept.getPaused()) {
+        note(job + " is paused: none of its times runs before it is resumed");
+      }
+      JobDocument document = kept.getDocument();
       return parse(document.getText().getBytes(StandardCharsets.UTF_8), document.getName(), job);
     }
   }
@@ -102,17 +153,17 @@ final class NextCommand implements Callable<Integer> {
 
   private String text(Schedule schedule, List<Tick> ticks, Instant now) {
     if (ticks.isEmpty()) {
-      return schedule + ": never again\n";
+      return schedule + (to == null ? ": never again\n" : ": not in that time\n");
     }
     var style = context.terminal().outStyle();
     Table table = new Table(List.of("TIME", "IN", "DATA SINCE", "UNTIL"));
     for (Tick tick : ticks) {
+      Duration until = Duration.between(now, Instant.ofEpochMilli(tick.timeMs()));
       Map<String, String> params = tick.params();
       table.add(
           List.of(
               Cell.left(params.getOrDefault("tick", "")),
-              Cell.right(
-                  Durations.show(Duration.between(now, Instant.ofEpochMilli(tick.timeMs())))),
+              Cell.right(until.isNegative() ? "past" : Durations.show(until)),
               Cell.left(params.getOrDefault("window_start", "")),
               Cell.left(params.getOrDefault("window_end", ""))));
     }

@@ -27,6 +27,9 @@ public final class JobCodec {
   /** Before a schedule: who is told what of the job. */
   private static final int ALERTS = 5;
 
+  /** Before a schedule: another rule for daylight saving than the usual one. */
+  private static final int DST = 6;
+
   /** Where a version's number is to come: its assets come first. */
   private static final int ASSETS = 0;
 
@@ -142,6 +145,9 @@ public final class JobCodec {
   }
 
   private static void writeSchedule(Schedule schedule, ByteWriter out) {
+    if (schedule.dst() != Schedule.Dst.ONCE) {
+      out.u8(DST).u8(schedule.dst().ordinal());
+    }
     if (!schedule.on().isNone()) {
       out.u8(ON_EVENT).string(schedule.on().event()).string(schedule.on().condition());
     }
@@ -175,6 +181,10 @@ public final class JobCodec {
   }
 
   private static Schedule readSchedule(ByteReader in, int kind) {
+    if (kind == DST) {
+      Schedule.Dst dst = in.ordinal(Schedule.Dst.values());
+      return readSchedule(in, in.u8()).withDst(dst);
+    }
     if (kind == ON_EVENT) {
       OnEvent on = new OnEvent(in.string(), in.string());
       return readTimes(in, in.u8()).startedBy(on);

@@ -20,6 +20,7 @@ import java.util.List;
  * @param except days without a tick in the schedule's time zone, each as 2026-12-25
  * @param jitterMs so much later than its ticks the job runs at most, always by the same; 0 is never
  * @param on an event that starts it as well, or instead
+ * @param dst what rules mean on days when clocks are changed
  */
 public record Schedule(
     List<String> cron,
@@ -34,7 +35,8 @@ public record Schedule(
     After after,
     List<String> except,
     long jitterMs,
-    OnEvent on) {
+    OnEvent on,
+    Dst dst) {
   /** Of {@code except}. */
   public static final int EXCEPT_MAX = 1_000;
 
@@ -67,6 +69,16 @@ public record Schedule(
     ALLOW
   }
 
+  /** Daylight saving, for rules that name hours. Ordinals are part of the format. */
+  public enum Dst {
+    /**
+     * A time that the day skips runs right after the gap; one that comes twice runs the first time.
+     */
+    ONCE,
+    /** Whenever the clock shows the time: not at all, or twice. */
+    EXACT
+  }
+
   public Schedule {
     cron = List.copyOf(cron);
     except = List.copyOf(except);
@@ -95,7 +107,8 @@ public record Schedule(
         After.NOTHING,
         List.of(),
         0,
-        OnEvent.NONE);
+        OnEvent.NONE,
+        Dst.ONCE);
   }
 
   public Schedule about(Window otherWindow, After otherAfter) {
@@ -112,7 +125,8 @@ public record Schedule(
         otherAfter,
         except,
         jitterMs,
-        on);
+        on,
+        dst);
   }
 
   /** The same but for these days, and with this jitter. */
@@ -130,14 +144,21 @@ public record Schedule(
         after,
         exceptDays,
         otherJitterMs,
-        on);
+        on,
+        dst);
   }
 
   /** The same with an event that starts the job. */
   public Schedule startedBy(OnEvent event) {
     return new Schedule(
         cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, event);
+        jitterMs, event, dst);
+  }
+
+  public Schedule withDst(Dst other) {
+    return new Schedule(
+        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
+        jitterMs, on, other);
   }
 
   /** For people: {@code 0 3 * * * Europe/Berlin} or {@code every 10m}. */

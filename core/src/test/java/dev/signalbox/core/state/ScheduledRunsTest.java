@@ -2,7 +2,12 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.JobChange;
+import dev.signalbox.core.job.JobCodec;
 import dev.signalbox.core.job.JobDefinition;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Schedule;
 import dev.signalbox.core.job.Schedule.CatchUp;
 import dev.signalbox.core.job.Schedule.Overlap;
@@ -104,5 +109,17 @@ class ScheduledRunsTest {
     story.accept(new Command.ConfigureQueue("default", 5));
     story.pass(0);
     assertThat(story.state.runs()).hasSize(1);
+  }
+
+  @Test
+  void theRuleForDaylightSavingIsInTheLog() {
+    Schedule exact =
+        new Schedule(List.of("30 2 * * *"), 0, "CET", 0, 9, CatchUp.ALL, 0, Overlap.SKIP)
+            .withDst(Schedule.Dst.EXACT);
+    var job = new JobDefinition(JobSpec.of("job", Story.task("a")), 0, exact, "", "");
+    List<JobChange> changes = List.of(new JobChange("job", 0, job));
+    ByteWriter out = new ByteWriter(64);
+    JobCodec.writeChanges(changes, out);
+    assertThat(JobCodec.readChanges(new ByteReader(out.toByteArray()))).isEqualTo(changes);
   }
 }
