@@ -51,6 +51,7 @@ final class ValidateCommand implements Callable<Integer> {
   private static final int SQL_BYTES_MAX = 64 * 1024 * 1024;
 
   private final ProcessContext context;
+  private final AfterHints after = new AfterHints();
 
   @Parameters(
       paramLabel = "FILE",
@@ -92,7 +93,10 @@ final class ValidateCommand implements Callable<Integer> {
     if (files.isEmpty()) {
       throw CliException.usage("SB-CLI-404: there are no .yaml or .yml files below " + file);
     }
-    return files.stream().mapToInt(this::check).max().orElse(ExitCode.SUCCEEDED);
+    int code = files.stream().mapToInt(this::check).max().orElse(ExitCode.SUCCEEDED);
+    context.terminal().flush();
+    after.hints().forEach(hint -> context.terminal().printErr(hint + "\n"));
+    return code;
   }
 
   private int check(String path) {
@@ -130,6 +134,7 @@ final class ValidateCommand implements Callable<Integer> {
     var defaults = new JobFile.Defaults(input.name(), input.directory(), assets);
     return switch (JobFile.parse(input.bytes(), defaults)) {
       case Good good -> {
+        after.add(good);
         say(json ? goodJson(input, good) : summary(input, good.spec()));
         yield ExitCode.SUCCEEDED;
       }

@@ -29,4 +29,23 @@ class ValidateDirectoryTest {
             """);
     assertThat(checked.err()).startsWith("jobs/nightly/b.yaml:1:1: SB-JOB-401: unknown key");
   }
+
+  @Test
+  void aJobThatReadsWhatAnotherWritesIsToldToComeAfterIt() throws IOException {
+    daily("load", "sql: insert into Orders select 1");
+    daily("report", "sql: select * from orders");
+    daily("waits", "after: load, sql: select * from orders");
+    daily("waits-too", "after: waits, sql: select * from orders");
+    daily("elsewhere", "datasource: shop, sql: select * from orders");
+    var checked = new Sessions(directory).run("validate", ".");
+    assertThat(checked.err().lines())
+        .containsExactly(
+            "hint: report reads orders, which load writes; to wait for it, add to report:"
+                + " after: [load]");
+    assertThat(checked.code()).isZero();
+  }
+
+  private void daily(String name, String keys) throws IOException {
+    Files.writeString(directory.resolve(name + ".yaml"), "{schedule: '@daily', " + keys + "}");
+  }
 }
