@@ -100,4 +100,23 @@ class ScheduleTest {
   private static List<String> lines(Path witness) throws java.io.IOException {
     return Files.exists(witness) ? Files.readAllLines(witness) : List.of();
   }
+
+  @Test
+  void theDocumentedTestWithRealTasksPassesAndSeesAWrongSum() throws Exception {
+    String text = Files.readString(Launcher.root().resolve("docs/testing.md"));
+    Files.writeString(temp.resolve("revenue.yaml"), block(text, "# revenue.yaml"));
+    String right = block(text, "# revenue.test.yaml");
+    String wrong =
+        right.substring(right.indexOf("  only")).replace("only", "not").replace(",12", ",13");
+    Files.writeString(temp.resolve("revenue.test.yaml"), right + wrong);
+    Launcher.Result result = Launcher.run("test", temp.toString());
+    assertThat(result.out() + result.err())
+        .contains(
+            "ok      only", "line 2: expected \"ann,13\", was \"ann,12\"", "1 passed, 1 failed");
+  }
+
+  private static String block(String text, String firstLine) {
+    int start = text.indexOf(firstLine);
+    return text.substring(start, text.indexOf("```", start));
+  }
 }

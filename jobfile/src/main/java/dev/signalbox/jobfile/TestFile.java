@@ -25,6 +25,11 @@ import java.util.regex.Pattern;
 /** Reads a file of tests: {@code *.test.yaml}. */
 public final class TestFile {
   private static final int ITEMS_MAX = 10_000;
+  private static final List<String> KEYS =
+      List.of("run", "params", "tick", "from", "to", "given", "vars", "real", "seed", "expect");
+  private static final List<String> EXPECT_KEYS =
+      List.of("state", "tasks", "order", "runs", "times", "assets", "values", "alerts", "sql");
+  private static final String REAL = "\"real: true\"";
   private static final Pattern END = Pattern.compile("(succeed|fail|lost)(?: after (\\S+))?");
   private static final String TIME =
       "a day such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z";
@@ -100,12 +105,7 @@ public final class TestFile {
 
   private JobTest test(String name, YamlNode node) {
     String what = "test " + Problems.quote(name);
-    Fields fields =
-        Fields.of(
-            problems,
-            what,
-            node,
-            List.of("run", "params", "tick", "from", "to", "given", "expect"));
+    Fields fields = Fields.of(problems, what, node, KEYS);
     boolean between = fields.has("from") || fields.has("to");
     if (fields.isMap()
         && (between == fields.has("run") || fields.has("from") != fields.has("to"))) {
@@ -123,6 +123,7 @@ public final class TestFile {
       problems.add(
           fields.keyPlace("to"), Problems.VALUE, what + " ends with \"to\" before its \"from\"");
     }
+    boolean real = real(fields, between);
     return new JobTest(
         name,
         fields.fullName("run").orElse(""),
@@ -131,10 +132,42 @@ public final class TestFile {
         from,
         to,
         fields.node("given").map(given -> map("\"given\"", given, this::ends)).orElse(Map.of()),
+        fields.variables("vars", ITEMS_MAX),
+        real,
+        fields.node("seed").map(seed -> text("seed", seed)).orElse(""),
         fields
             .node("expect")
-            .map(expect -> expected(expect, between))
-            .orElse(new Expected("", Map.of(), List.of(), Map.of(), Map.of())));
+            .map(expect -> expected(expect, between, real))
+            .orElse(Expected.NOTHING));
+  }
+
+  private boolean real(Fields fields, boolean between) {
+    boolean real =
+        fields
+            .checked("real", text -> text.matches("true|false"), "true or false")
+            .map(Boolean::parseBoolean)
+            .orElse(false);
+    if (between) {
+      refuse(fields, List.of("real"), "\"run\"");
+    }
+    refuse(fields, List.of(real ? "given" : "seed"), real ? "no " + REAL : REAL);
+    return real;
+  }
+
+  private String text(String key, YamlNode node) {
+    if (!(node instanceof YamlNode.Scalar)) {
+      problems.add(node.place(), Problems.TYPE, Problems.quote(key) + " must be a text");
+    }
+    return first(node);
+  }
+
+  private Map<String, String> textsByName(String key, YamlNode node) {
+    return map(Problems.quote(key), node, this::text);
+  }
+
+  private <T> Map<String, T> mapAt(
+      Fields fields, String key, BiFunction<String, YamlNode, T> read) {
+    return fields.node(key).map(node -> map(Problems.quote(key), node, read)).orElse(Map.of());
   }
 
   private static long time(Fields fields, String key, boolean last) {
@@ -210,32 +243,26 @@ public final class TestFile {
     return node instanceof YamlNode.Scalar scalar ? scalar.text() : "";
   }
 
-  private Expected expected(YamlNode node, boolean between) {
-    Fields fields =
-        Fields.of(
-            problems, "\"expect\"", node, List.of("state", "tasks", "order", "runs", "times"));
+  private Expected expected(YamlNode node, boolean between, boolean real) {
+    Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
+    refuse(fields, List.of(real ? "alerts" : "sql"), real ? "no " + REAL : REAL);
     if (between) {
-      refuse(fields, List.of("state", "tasks", "order"), "\"run\"");
+      refuse(fields, List.of("state", "tasks", "order", "assets", "values"), "\"run\"");
     } else {
       refuse(fields, List.of("runs", "times"), "\"from\" and \"to\"");
     }
     return new Expected(
         fields.node("state").map(state -> word(state, RunState.values())).orElse(""),
-        fields
-            .node("tasks")
-            .map(all -> map("\"tasks\"", all, (task, state) -> word(state, TaskState.values())))
-            .orElse(Map.of()),
+        mapAt(fields, "tasks", (task, state) -> word(state, TaskState.values())),
         fields
             .texts("order", Bounds.TASKS_MAX, Bounds.NAME_CHARS_MAX, "; write [FIRST, SECOND]")
             .orElse(List.of()),
-        fields
-            .node("runs")
-            .map(all -> map("\"runs\"", all, (job, count) -> first(count)))
-            .orElse(Map.of()),
-        fields
-            .node("times")
-            .map(all -> map("\"times\"", all, (job, times) -> texts(times)))
-            .orElse(Map.of()));
+        mapAt(fields, "runs", this::text),
+        mapAt(fields, "times", (job, times) -> texts(times)),
+        mapAt(fields, "assets", this::text),
+        mapAt(fields, "values", this::textsByName),
+        mapAt(fields, "alerts", this::textsByName),
+        mapAt(fields, "sql", this::text));
   }
 
   private String word(YamlNode node, Enum<?>[] states) {

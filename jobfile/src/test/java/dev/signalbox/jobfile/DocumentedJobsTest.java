@@ -22,12 +22,18 @@ class DocumentedJobsTest {
         "docs/job-file.md",
         "docs/graphs.md",
         "docs/sql.md",
+        "docs/schedules.md",
         "docs/coming-from.md"
       })
   void everyJobIsOne(String document) throws Exception {
     String text = Files.readString(Path.of("..").resolve(document));
     List<String> jobs =
-        BLOCK.matcher(text).results().map((MatchResult block) -> block.group(1)).toList();
+        BLOCK
+            .matcher(text)
+            .results()
+            .map((MatchResult block) -> block.group(1))
+            .filter(block -> !block.contains("\ntests:"))
+            .toList();
     assertThat(jobs).isNotEmpty();
     for (String job : jobs) {
       assertThat(JobFileTest.parse(job)).as(job).isInstanceOf(Good.class);

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command;
 
+import dev.signalbox.cli.pipeline.Coverage;
 import dev.signalbox.cli.pipeline.JobTesting;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     customSynopsis = "signalbox test [OPTIONS] PATH…",
     description = {
-      "Tests jobs as their *.test.yaml files say, without running anything or any server.",
+      "Tests jobs as their *.test.yaml files say. No task runs, unless a test says real: true.",
       "",
       "The engine is the real one, and time is made up: a year of a schedule takes a moment.",
       ""
@@ -47,6 +49,7 @@ final class TestCommand implements Callable<Integer> {
 
   private final ProcessContext context;
   private final List<TestResult> results = new ArrayList<>();
+  private final Coverage coverage = new Coverage();
 
   @Parameters(
       arity = "1..*",
@@ -56,6 +59,9 @@ final class TestCommand implements Callable<Integer> {
 
   @Option(names = "--junit", paramLabel = "FILE", description = "Also write a report as JUnit's.")
   private @Nullable Path junit;
+
+  @Option(names = "--coverage", description = "Tell which tasks and branches no test has reached.")
+  private boolean showCoverage;
 
   @Option(names = "--json", description = "Print JSON, a line for each test.")
   private boolean json;
@@ -82,6 +88,10 @@ final class TestCommand implements Callable<Integer> {
     Path report = junit;
     if (report != null) {
       write(context.directory().resolve(report));
+    }
+    if (showCoverage) {
+      Consumer<String> out = json ? context.terminal()::printErr : this::print;
+      coverage.lines().forEach(line -> out.accept(line + "\n"));
     }
     long failed = results.stream().filter(result -> !result.passed()).count();
     if (!json) {
@@ -122,14 +132,15 @@ final class TestCommand implements Callable<Integer> {
         if (!json) {
           print(path + "\n");
         }
-        good.tests().forEach(test -> run(path, jobs, test));
+        good.tests().forEach(test -> run(path, Path.of(file.directory()), jobs, test));
       }
     }
   }
 
-  private void run(String path, List<JobDefinition> jobs, JobTest test) {
+  private void run(String path, Path directory, List<JobDefinition> jobs, JobTest test) {
     long startNs = System.nanoTime();
-    List<String> differences = JobTesting.differences(jobs, test);
+    List<String> differences =
+        JobTesting.differences(jobs, test, coverage, () -> new TemporaryNode(context, directory));
     double seconds = (System.nanoTime() - startNs) / 1e9;
     TestResult result = new TestResult(path, test.name(), differences, seconds);
     results.add(result);
@@ -161,9 +172,11 @@ final class TestCommand implements Callable<Integer> {
     InputFile file = InputFile.read(context, path);
     return switch (JobFile.parse(
         file.bytes(),
-        new JobFile.Defaults(file.name(), "/", new AssetFiles(Path.of(file.directory()))))) {
+        new JobFile.Defaults(
+            file.name(), file.directory(), new AssetFiles(Path.of(file.directory()))))) {
       case JobFile.Result.Good good ->
-          new JobDefinition(good.spec(), good.priority(), good.schedule(), file.exactText(), "");
+          new JobDefinition(
+              good.spec(), good.priority(), good.schedule(), good.alerts(), file.exactText(), "");
       case JobFile.Result.Bad bad -> throw refused(bad.problems(), path);
     };
   }

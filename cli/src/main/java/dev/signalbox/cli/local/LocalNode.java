@@ -98,11 +98,16 @@ public final class LocalNode implements Endpoint {
 
   /** Whether the process that last held the directory is alive: it is starting, or about to end. */
   private boolean ownerLives() {
+    return owner(dataDir).map(ProcessHandle::isAlive).orElse(false);
+  }
+
+  /** The process that last held a data directory, if it is still there. */
+  public static Optional<ProcessHandle> owner(Path dataDir) {
     try {
       String pid = Files.readString(dataDir.resolve("server.pid")).strip();
-      return ProcessHandle.of(Long.parseLong(pid)).map(ProcessHandle::isAlive).orElse(false);
+      return ProcessHandle.of(Long.parseLong(pid));
     } catch (IOException | NumberFormatException e) {
-      return false;
+      return Optional.empty();
     }
   }
 

@@ -3,27 +3,35 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobDefinition;
+import dev.signalbox.core.job.Schedule;
 import dev.signalbox.core.job.SpecCheck;
+import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
+import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.jobfile.JobTest;
 import dev.signalbox.jobfile.JobTest.Expected;
 import dev.signalbox.jobfile.ScheduleTimes;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Does what a test says, and tells what is not as it expects. */
 public final class JobTesting {
@@ -34,24 +42,28 @@ public final class JobTesting {
 
   private final List<JobDefinition> jobs;
   private final JobTest test;
+  private final Coverage coverage;
   private final List<String> differences = new ArrayList<>();
 
-  private JobTesting(List<JobDefinition> jobs, JobTest test) {
+  private JobTesting(List<JobDefinition> jobs, JobTest test, Coverage coverage) {
+    this.coverage = coverage;
     this.jobs = jobs;
     this.test = test;
   }
 
   /** What is not as it was expected, for people; nothing if all is. */
-  public static List<String> differences(List<JobDefinition> jobs, JobTest test) {
-    JobTesting testing = new JobTesting(jobs, test);
+  public static List<String> differences(
+      List<JobDefinition> jobs, JobTest test, Coverage coverage, Supplier<TestNode> nodes) {
+    jobs.forEach(job -> coverage.add(job.spec()));
+    JobTesting testing = new JobTesting(jobs, test, coverage);
     try {
       if (test.job().isEmpty()) {
         testing.schedules();
       } else {
-        testing.run();
+        testing.run(nodes);
       }
     } catch (IllegalArgumentException e) {
-      testing.differences.add(String.valueOf(e.getMessage()));
+      testing.refused(e);
     }
     return testing.differences;
   }
@@ -77,9 +89,61 @@ public final class JobTesting {
     return Optional.of(jobs.get(names.indexOf(name)));
   }
 
+  /**
+   * All that the jobs name, by their full names. One that is not given has its name as its value.
+   */
+  private Map<String, String> variables() {
+    Map<String, String> variables = new TreeMap<>();
+    Set<String> named = new TreeSet<>();
+    for (JobDefinition job : jobs) {
+      for (String name : Variables.named(job.spec())) {
+        named.add(name);
+        variables.put(
+            FullName.in(FullName.namespace(job.spec().name()), name),
+            test.vars().getOrDefault(name, name));
+      }
+    }
+    test.vars().keySet().forEach(name -> require("no job names the variable ", name, named));
+    return variables;
+  }
+
+  private boolean require(String missing, String name, Set<String> known) {
+    if (!known.contains(name)) {
+      differences.add(missing + SpecCheck.quote(name) + "." + Nearest.hint(name, known));
+    }
+    return known.contains(name);
+  }
+
+  private void alerts(TestCluster cluster, String channel, Map<String, String> expected) {
+    Optional<Map<String, String>> told = cluster.alerts(channel);
+    if (told.isEmpty()) {
+      differences.add("no job names the channel " + SpecCheck.quote(channel) + " in its alerts");
+      return;
+    }
+    expected.keySet().forEach(event -> require("there is no event ", event, told.get().keySet()));
+    told.get()
+        .forEach(
+            (event, count) ->
+                compare(event + " alerts to " + channel, expected.getOrDefault(event, "0"), count));
+  }
+
+  /** Tells the first line that differs. Line ends after the last line do not count. */
+  private void compareText(String what, String expected, String was) {
+    String[] wanted = expected.stripTrailing().lines().toArray(String[]::new);
+    String[] found = was.stripTrailing().lines().toArray(String[]::new);
+    int at = Arrays.mismatch(wanted, found);
+    if (at >= 0) {
+      compare(what + ", line " + (at + 1), line(wanted, at), line(found, at));
+    }
+  }
+
+  private static String line(String[] lines, int at) {
+    return at < lines.length ? '"' + lines[at] + '"' : "the end";
+  }
+
   // ---- one run -------------------------------------------------------------------------------
 
-  private void run() {
+  private void run(Supplier<TestNode> nodes) {
     Optional<JobDefinition> job = job(test.job());
     if (job.isEmpty()) {
       return;
@@ -89,33 +153,111 @@ public final class JobTesting {
     if (!differences.isEmpty()) {
       return;
     }
+    if (test.real()) {
+      try (TestNode node = nodes.get()) {
+        real(node, submission);
+      }
+    } else {
+      scripted(submission);
+    }
+  }
+
+  private void real(TestNode node, Submission submission) {
+    node.keep(jobs.stream().map(JobDefinition::spec).toList(), variables());
+    if (!test.seed().isBlank()) {
+      node.sql(test.seed());
+    }
+    ObservedRun run = node.run(fullName(test.job()), submission.params());
+    coverage.add(fullName(test.job()), run);
+    check(run);
+    test.expected()
+        .sql()
+        .forEach(
+            (query, rows) -> {
+              try {
+                compareText(query, rows, node.sql(query));
+              } catch (IllegalArgumentException e) {
+                refused(e);
+              }
+            });
+    if (!differences.isEmpty()) {
+      node.failureLog().lines().forEach(differences::add);
+    }
+  }
+
+  private void refused(IllegalArgumentException refusal) {
+    String.valueOf(refusal.getMessage()).lines().forEach(differences::add);
+  }
+
+  private void scripted(Submission submission) {
     // Their schedules are not what this is about.
     List<JobDefinition> unscheduled =
-        jobs.stream().map(each -> new JobDefinition(each.spec(), 0, each.text(), "")).toList();
+        jobs.stream()
+            .map(
+                each ->
+                    new JobDefinition(
+                        each.spec(), 0, Schedule.NONE, each.alerts(), each.text(), ""))
+            .toList();
     long nowMs = test.tick() < 0 ? SOME_TIME_MS : test.tick();
-    TestCluster cluster = new TestCluster(unscheduled, nowMs, test.given());
+    TestCluster cluster = new TestCluster(unscheduled, nowMs, test.given(), variables(), coverage);
     Run run = cluster.run(submission);
     test.given().keySet().forEach(task -> requireTask(run, task));
     test.expected().tasks().keySet().forEach(task -> requireTask(run, task));
     if (!differences.isEmpty()) {
       return;
     }
+    check(ObservedRun.of(run, cluster.tasks()));
+    test.expected().alerts().forEach((channel, events) -> alerts(cluster, channel, events));
+  }
+
+  private void check(ObservedRun run) {
     Expected expected = test.expected();
     if (!expected.state().isEmpty()) {
-      compare("the run", word(expected.state()), word(run.state().name()));
+      compare("the run", word(expected.state()), word(run.state()));
     }
     expected
         .tasks()
         .forEach(
-            (task, state) -> {
-              int index = run.spec().indexOf(task);
-              String was = index < 0 ? "not begun" : run.task(index).state().name();
-              compare("task " + task, word(state), word(was));
-            });
-    if (!inOrder(expected.order(), cluster.tasks())) {
-      String was = String.join(", ", cluster.tasks());
+            (task, state) ->
+                compare(
+                    "task " + task,
+                    word(state),
+                    word(run.tasks().getOrDefault(task, "not begun"))));
+    if (!inOrder(expected.order(), run.order())) {
+      String was = String.join(", ", run.order());
       compare("the order", String.join(", ", expected.order()), was);
     }
+    expected
+        .values()
+        .forEach((task, values) -> values(task, values, run.values().getOrDefault(task, Map.of())));
+    if (!expected.assets().isEmpty()) {
+      assets(run.assets().get());
+    }
+  }
+
+  private void values(String task, Map<String, String> expected, Map<String, String> was) {
+    expected.forEach(
+        (name, value) ->
+            compare(
+                "value " + name + " of " + task, value, was.getOrDefault(name, "not handed on")));
+  }
+
+  private void assets(TaskFiles made) {
+    if (!made.problem().isEmpty()) {
+      differences.add(made.problem());
+      return;
+    }
+    test.expected()
+        .assets()
+        .forEach(
+            (name, text) -> {
+              if (require("the run has no asset ", name, made.files().keySet())) {
+                compareText(
+                    "asset " + name,
+                    text,
+                    new String(made.files().get(name), StandardCharsets.UTF_8));
+              }
+            });
   }
 
   /** Some tasks are made while it runs; of a job that did not begin nobody knows any. */
@@ -169,14 +311,11 @@ public final class JobTesting {
   // ---- schedules -----------------------------------------------------------------------------
 
   private void schedules() {
-    TestCluster cluster = new TestCluster(jobs, Math.max(0, test.fromMs() - 1), test.given());
+    TestCluster cluster =
+        new TestCluster(jobs, Math.max(0, test.fromMs() - 1), test.given(), variables(), coverage);
     cluster.passUntil(test.toMs());
-    Map<String, List<Long>> ran = new TreeMap<>();
-    for (Run run : cluster.scheduled()) {
-      String tick = run.submission().params().getOrDefault("tick", "");
-      ran.computeIfAbsent(run.spec().name(), any -> new ArrayList<>()).add(time(tick));
-    }
     Expected expected = test.expected();
+    expected.alerts().forEach((channel, events) -> alerts(cluster, channel, events));
     expected
         .runs()
         .forEach(
@@ -184,19 +323,18 @@ public final class JobTesting {
                 job(name)
                     .ifPresent(
                         job -> {
-                          int was = ran.getOrDefault(fullName(name), List.of()).size();
+                          int was = cluster.ticks(fullName(name)).size();
                           compare("runs of " + name, count, Integer.toString(was));
                         }));
     expected
         .times()
         .forEach(
             (name, times) ->
-                job(name)
-                    .ifPresent(
-                        job -> times(name, times, ran.getOrDefault(fullName(name), List.of()))));
+                job(name).ifPresent(job -> times(name, times, cluster.ticks(fullName(name)))));
   }
 
-  private void times(String job, List<String> expected, List<Long> was) {
+  private void times(String job, List<String> expected, List<String> ticks) {
+    List<Long> was = ticks.stream().map(JobTesting::time).toList();
     List<Long> wanted = expected.stream().map(JobTesting::time).toList();
     told(job + " did not run at ", wanted.stream().filter(time -> !was.contains(time)).toList());
     told(job + " ran at ", was.stream().filter(time -> !wanted.contains(time)).toList());

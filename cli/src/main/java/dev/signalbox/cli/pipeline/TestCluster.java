@@ -1,11 +1,12 @@
 package dev.signalbox.cli.pipeline;
 
 import dev.signalbox.core.access.SharedValue;
-import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.job.AlertEvent;
 import dev.signalbox.core.job.JobChange;
 import dev.signalbox.core.job.JobDefinition;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -30,8 +31,11 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state that clusters agree on, with all that is around it made up: it does at once what a
@@ -63,43 +67,60 @@ final class TestCluster {
   private final List<AttemptKey> starting = new ArrayList<>();
 
   private final Map<String, ScheduleTimes> schedules = new HashMap<>();
-  private final Map<RunId, Run> ended = new HashMap<>();
-  private final List<Run> begun = new ArrayList<>();
+  private final Coverage coverage;
+
+  /** Not the runs themselves: a year has half a million minutes. */
+  private final Map<String, List<String>> ticks = new HashMap<>();
+
+  private @Nullable Run lastEnded;
   private final List<String> tasks = new ArrayList<>();
   private long nowMs;
   private long index;
 
-  TestCluster(List<JobDefinition> jobs, long startMs, Map<String, List<End>> given) {
+  TestCluster(
+      List<JobDefinition> jobs,
+      long startMs,
+      Map<String, List<End>> given,
+      Map<String, String> variables,
+      Coverage coverage) {
+    this.coverage = coverage;
     this.given = given;
     nowMs = startMs;
     Set<String> labels = new LinkedHashSet<>(List.of(Labels.SERVER));
     for (JobDefinition job : jobs) {
       apply(new Command.ConfigureQueue(job.spec().queue(), PLENTY));
       job.spec().tasks().stream().map(TaskSpec::runsOn).forEach(labels::addAll);
-      // Their values are made up, too.
-      String namespace = FullName.namespace(job.spec().name());
-      for (String name : Variables.named(job.spec())) {
-        String fullName = FullName.in(namespace, name);
-        apply(new Command.ShareValue(SharedValue.Kind.VARIABLE, fullName, name, "test"));
-      }
     }
+    variables.forEach(
+        (name, value) ->
+            require(new Command.ShareValue(SharedValue.Kind.VARIABLE, name, value, "test")));
+    apply(
+        new Command.ConfigureAlerts(
+            jobs.stream()
+                .flatMap(job -> job.alerts().to().stream())
+                .distinct()
+                .map(name -> new AlertChannel(name, List.of(), List.of(), false, 0))
+                .toList()));
     apply(new Command.RegisterWorker(WORKER, PLENTY, List.copyOf(labels)));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
-    if (apply(new Command.ChangeJobs(changes, "test")) instanceof Decision.Rejected rejected) {
+    require(new Command.ChangeJobs(changes, "test"));
+  }
+
+  private void require(Command command) {
+    if (apply(command) instanceof Decision.Rejected rejected) {
       throw new IllegalArgumentException(rejected.detail());
     }
   }
 
-  /** Runs it to its end, however long that takes. */
+  /** Runs it, as the only one, to its end, however long that takes. */
   Run run(Submission submission) {
-    apply(new Command.SubmitRun(submission));
-    RunId id = begun.getLast().id();
+    require(new Command.SubmitRun(submission));
     settle();
-    while (!ended.containsKey(id) && next() < Long.MAX_VALUE) {
+    while (lastEnded == null && next() < Long.MAX_VALUE) {
       step(next());
     }
-    return ended.getOrDefault(id, begun.getLast());
+    return lastEnded != null ? lastEnded : state.run(new RunId(1)).orElseThrow();
   }
 
   /** Lets schedules run until then. */
@@ -110,9 +131,24 @@ final class TestCluster {
     }
   }
 
-  /** All that have begun by themselves. */
-  List<Run> scheduled() {
-    return begun.stream().filter(run -> run.submission().cause() == Cause.SCHEDULE).toList();
+  /** The times for which a job's schedule has begun a run. */
+  List<String> ticks(String job) {
+    return ticks.getOrDefault(job, List.of());
+  }
+
+  /** How often a channel was to be told of each event; empty if no job names it. */
+  Optional<Map<String, String>> alerts(String channel) {
+    return state.alerts().outbox(channel).map(TestCluster::counts);
+  }
+
+  /** Nothing is sent, so all is still there. */
+  private static Map<String, String> counts(Outbox box) {
+    Map<String, String> counts = new TreeMap<>();
+    for (AlertEvent event : AlertEvent.values()) {
+      counts.put(
+          event.word(), Integer.toString(box.owed().count(event) + box.gathering().count(event)));
+    }
+    return counts;
   }
 
   /** The tasks whose attempts began, in that order. */
@@ -166,14 +202,20 @@ final class TestCluster {
     if (decision instanceof Decision.Accepted accepted) {
       accepted.events().forEach(this::happened);
       accepted.effects().forEach(this::carryOut);
-      accepted.ended().forEach(run -> ended.put(run.id(), run));
+      for (Run run : accepted.ended()) {
+        lastEnded = run;
+        coverage.add(run.spec().name(), ObservedRun.of(run, List.of()));
+      }
     }
     return decision;
   }
 
   private void happened(Event event) {
-    if (event instanceof Event.OfRun(RunEvent.RunSubmitted submitted)) {
-      begun.add(submitted.submitted());
+    if (event instanceof Event.OfRun(RunEvent.RunSubmitted(Run run))
+        && run.submission().cause() == Cause.SCHEDULE) {
+      ticks
+          .computeIfAbsent(run.spec().name(), any -> new ArrayList<>())
+          .add(run.submission().params().getOrDefault("tick", ""));
     }
   }
 

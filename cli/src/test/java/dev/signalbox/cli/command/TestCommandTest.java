@@ -6,6 +6,7 @@ import dev.signalbox.cli.Sessions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -230,5 +231,66 @@ class TestCommandTest {
         .contains("\"done\" is no state; there are queued, running, succeeded")
         .contains("\"runs\" is for tests that have \"from\" and \"to\"")
         .contains("test \"b\" needs either \"run\"");
+  }
+
+  @Test
+  void variablesAssetsValuesAndAlertsAreCompared() throws IOException {
+    Files.writeString(directory.resolve("q.sql.j2"), "select *\nfrom {{ vars.table }}\n");
+    Files.writeString(
+        directory.resolve("v.yaml"),
+        "{assets: [q.sql.j2], alerts: night, tasks: {a: {script: x}, b: {needs: [a], script: x}}}");
+    Files.writeString(
+        directory.resolve("v.test.yaml"),
+        """
+        tests:
+          right:
+            run: v
+            vars: {table: orders}
+            given: {a: {rows: 1}, b: fail}
+            expect:
+              assets: {q.sql: "select *\\nfrom orders"}
+              values: {a: {rows: 1}}
+              alerts: {night: {failure: 1}}
+          wrong:
+            run: v
+            given: {b: fail}
+            expect:
+              assets: {q.sql: "select *\\nfrom orders"}
+              values: {a: {rows: 1}}
+              alerts: {night: {}, day: {}}
+        """);
+    var ended = new Sessions(directory).run("test", "v.test.yaml");
+    assertThat(ended.out() + ended.err())
+        .contains(
+            "ok      right",
+            "asset q.sql, line 2: expected \"from orders\", was \"from table\"",
+            "value rows of a: expected 1, was not handed on",
+            "failure alerts to night: expected 0, was 1",
+            "no job names the channel \"day\"");
+  }
+
+  @Test
+  void coverageNamesWhatNoTestReaches() throws IOException {
+    String fails = "tests:\n  a: {run: nightly, given: {load: fail}, expect: {state: failed}}\n";
+    assertThat(test(fails, "--coverage").out())
+        .contains("2 of 3 tasks, 1 of 2 branches; never run: report; never skipped: clean\n");
+    assertThat(test(fails + "  b: {run: nightly, expect: {state: succeeded}}", "--coverage").out())
+        .contains("nightly: 3 of 3 tasks, 2 of 2 branches\n");
+  }
+
+  @Test
+  void sqlWithoutRealTasksIsRefused() throws IOException {
+    assertThat(test("tests: {a: {run: nightly, seed: x, expect: {sql: {x: y}}}}").err())
+        .contains("\"seed\" is for tests that have \"real: true\"", "\"sql\" is for tests");
+  }
+
+  @Test
+  void theDocumentedTestsPass() throws IOException {
+    for (String document : List.of("README.md", "docs/testing.md")) {
+      String text = Files.readString(Path.of("..", document));
+      int start = text.indexOf("# nightly.test.yaml");
+      var ended = test(text.substring(start, text.indexOf("```", start)));
+      assertThat(ended.code()).as(ended.out() + ended.err()).isZero();
+    }
   }
 }

@@ -1,0 +1,26 @@
+package dev.signalbox.cli.pipeline;
+
+import dev.signalbox.core.job.JobSpec;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Where the tasks of one test really run. What it refuses is an {@link IllegalArgumentException}
+ * for people.
+ */
+public interface TestNode extends AutoCloseable {
+  /** Keeps jobs, without schedules or alerts, and variables by their full names. */
+  void keep(List<JobSpec> jobs, Map<String, String> variables);
+
+  /** Runs a program on the default database, and gives its results as CSV. */
+  String sql(String program);
+
+  /** Runs a job to its end. */
+  ObservedRun run(String job, Map<String, String> params);
+
+  /** What the run has printed if it did not succeed. */
+  String failureLog();
+
+  @Override
+  void close();
+}
