@@ -26,8 +26,6 @@ launch() { # PROGRAM ARGS...
       # than the first heap.
       # A library of it would log, and there is nowhere to log to: that is no news for users.
       flags+=(-XX:TieredStopAtLevel=1 -Xms256m -Xmx1g -Dslf4j.internal.verbosity=ERROR)
-      # But for tests of jobs, which may have half a million runs.
-      [[ ${1-} != test ]] || flags+=(-XX:TieredStopAtLevel=4)
       ;;
     server)
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}
