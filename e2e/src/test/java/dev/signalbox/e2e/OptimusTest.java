@@ -123,6 +123,11 @@ class OptimusTest {
             "words of an asset",
             "the post hook")
         .doesNotContain("the fail hook");
+    assertThat(
+            shell(
+                "signalbox backfill sales/daily_orders --from 2025-01-01 --to 2025-01-02"
+                    + " --before-start --downstream --dry-run"))
+        .contains("2025-01-02", "sales/report");
     for (String job : OTHER_JOBS) {
       shell("signalbox run --timeout 1m " + job + TICK);
     }

@@ -293,7 +293,6 @@ class JobFileTest {
         .isEqualTo(new Action.Command(List.of("load", "so uth.csv")));
     assertThat(bad("tasks: {a: {for-each: [], script: x}, b: {for-each: [1], sql: select 1}}"))
         .hasSize(1);
-
     assertThat(good("tasks: {a: {for-each: [2, x y], script: x}, a.1: {script: x}}").tasks())
         .extracting(TaskSpec::name)
         .containsExactly("a.2", "a.3", "a.1");

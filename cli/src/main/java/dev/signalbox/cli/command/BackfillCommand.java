@@ -79,6 +79,9 @@ final class BackfillCommand implements Callable<Integer> {
   @Option(names = "--go-on", description = "Also when a run fails. Else the rest waits for you.")
   private boolean goOn;
 
+  @Option(names = "--before-start", description = "Also times before the start of a cron schedule.")
+  private boolean beforeStart;
+
   @Option(
       names = "--downstream",
       description = "And the jobs that come after it, for all times that its runs are part of.")
@@ -112,6 +115,7 @@ final class BackfillCommand implements Callable<Integer> {
             .setNewestFirst(order == Order.NEWEST)
             .setAtMost(atMost)
             .setGoOn(goOn)
+            .setBeforeStart(beforeStart)
             .setQueue(FullName.ofQueue(FullName.namespace(fullName), queue))
             .setDryRun(dryRun)
             .setDownstream(downstream)

@@ -122,6 +122,12 @@ public final class Alerts {
         .orElse(this);
   }
 
+  /** A run that is due is late before it exists. */
+  public Alerts late(KeptJob job, String why, long nowMs, long clockMs) {
+    return told(
+        List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job.alerts(), nowMs);
+  }
+
   /** Only some channels tell of runs of no kept job. */
   private Alerts ofNoJob(Incident incident, long nowMs) {
     return told(

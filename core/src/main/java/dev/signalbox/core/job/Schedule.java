@@ -155,6 +155,15 @@ public record Schedule(
         jitterMs, event, dst);
   }
 
+  /** As if it had always been there. A fixed span keeps its start, from which it counts. */
+  public Schedule withoutStart() {
+    return everyMs > 0
+        ? this
+        : new Schedule(
+            cron, everyMs, timezone, 0, endMs, catchUp, catchUpMs, overlap, window, after, except,
+            jitterMs, on, dst);
+  }
+
   public Schedule withDst(Dst other) {
     return new Schedule(
         cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,

@@ -62,7 +62,7 @@ public final class Backfills {
     return !jobs.isEmpty()
         && live().stream()
             .filter(backfill -> jobs.contains(backfill.job()))
-            .anyMatch(backfill -> backfill.awaits(tick.fromMs(), tick.toMs()));
+            .anyMatch(backfill -> backfill.awaits(tick.fromMs(), tick.needsUntilMs()));
   }
 
   // ---- change --------------------------------------------------------------------------------

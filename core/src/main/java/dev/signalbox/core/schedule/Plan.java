@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param lastRun the number of the run that the last tick has begun; 0 if none has
  * @param ran the last ticks that began a run, as {@link TickRanges} has them: a clock that is set
  *     back may not begin them again
- * @param waits whether the next tick was found to be run, and waits for other jobs
+ * @param waiting whether the next tick was found to be run, and waits for other jobs
  * @param undone ticks whose run has not succeeded so far; other jobs may wait for them. Of more
  *     than 1,000 the oldest are forgotten
  * @param skippedMs the last tick since {@code lastRun} that was left out; 0 if none was
@@ -29,9 +29,11 @@ public record Plan(
     long knownMs,
     long lastRun,
     List<Long> ran,
-    boolean waits,
+    Wait waiting,
     List<Undone> undone,
     long skippedMs) {
+  public static final long NEVER = Long.MAX_VALUE;
+
   private static final int UNDONE_MAX = 1_000;
 
   /** With fewer, more are asked for: the next ones are known before they are due. */
@@ -45,6 +47,15 @@ public record Plan(
     SKIP,
     /** Whether there is a newer one is not known yet. */
     ASK
+  }
+
+  /**
+   * Of a tick for other jobs.
+   *
+   * @param deadlineMs when people are told that it is late, wall time; {@link #NEVER} once they are
+   */
+  public record Wait(boolean begun, long deadlineMs) {
+    static final Wait NONE = new Wait(false, NEVER);
   }
 
   /** A tick and the number of its run. */
@@ -63,7 +74,7 @@ public record Plan(
   public static Plan begin(String job, Schedule schedule, boolean paused, long nowMs) {
     boolean fromStart = schedule.catchUp() == Schedule.CatchUp.ALL && schedule.startMs() > 0;
     long from = fromStart ? schedule.startMs() - 1 : Math.max(nowMs, schedule.startMs() - 1);
-    return new Plan(job, schedule, paused, List.of(), from, 0, List.of(), false, List.of(), 0);
+    return new Plan(job, schedule, paused, List.of(), from, 0, List.of(), Wait.NONE, List.of(), 0);
   }
 
   /**
@@ -76,6 +87,11 @@ public record Plan(
   /** When the next tick is due; it must have one. */
   long dueMs() {
     return ticks.getFirst().timeMs() + delayMs();
+  }
+
+  /** Whether the next tick waits for other jobs. */
+  public boolean waits() {
+    return waiting.begun();
   }
 
   /** Whether more ticks should be found. */
@@ -108,7 +124,7 @@ public record Plan(
       return Verdict.SKIP;
     }
     long lateMs = nowMs - ticks.getFirst().timeMs();
-    if (lateMs > Schedule.LATE_MS && !waits) {
+    if (lateMs > Schedule.LATE_MS && !waits()) {
       Verdict missed = missed(nowMs, lateMs);
       if (missed != Verdict.RUN) {
         return missed;
@@ -135,7 +151,7 @@ public record Plan(
   Plan knowing(List<Tick> next, long untilMs) {
     List<Tick> all = new ArrayList<>(ticks);
     all.addAll(next);
-    return new Plan(job, schedule, paused, all, untilMs, lastRun, ran, waits, undone, skippedMs);
+    return new Plan(job, schedule, paused, all, untilMs, lastRun, ran, waiting, undone, skippedMs);
   }
 
   /** Without its first tick, which has begun a run, or none if 0. */
@@ -145,7 +161,8 @@ public record Plan(
     if (run == 0) {
       List<Long> left = TickRanges.without(ran, timeMs);
       long skipped = TickRanges.contains(ran, timeMs) ? skippedMs : timeMs;
-      return new Plan(job, schedule, paused, rest, knownMs, lastRun, left, false, undone, skipped);
+      return new Plan(
+          job, schedule, paused, rest, knownMs, lastRun, left, Wait.NONE, undone, skipped);
     }
     return new Plan(
         job,
@@ -155,7 +172,7 @@ public record Plan(
         knownMs,
         run,
         TickRanges.with(ran, timeMs),
-        false,
+        Wait.NONE,
         last(undone, new Undone(timeMs, run), UNDONE_MAX),
         0);
   }
@@ -168,8 +185,9 @@ public record Plan(
   }
 
   /** The next tick waits for other jobs, however late it is then. */
-  Plan waiting() {
-    return new Plan(job, schedule, paused, ticks, knownMs, lastRun, ran, true, undone, skippedMs);
+  Plan waiting(long deadlineMs) {
+    Wait begun = new Wait(true, deadlineMs);
+    return new Plan(job, schedule, paused, ticks, knownMs, lastRun, ran, begun, undone, skippedMs);
   }
 
   /** A run for this time has succeeded, whoever began it. */
@@ -177,7 +195,7 @@ public record Plan(
     List<Undone> left = undone.stream().filter(tick -> tick.timeMs() != timeMs).toList();
     return left.size() == undone.size()
         ? this
-        : new Plan(job, schedule, paused, ticks, knownMs, lastRun, ran, waits, left, skippedMs);
+        : new Plan(job, schedule, paused, ticks, knownMs, lastRun, ran, waiting, left, skippedMs);
   }
 
   /** The last run that has not succeeded, for people. */
@@ -216,11 +234,11 @@ public record Plan(
     }
     List<Tick> due = ticks.stream().filter(tick -> tick.timeMs() <= fromMs).toList();
     boolean sameNext = skippedMs <= fromMs && ran.stream().allMatch(timeMs -> timeMs <= fromMs);
-    boolean goesOn = waits && (!due.isEmpty() || sameNext);
+    Wait goesOn = !due.isEmpty() || sameNext ? waiting : Wait.NONE;
     return new Plan(job, schedule, paused, due, fromMs, lastRun, ran, goesOn, undone, skippedMs);
   }
 
   Plan paused(boolean now) {
-    return new Plan(job, schedule, now, ticks, knownMs, lastRun, ran, waits, undone, skippedMs);
+    return new Plan(job, schedule, now, ticks, knownMs, lastRun, ran, waiting, undone, skippedMs);
   }
 }

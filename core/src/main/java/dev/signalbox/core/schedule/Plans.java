@@ -102,7 +102,7 @@ public final class Plans {
               ? Optional.of(other + ", which has no schedule")
               : other.equals(plan.job())
                   ? plan.lacksLast()
-                  : first.lacks(tick.fromMs(), tick.toMs());
+                  : first.lacks(tick.fromMs(), tick.needsUntilMs());
       if (lack.isPresent()) {
         return lack;
       }
@@ -146,8 +146,8 @@ public final class Plans {
   }
 
   /** The job's next tick waits for others. */
-  public void waits(String job) {
-    get(job).ifPresent(plan -> put(plan.waiting()));
+  public void waits(String job, long deadlineMs) {
+    get(job).ifPresent(plan -> put(plan.waiting(deadlineMs)));
   }
 
   /** A run of the job has ended: the next tick may have waited for it. */
@@ -201,9 +201,15 @@ public final class Plans {
     if (!plan.waits() || lacks(plan).isEmpty()) {
       return Optional.of(new Due(plan.dueMs(), plan.job()));
     }
-    return plan.schedule().after().timeoutMs() > 0
-        ? Optional.of(new Due(timeoutMs(plan), plan.job()))
-        : Optional.empty();
+    long untilMs = waitsUntilMs(plan);
+    return untilMs == Plan.NEVER ? Optional.empty() : Optional.of(new Due(untilMs, plan.job()));
+  }
+
+  /** When a tick that waits is late, or fails, whichever comes first. */
+  private static long waitsUntilMs(Plan plan) {
+    return Math.min(
+        plan.waiting().deadlineMs(),
+        plan.schedule().after().timeoutMs() > 0 ? timeoutMs(plan) : Plan.NEVER);
   }
 
   /** When the next tick fails that waits for other jobs. */
@@ -214,7 +220,7 @@ public final class Plans {
   private void delistDue(Plan plan) {
     if (!plan.ticks().isEmpty()) {
       due.remove(new Due(plan.dueMs(), plan.job()));
-      due.remove(new Due(timeoutMs(plan), plan.job()));
+      due.remove(new Due(waitsUntilMs(plan), plan.job()));
     }
   }
 

@@ -27,6 +27,14 @@ public record Tick(
     this(timeMs, fromMs, timeMs, offsetSeconds);
   }
 
+  /**
+   * Up to which tick it needs the runs of other jobs. The data of a day is made by runs that are
+   * due after that day has ended.
+   */
+  public long needsUntilMs() {
+    return Math.max(toMs, timeMs);
+  }
+
   /** As parameters of its run. */
   public TreeMap<String, String> params() {
     TreeMap<String, String> params = new TreeMap<>();

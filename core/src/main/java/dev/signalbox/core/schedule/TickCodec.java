@@ -11,6 +11,9 @@ public final class TickCodec {
   /** In place of an offset, which is less than a day: three follow. */
   private static final int SEVERAL_OFFSETS = 1_000_000;
 
+  /** In place of whether a tick waits: it does, and a deadline follows. */
+  private static final int WAITS_UNTIL = 2;
+
   private TickCodec() {}
 
   public static void write(List<Tick> ticks, ByteWriter out) {
@@ -63,7 +66,8 @@ public final class TickCodec {
     write(plan.ticks(), out.varint(plan.knownMs()).varint(plan.lastRun()));
     out.varint(plan.ran().size());
     plan.ran().forEach(out::varint);
-    out.bool(plan.waits()).varint(plan.undone().size());
+    write(plan.waiting(), out);
+    out.varint(plan.undone().size());
     plan.undone().forEach(tick -> out.varint(tick.timeMs()).varint(tick.run()));
     out.varint(plan.skippedMs());
   }
@@ -86,7 +90,7 @@ public final class TickCodec {
       // They were single times once, and not rows.
       ran.add(ran.getLast());
     }
-    boolean waits = !old && in.bool();
+    Plan.Wait waits = old ? Plan.Wait.NONE : readWait(in);
     List<Plan.Undone> undone = new ArrayList<>();
     for (int count = old ? 0 : in.count(in.remaining()); count > 0; count--) {
       undone.add(new Plan.Undone(in.varint(), in.varint()));
@@ -103,5 +107,20 @@ public final class TickCodec {
         waits,
         undone,
         skippedMs);
+  }
+
+  private static void write(Plan.Wait wait, ByteWriter out) {
+    if (wait.deadlineMs() == Plan.NEVER) {
+      out.bool(wait.begun());
+    } else {
+      out.u8(WAITS_UNTIL).varint(wait.deadlineMs());
+    }
+  }
+
+  private static Plan.Wait readWait(ByteReader in) {
+    int kind = in.u8();
+    return kind == 0
+        ? Plan.Wait.NONE
+        : new Plan.Wait(true, kind == WAITS_UNTIL ? in.varint() : Plan.NEVER);
   }
 }

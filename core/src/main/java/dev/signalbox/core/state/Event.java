@@ -37,7 +37,10 @@ public sealed interface Event {
   record TickDecided(String job, long run) implements Event {}
 
   /** The job's next tick is due, and waits for the data of others. */
-  record TickWaits(String job) implements Event {}
+  record TickWaits(String job, long deadlineMs) implements Event {}
+
+  /** It has waited beyond the deadline that its run would have. */
+  record TickLate(String job, String why) implements Event {}
 
   record BackfillBegun(BackfillOrder order) implements Event {}
 

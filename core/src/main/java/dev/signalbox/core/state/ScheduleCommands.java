@@ -9,6 +9,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
+import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Spans;
 import java.util.Optional;
 
@@ -63,9 +64,7 @@ final class ScheduleCommands {
     Optional<String> lack = state.plans().lacks(plan);
     long timeoutMs = plan.schedule().after().timeoutMs();
     if (lack.isPresent() && (timeoutMs == 0 || state.clockMs() < Plans.timeoutMs(plan))) {
-      if (!plan.waits()) {
-        step.emit(new Event.TickWaits(plan.job()));
-      }
+      await(step, plan, job, lack.get());
       return false;
     }
     if (state.liveRuns() >= State.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
@@ -98,5 +97,18 @@ final class ScheduleCommands {
       step.rulesOf(id).stop(StopCause.TIMEOUT, why);
     }
     return true;
+  }
+
+  /** There is no run yet that could be late, so the tick has its deadline. */
+  private static void await(Step step, Plan plan, KeptJob job, String lack) {
+    Tick tick = plan.ticks().getFirst();
+    if (!plan.waits()) {
+      long spanMs = job.spec().limits().deadlineMs();
+      step.emit(new Event.TickWaits(plan.job(), spanMs == 0 ? Plan.NEVER : tick.timeMs() + spanMs));
+    } else if (step.state.clockMs() >= plan.waiting().deadlineMs()) {
+      step.emit(
+          new Event.TickLate(
+              plan.job(), "its run for " + tick.text() + " still waits for " + lack));
+    }
   }
 }

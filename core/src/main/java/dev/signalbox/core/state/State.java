@@ -23,6 +23,7 @@ import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Backfills;
+import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Times;
@@ -268,7 +269,11 @@ public final class State {
       case Event.TicksFound(String job, List<Tick> ticks, long untilMs) ->
           plans.learn(job, ticks, untilMs);
       case Event.TickDecided(String job, long run) -> plans.decided(job, run);
-      case Event.TickWaits(String job) -> plans.waits(job);
+      case Event.TickWaits(String job, long deadlineMs) -> plans.waits(job, deadlineMs);
+      case Event.TickLate(String job, String why) -> {
+        plans.waits(job, Plan.NEVER);
+        alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
+      }
       case Event.BackfillBegun(BackfillOrder order) ->
           backfills = backfills.begin(order, clockMs());
       case Event.BackfillRan(long backfill, long run) -> backfills = backfills.began(backfill, run);

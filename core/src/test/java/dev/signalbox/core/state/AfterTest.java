@@ -2,9 +2,13 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.job.After;
+import dev.signalbox.core.job.AlertEvent;
 import dev.signalbox.core.job.JobChange;
 import dev.signalbox.core.job.JobDefinition;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.Schedule;
 import dev.signalbox.core.job.Schedule.CatchUp;
 import dev.signalbox.core.job.Schedule.Overlap;
@@ -19,6 +23,7 @@ import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Decision.Reason;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -175,5 +180,47 @@ class AfterTest {
             new Decision.Rejected(
                 Reason.JOB_ORDER,
                 "these jobs wait for each other: first \u2192 second \u2192 first"));
+  }
+
+  @Test
+  void aWindowThatEndsEarlierWaitsForWhatIsDueSinceThenToo() {
+    story.keep(definition("first", After.NOTHING));
+    story.keep(definition("second", new After(List.of("first"), 0)));
+    ticks("first", 2, 2);
+    Tick tick = new Tick(Story.START_MS + 3 * MINUTE, Story.START_MS, Story.START_MS + MINUTE, 0);
+    long knownMs = story.state.plans().get("second").orElseThrow().knownMs();
+    story.accept(new Command.PlanTicks("second", knownMs, List.of(tick), tick.timeMs()));
+    passMinutes(3);
+    assertThat(lacks()).hasValueSatisfying(what -> assertThat(what).startsWith("r1 of first"));
+  }
+
+  @Test
+  void aTickThatWaitsBeyondItsDeadlineIsToldOfOnce() throws Exception {
+    story.accept(
+        AlertsTest.channels(
+            new AlertChannel(
+                "ops", List.of(AlertEvent.LATE), List.of(AlertChannel.ALL), false, 1)));
+    keep(0);
+    JobDefinition second = definition("second", new After(List.of("first"), 0));
+    story.keep(
+        new JobDefinition(
+            second.spec().withLimits(RunLimits.NONE.withTimes(0, MINUTE / 2)),
+            0,
+            second.schedule(),
+            "with a deadline",
+            ""));
+    passMinutes(3);
+    ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+    StateCodec.copy(story.state).write(snapshot);
+    assertThat(StateCodec.read(new ByteArrayInputStream(snapshot.toByteArray())).nextDueMs())
+        .hasValue(story.nowMs + MINUTE / 2);
+
+    passMinutes(3);
+    Outbox box = story.state.alerts().outbox("ops").orElseThrow();
+    assertThat(box.owed().incidents())
+        .singleElement()
+        .asString()
+        .contains("still waits for r1 of first");
+    assertThat(box.gathering().isEmpty()).isTrue();
   }
 }

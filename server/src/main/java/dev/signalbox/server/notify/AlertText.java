@@ -60,7 +60,7 @@ final class AlertText {
   }
 
   private static String line(Incident incident) {
-    String when = time(incident) + ", " + new RunId(incident.run());
+    String when = time(incident) + (incident.run() == 0 ? "" : ", " + new RunId(incident.run()));
     String detail = incident.detail().isEmpty() ? "" : ": " + incident.detail();
     return incident.job() + " " + words(incident.event()) + " (" + when + ")" + detail;
   }
@@ -97,7 +97,7 @@ final class AlertText {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("event", incident.event().word());
     document.put("job", incident.job());
-    document.put("run", new RunId(incident.run()).toString());
+    document.put("run", incident.run() == 0 ? "" : new RunId(incident.run()).toString());
     document.put("time", time(incident));
     document.put("detail", incident.detail());
     return document;

@@ -55,7 +55,8 @@ public final class BackfillService {
 
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
     BackfillOrder order = order(request);
-    List<BackfillOrder> more = request.getDownstream() ? downstream(order) : List.of();
+    List<BackfillOrder> more =
+        request.getDownstream() ? downstream(order, request.getBeforeStart()) : List.of();
     if (request.getDryRun()) {
       return wouldRun(order)
           .addAllDownstream(more.stream().map(each -> wouldRun(each).build()).toList())
@@ -81,9 +82,9 @@ public final class BackfillService {
             replica.backfills().ofRequest(order.requestId()).orElseThrow(Refusals::notAppliedYet));
   }
 
-  private List<BackfillOrder> downstream(BackfillOrder first) {
+  private List<BackfillOrder> downstream(BackfillOrder first, boolean beforeStart) {
     List<BackfillOrder> orders = new ArrayList<>();
-    Downstream.of(first, replica.jobs(), System.currentTimeMillis())
+    Downstream.of(first, replica.jobs(), System.currentTimeMillis(), beforeStart)
         .forEach(
             (job, ticks) -> {
               if (ticks.size() > BackfillOrder.TICKS_MAX) {
@@ -113,7 +114,8 @@ public final class BackfillService {
     }
     String id =
         request.getRequestId().isEmpty() ? UUID.randomUUID().toString() : request.getRequestId();
-    List<Tick> ticks = ticks(job.schedule(), request);
+    List<Tick> ticks =
+        ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
     return new BackfillOrder(
         id,
         job.name(),

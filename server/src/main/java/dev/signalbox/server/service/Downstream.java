@@ -14,25 +14,28 @@ import java.util.TreeSet;
 
 /**
  * What has to run again when a job has run again for some times: the jobs that come after it, for
- * all times whose windows have one of those in them, and so on.
+ * all times that wait for one of those, and so on.
  */
 final class Downstream {
   private static final int AT_ONCE = 1_000;
 
   private final KeptJobs jobs;
   private final long nowMs;
+  private final boolean beforeStart;
 
   /** Each job after those that it needs. */
   private final Map<String, List<Tick>> again = new LinkedHashMap<>();
 
-  private Downstream(KeptJobs jobs, long nowMs) {
+  private Downstream(KeptJobs jobs, long nowMs, boolean beforeStart) {
+    this.beforeStart = beforeStart;
     this.jobs = jobs;
     this.nowMs = nowMs;
   }
 
   /** The ticks of each such job, in an order in which they may run. */
-  static Map<String, List<Tick>> of(BackfillOrder first, KeptJobs jobs, long nowMs) {
-    Downstream all = new Downstream(jobs, nowMs);
+  static Map<String, List<Tick>> of(
+      BackfillOrder first, KeptJobs jobs, long nowMs, boolean beforeStart) {
+    Downstream all = new Downstream(jobs, nowMs, beforeStart);
     all.again.put(first.job(), first.ticks());
     jobs.followers().forEach(all::ticks);
     all.again.remove(first.job());
@@ -53,7 +56,8 @@ final class Downstream {
   }
 
   private List<Tick> touched(KeptJob job, NavigableSet<Long> needed) {
-    ScheduleTimes times = new ScheduleTimes(job.schedule());
+    ScheduleTimes times =
+        new ScheduleTimes(beforeStart ? job.schedule().withoutStart() : job.schedule());
     List<Tick> touched = new ArrayList<>();
     long afterMs = needed.first() - 1;
     while (touched.size() <= BackfillOrder.TICKS_MAX) {
@@ -63,7 +67,7 @@ final class Downstream {
           return touched;
         }
         Long first = needed.higher(tick.fromMs());
-        if (first != null && first <= tick.toMs()) {
+        if (first != null && first <= tick.needsUntilMs()) {
           touched.add(tick);
         }
       }
