@@ -6,10 +6,15 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.worker.engine.docker.DockerDaemon;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +26,39 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesTest {
   private static final int LINES = 60;
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+
+  /** Jobs, and what they come to wherever they run. */
+  private static final Map<String, String> EXAMPLES =
+      Map.of(
+          """
+      params: {who: "$(w) 'é'"}
+      tasks: {greet: {command: [echo, "hello, ${params.who}"]}}
+      """,
+              "SUCCEEDED [hello, $(w) 'é']",
+          """
+      tasks: {file: {script: "#!/bin/sh\\necho $SIGNALBOX_TASK $A", env: {A: b}}}
+      """,
+              "SUCCEEDED [file b]",
+          """
+      tasks:
+        count: {script: 'echo rows=12 >>$SIGNALBOX_VALUES'}
+        tell: {needs: count, command: [echo, "${tasks.count.rows}"]}
+      """,
+              "SUCCEEDED [12]",
+          """
+      tasks: {flaky: {retries: 1, script: 'n=$SIGNALBOX_ATTEMPT_NUMBER; echo $n; test $n = 2'}}
+      """,
+              "SUCCEEDED [1, 2]",
+          """
+      tasks:
+        fail: {script: 'echo no; exit 3'}
+        never: {needs: fail, script: echo never}
+      """,
+              "FAILED [no]",
+          """
+      tasks: {slow: {timeout: 1s, grace: 1s, script: 'sleep 99; echo late'}}
+      """,
+              "FAILED []");
 
   @TempDir Path temp;
 
@@ -34,13 +72,19 @@ class KubernetesTest {
     CLUSTER.close();
   }
 
-  private ServerProcess server() throws Exception {
-    return ServerProcess.start(
-        temp.resolve("data"),
-        "--kubernetes.namespace",
-        "default",
-        "--kubernetes.config",
-        CLUSTER.kubeconfig().toString());
+  private ServerProcess server(String... more) throws Exception {
+    return ServerProcess.start(temp.resolve("data"), withKubernetes(more));
+  }
+
+  private static String[] withKubernetes(String... more) {
+    return Stream.concat(
+            Stream.of(
+                "--kubernetes.namespace",
+                "default",
+                "--kubernetes.config",
+                CLUSTER.kubeconfig().toString()),
+            Stream.of(more))
+        .toArray(String[]::new);
   }
 
   @Test
@@ -70,6 +114,71 @@ class KubernetesTest {
     }
   }
 
+  /** Pods must not be ended with their worker, nor begun again by the next one. */
+  @Test
+  void aPodIsAdoptedByAnotherWorkerWhenItsOwnIsKilled() throws Exception {
+    Path seen = Files.createDirectory(temp.resolve("seen"));
+    String job =
+        """
+        container: {image: "%s", mounts: ["%s:/seen"]}
+        runs-on: kubernetes
+        script: |
+          echo before; echo started >> /seen/witness
+          until test -e /seen/go; do sleep 0.1; done; echo after
+        """
+            .formatted(KubernetesCluster.IMAGE, seen);
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--lease", "8s")) {
+      String[] arguments = withKubernetes("--join", server.address());
+      Job run = server.api().run(request(job));
+      try (var _ = WorkerProcess.start(temp.resolve("first"), arguments)) {
+        Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
+      }
+      try (WorkerProcess second = WorkerProcess.start(temp.resolve("second"), arguments)) {
+        Await.until("it has a name", () -> Files.exists(temp.resolve("second/member")));
+        CLUSTER.kubectl(
+            "wait",
+            "--for=jsonpath={.metadata.labels.dev\\.signalbox/worker}=" + second.id(),
+            "--timeout=90s",
+            pods().strip());
+        Files.createFile(seen.resolve("go"));
+        Client.Fetched all = Client.fetchAll(server, run.getToken());
+        assertThat(all.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.SUCCEEDED);
+        assertThat(seen.resolve("witness")).hasContent("started");
+        assertThat(all.lines()).endsWith("before", "after");
+        assertThat(all.lines().get(all.lines().size() - 3)).contains("the pod is adopted");
+        Await.until("nothing is left", () -> pods().isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void jobsComeToTheSameAsProcessesOnDockerAndOnKubernetes() throws Exception {
+    List<String> places =
+        List.of(
+            "",
+            "defaults: {container: '%s'}\n".formatted(DockerDaemon.IMAGE),
+            "defaults: {container: '%s', runs-on: kubernetes}\n"
+                .formatted(KubernetesCluster.IMAGE));
+    try (DockerDaemon daemon = new DockerDaemon()) {
+      daemon.begin();
+      try (ServerProcess server = server("--docker.host", daemon.host())) {
+        Map<String, Job> runs = new TreeMap<>();
+        for (String place : places) {
+          EXAMPLES
+              .keySet()
+              .forEach(job -> runs.put(place + job, server.api().run(request(place + job))));
+        }
+        for (var run : runs.entrySet()) {
+          Client.Fetched all = Client.fetchAll(server, run.getValue().getToken());
+          assertThat(all.last().getJobStatus().getCode() + " " + all.lines())
+              .as(run.getKey())
+              .isEqualTo(EXAMPLES.get(run.getKey().replaceFirst("^defaults.*\n", "")));
+        }
+        Await.until("nothing is left", () -> pods().isEmpty());
+      }
+    }
+  }
+
   private static String pods() {
     return CLUSTER.kubectl("get", "pods", "-o", "name");
   }
@@ -96,6 +205,14 @@ class KubernetesTest {
               Launcher.run("logs", "--server", server.address(), "r1")
                   .err()
                   .contains("Insufficient memory"));
+      for (String command : List.of("why", "status")) {
+        Await.until(
+            command + " says it",
+            () ->
+                Launcher.run(command, "--server", server.address(), "r1")
+                    .out()
+                    .contains("Unschedulable"));
+      }
       Launcher.run("cancel", "--server", server.address(), "r1");
       Client.Fetched fetched = Client.fetchAll(server, run.getToken());
       assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.CANCELLED);

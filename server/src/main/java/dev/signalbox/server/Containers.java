@@ -1,6 +1,7 @@
 package dev.signalbox.server;
 
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.worker.engine.docker.DockerEngine;
 import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
@@ -29,7 +30,11 @@ record Containers(
     if (worker.docker().isEmpty() && worker.kubernetes().isEmpty()) {
       return new Containers(Optional.empty(), Optional.empty());
     }
-    String cluster = cluster(dataDir);
+    boolean isServer = dataDir.worker().isEmpty();
+    // Servers and workers adopt each other's pods, so those are named by the key that all have.
+    String shared = isServer ? MemberKey.ofWorkers(dataDir.key()).proof() : dataDir.workerKey();
+    String ofPods = cluster(shared.getBytes(StandardCharsets.US_ASCII));
+    String cluster = isServer ? cluster(dataDir.key()) : ofPods;
     String member = dataDir.member();
     long outputMax = config.outputMax().value();
     var directory = dataDir.dir("worker");
@@ -43,8 +48,7 @@ record Containers(
         worker
             .kubernetes()
             .map(
-                place ->
-                    new KubernetesEngine.Config(place, cluster, member, directory, outputMax)));
+                place -> new KubernetesEngine.Config(place, ofPods, member, directory, outputMax)));
   }
 
   void addTo(Worker worker, Keepers keepers) {
@@ -67,11 +71,7 @@ record Containers(
   }
 
   /** Tells clusters apart that share a daemon, and gives nothing away of the key it is made of. */
-  private static String cluster(DataDir dataDir) throws IOException {
-    byte[] key =
-        dataDir.worker().isPresent()
-            ? dataDir.workerKey().getBytes(StandardCharsets.US_ASCII)
-            : dataDir.key();
+  private static String cluster(byte[] key) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(key);
       return HexFormat.of().formatHex(hash).substring(0, CLUSTER_CHARS);

@@ -176,7 +176,7 @@ final class SimMember implements Served {
     if (shared.bug() == Bug.LEASES_FORGOTTEN) {
       for (int other = 0; other < SimGroup.SIZE; other++) {
         if (other != number()) {
-          Command lost = new Command.LoseWorker(new WorkerId(name(other)), 0.5);
+          Command lost = new Command.LoseWorker(new WorkerId(name(other)), 0.5, true);
           node.proposeHere(List.of(lost), Origin.INTERNAL);
         }
       }

@@ -54,9 +54,14 @@ public final class Labels {
     return String.join(",", all);
   }
 
+  /** Whether the task runs on Kubernetes. */
+  public static boolean isPod(TaskSpec task) {
+    return !task.container().isNone() && task.runsOn().contains(KUBERNETES);
+  }
+
   private static String implied(TaskSpec task) {
     if (!task.container().isNone()) {
-      return task.runsOn().contains(KUBERNETES) ? "" : DOCKER;
+      return isPod(task) ? "" : DOCKER;
     }
     return switch (task.action()) {
       case Action.Sql sql ->

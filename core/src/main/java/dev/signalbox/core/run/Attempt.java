@@ -17,7 +17,7 @@ import java.util.Map;
  * @param endedMs when its end was recorded
  * @param exitCode 0 to 255, or -1 when it did not exit by itself
  * @param signal that ended it, or 0
- * @param message for people
+ * @param message for people: how it ended, or why it does not run yet
  * @param silent it has ended, and has written nothing
  * @param values what it has handed on to later tasks
  */
@@ -73,7 +73,15 @@ public record Attempt(
         Map.of());
   }
 
+  public Attempt waiting(String why) {
+    return live(stop, why);
+  }
+
   public Attempt stopping(StopCause cause) {
+    return live(cause, message);
+  }
+
+  private Attempt live(StopCause cause, String text) {
     return new Attempt(
         number,
         ordinal,
@@ -86,7 +94,7 @@ public record Attempt(
         0,
         -1,
         0,
-        message,
+        text,
         false,
         Map.of());
   }

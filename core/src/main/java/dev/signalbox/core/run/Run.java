@@ -183,7 +183,7 @@ public record Run(
         state,
         stop,
         message,
-        Tasks.of(List.of(new Task(now.state(), "", 0, now.last().stream().toList()))),
+        Tasks.of(List.of(new Task(now.state(), "", 0, Adoption.attempts(now)))),
         List.of());
   }
 

@@ -36,6 +36,9 @@ public sealed interface RunEvent {
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs)
       implements RunEvent {}
 
+  /** Its engine says why it does not run yet. */
+  record AttemptWaiting(RunId run, int task, String why) implements RunEvent {}
+
   record AttemptStarted(RunId run, int task, long startedMs, long timeMs) implements RunEvent {}
 
   record AttemptStopRequested(RunId run, int task, StopCause cause) implements RunEvent {}

@@ -23,6 +23,7 @@ public final class RunEvolution {
       case RunEvent.TaskDue e -> e.task();
       case RunEvent.TaskEnded e -> e.task();
       case RunEvent.AttemptAssigned e -> e.task();
+      case RunEvent.AttemptWaiting e -> e.task();
       case RunEvent.AttemptStarted e -> e.task();
       case RunEvent.AttemptStopRequested e -> e.task();
       case RunEvent.AttemptEnded e -> e.task();
@@ -49,6 +50,10 @@ public final class RunEvolution {
               run.task(e.task()).ended(e.state(), e.message()),
               Change.of(e.task(), e.state(), e.timeMs()));
       case RunEvent.AttemptAssigned e -> assigned(run, e);
+      case RunEvent.AttemptWaiting e -> {
+        Task task = run.task(e.task());
+        yield run.with(e.task(), task.withLast(last(task).waiting(e.why())));
+      }
       case RunEvent.AttemptStarted e -> started(run, e);
       case RunEvent.AttemptStopRequested e -> {
         Task task = run.task(e.task());

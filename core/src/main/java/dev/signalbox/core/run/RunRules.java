@@ -96,6 +96,21 @@ public final class RunRules {
 
   // ---- attempts ------------------------------------------------------------------------------
 
+  /** A reason that comes after the start is out of date. */
+  public void attemptWaiting(int task, String why) {
+    Attempt attempt = run.liveAttempt(task);
+    if (attempt.state() == AttemptState.ASSIGNED && !attempt.message().equals(why)) {
+      emit(new RunEvent.AttemptWaiting(run.id(), task, why));
+    }
+  }
+
+  /** Leaves the pod of the live attempt to the next one, which is due at once. */
+  public void handOver(int task) {
+    Outcome outcome = Adoption.handedOver(run.liveAttempt(task).worker());
+    emit(new RunEvent.AttemptEnded(run.id(), task, outcome, nowMs));
+    emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
+  }
+
   /** A worker's clock may be off; the run's own order of times holds all the same. */
   public void attemptStarted(int task, long startedMs) {
     Attempt attempt = run.liveAttempt(task);
@@ -112,7 +127,6 @@ public final class RunRules {
    */
   public void attemptEnded(int task, Outcome reported, double random) {
     Outcome outcome = bounded(reported);
-    int number = run.liveAttempt(task).number();
     boolean whole = run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX;
     emit(new RunEvent.AttemptEnded(run.id(), task, whole ? outcome : outcome.brief(), nowMs));
     if (outcome.state() == AttemptState.SUCCEEDED) {
@@ -120,7 +134,7 @@ public final class RunRules {
     } else if (run.stopped(task)) {
       boolean cancelled = outcome.state() == AttemptState.CANCELLED;
       end(task, cancelled ? TaskState.CANCELLED : TaskState.FAILED, outcome.message());
-    } else if (number < run.taskSpec(task).attemptsMax() || goesOnWaiting(task, outcome)) {
+    } else if (hasRetries(task) || goesOnWaiting(task, outcome)) {
       retry(task, random);
     } else {
       end(task, TaskState.FAILED, describe(task, outcome));
@@ -129,6 +143,11 @@ public final class RunRules {
       settle(List.of(task));
       finishIfDone();
     }
+  }
+
+  private boolean hasRetries(int task) {
+    return Adoption.tries(run.task(task)) < run.taskSpec(task).attemptsMax()
+        && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
   }
 
   /** A task that only waits has lost nothing with its worker: it looks again from another one. */
@@ -153,7 +172,7 @@ public final class RunRules {
   }
 
   private void retry(int task, double random) {
-    long delay = run.taskSpec(task).retry().delayMs(run.task(task).attempts().size(), random);
+    long delay = run.taskSpec(task).retry().delayMs(Adoption.tries(run.task(task)), random);
     emit(new RunEvent.TaskReady(run.id(), task, delay > 0 ? nowMs + delay : 0, nowMs));
   }
 

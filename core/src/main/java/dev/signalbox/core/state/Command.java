@@ -68,6 +68,13 @@ public sealed interface Command {
     }
   }
 
+  /** A worker reports why an attempt does not run yet. */
+  record ReportWaiting(AttemptKey key, String why) implements Command {
+    public ReportWaiting {
+      why = Bounds.message(why);
+    }
+  }
+
   /** A worker reports that an attempt runs. */
   record ReportStarted(AttemptKey key, long startedMs) implements Command {}
 
@@ -104,7 +111,12 @@ public sealed interface Command {
   }
 
   /** A worker is gone and its leases are over: its attempts are LOST. */
-  record LoseWorker(WorkerId worker, double random) implements Command {}
+  record LoseWorker(WorkerId worker, double random, boolean handsOverPods) implements Command {
+    /** As older logs have it, whose replay must decide as it did then: pods are lost, too. */
+    public LoseWorker(WorkerId worker, double random) {
+      this(worker, random, false);
+    }
+  }
 
   /** Somebody wants kept jobs to be like this, all of them or none. */
   record ChangeJobs(List<JobChange> changes, String author) implements Command {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -27,7 +28,10 @@ public sealed interface Effect {
       case RunEvent.AttemptStopRequested e -> Optional.of(stop(after, e.task()));
       case RunEvent.AttemptEnded e -> {
         Attempt attempt = after.task(e.task()).last().orElseThrow();
-        yield Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));
+        // Who forgets an attempt removes its pod.
+        yield Adoption.isHandedOver(attempt)
+            ? Optional.empty()
+            : Optional.of(new ForgetAttempt(after.key(e.task(), attempt), attempt.worker()));
       }
       default -> Optional.empty();
     };

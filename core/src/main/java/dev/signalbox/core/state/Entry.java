@@ -55,6 +55,8 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int ALERT_TRIED = 24;
   private static final int SET_QUEUE = 25;
   private static final int WEIGH_NAMESPACE = 26;
+  private static final int WAITING = 30;
+  private static final int LOSE_AND_HAND_OVER = 31;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -144,6 +146,7 @@ public record Entry(long timeMs, List<Command> commands) {
         out.u8(FILL).varint(c.workers().size());
         c.workers().forEach(worker -> out.string(worker.value()));
       }
+      case Command.ReportWaiting c -> writeKey(c.key(), out.u8(WAITING)).string(c.why());
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
       case Command.ReportEnded c -> {
         RunCodec.writeOutcome(c.outcome(), writeKey(c.key(), out.u8(ENDED)));
@@ -162,7 +165,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.PauseJob c -> out.u8(PAUSE_JOB).string(c.job()).bool(c.paused());
       case Command.SetClock c -> out.u8(SET_CLOCK).zigzag(c.aheadMs());
       case Command.RegisterWorker c -> writeWorker(c, out);
-      case Command.LoseWorker c -> out.u8(LOSE).string(c.worker().value()).f64(c.random());
+      case Command.LoseWorker c -> writeLoss(c, out);
       case Command.ShareValue c -> writeValue(c, out);
       case Command.ConfigureAlerts c -> AlertCodec.write(c.channels(), out.u8(CONFIGURE_ALERTS));
       case Command.AlertTried c ->
@@ -180,6 +183,11 @@ public record Entry(long timeMs, List<Command> commands) {
     if (!plain) {
       out.strings(c.labels(), c.labels().size());
     }
+  }
+
+  private static void writeLoss(Command.LoseWorker c, ByteWriter out) {
+    out.u8(c.handsOverPods() ? LOSE_AND_HAND_OVER : LOSE);
+    out.string(c.worker().value()).f64(c.random());
   }
 
   private static void writeValue(Command.ShareValue c, ByteWriter out) {
@@ -204,6 +212,7 @@ public record Entry(long timeMs, List<Command> commands) {
               in.count(Integer.MAX_VALUE),
               new WorkerId(in.string()));
       case FILL -> readFill(in);
+      case WAITING -> new Command.ReportWaiting(readKey(in), in.string());
       case STARTED -> new Command.ReportStarted(readKey(in), in.varint());
       case ENDED ->
           new Command.ReportEnded(readKey(in), RunCodec.readOutcome(in), in.varint(), in.f64());
@@ -221,7 +230,8 @@ public record Entry(long timeMs, List<Command> commands) {
       case REGISTER_WITH_LABELS ->
           new Command.RegisterWorker(
               new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
-      case LOSE -> new Command.LoseWorker(new WorkerId(in.string()), in.f64());
+      case LOSE, LOSE_AND_HAND_OVER ->
+          new Command.LoseWorker(new WorkerId(in.string()), in.f64(), kind != LOSE);
       case SHARE_VALUE, DELETE_VALUE -> readValue(in, kind == DELETE_VALUE);
       case CONFIGURE_ALERTS -> new Command.ConfigureAlerts(AlertCodec.readChannels(in));
       case ALERT_TRIED -> new Command.AlertTried(in.string(), in.varint(), in.string());

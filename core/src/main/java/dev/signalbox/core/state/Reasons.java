@@ -9,6 +9,7 @@ import dev.signalbox.core.queue.Lines;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -131,7 +132,7 @@ final class Reasons {
           "waits to be tried again"
               + (last.isEmpty() ? "" : ", after: " + last)
               + "; attempt "
-              + (task.attempts().size() + 1)
+              + (Adoption.tries(task) + 1)
               + " of "
               + run.taskSpec(index).attemptsMax();
       reasons.add(new Reason(name, text, task.notBeforeMs()));
@@ -146,7 +147,10 @@ final class Reasons {
     TaskSpec spec = run.taskSpec(task);
     String worker = "worker " + run.liveAttempt(task).worker();
     if (!(spec.action() instanceof Action.WaitFor)) {
-      add(spec.name(), "runs on " + worker);
+      String why = run.liveAttempt(task).message();
+      add(
+          spec.name(),
+          why.isEmpty() ? "runs on " + worker : "does not run yet on " + worker + ": " + why);
       return;
     }
     try {

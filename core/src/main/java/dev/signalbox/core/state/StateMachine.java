@@ -10,10 +10,11 @@ final class StateMachine {
       case Command.SubmitRun c -> ClientCommands.submit(step, c.submission());
       case Command.CancelRun c -> ClientCommands.cancel(step, c);
       case Command.MarkTask c -> ClientCommands.mark(step, c);
+      case Command.ReportWaiting c -> WorkerCommands.waiting(step, c.key(), c.why());
       case Command.ReportStarted c -> WorkerCommands.started(step, c.key(), c.startedMs());
       case Command.ReportEnded c -> WorkerCommands.ended(step, c);
       case Command.RegisterWorker c -> WorkerCommands.register(step, c);
-      case Command.LoseWorker c -> WorkerCommands.lose(step, c.worker(), c.random());
+      case Command.LoseWorker c -> WorkerCommands.lose(step, c);
       case Command.AssignAttempt c -> LeaderCommands.assign(step, c);
       case Command.FillSlots c -> LeaderCommands.fillSlots(step, c.workers());
       case Command.PassTime c -> LeaderCommands.passTime(step);

@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Lateness;
@@ -62,10 +63,18 @@ record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<T
         .map(timeMs -> new Timer(timeMs, id, index, Timer.Kind.ATTEMPT_TIMEOUT));
   }
 
-  /** A task that only waits does so since its first attempt: the others were lost. */
+  /**
+   * A task that only waits does so since its first attempt: the others were lost. A pod that is
+   * adopted has run since it began.
+   */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
     long firstMs = task.attempts().getFirst().startedMs();
-    return spec.action() instanceof Action.WaitFor && firstMs > 0 ? firstMs : live.startedMs();
+    return spec.action() instanceof Action.WaitFor && firstMs > 0
+        ? firstMs
+        : Adoption.of(task)
+            .filter(Adoption::hasStarted)
+            .map(Adoption::startedMs)
+            .orElse(live.startedMs());
   }
 
   @Override

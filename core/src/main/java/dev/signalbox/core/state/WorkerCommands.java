@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.AttemptKey;
@@ -24,15 +26,20 @@ final class WorkerCommands {
     return step.accepted();
   }
 
-  static Decision lose(Step step, WorkerId id, double random) {
+  static Decision lose(Step step, Command.LoseWorker loss) {
+    WorkerId id = loss.worker();
     Optional<WorkerSlots> worker = step.state.worker(id);
     if (worker.isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_WORKER, id.value());
     }
-    double jitter = random;
+    double jitter = loss.random();
     for (TaskRef ref : List.copyOf(worker.get().held())) {
-      // It may be back in time to hear that these are no longer its own.
       Run run = step.state.run(ref);
+      if (loss.handsOverPods() && mayHandOver(run, ref.task())) {
+        step.rulesOf(run.id()).handOver(ref.task());
+        continue;
+      }
+      // It may be back in time to hear that these are no longer its own.
       AttemptKey key = run.key(ref.task(), run.liveAttempt(ref.task()));
       step.tell(new Effect.StopAttempt(key, id, StopCause.CANCEL, 0));
       step.rulesOf(new RunId(ref.run()))
@@ -42,6 +49,21 @@ final class WorkerCommands {
     }
     step.emit(new Event.WorkerLost(id));
     return step.accepted();
+  }
+
+  private static boolean mayHandOver(Run run, int task) {
+    return Labels.isPod(run.taskSpec(task))
+        && !run.liveAttempt(task).stop().requested()
+        && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
+  }
+
+  static Decision waiting(Step step, AttemptKey key, String why) {
+    int task = liveTask(step.state, key);
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, key.toString());
+    }
+    step.rulesOf(key.run()).attemptWaiting(task, why);
+    return step.accepted(key.run());
   }
 
   static Decision started(Step step, AttemptKey key, long startedMs) {

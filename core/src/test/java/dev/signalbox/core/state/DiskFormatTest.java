@@ -189,7 +189,7 @@ class DiskFormatTest {
     TaskSpec choosy = TaskSpec.of("t", new Action.Script("exit 0")).withRunsOn("gpu", "disk=ssd");
     all.put("SubmitRun with labels", new Command.SubmitRun(Submission.of(JobSpec.of("j", choosy))));
     containers(all);
-    all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));
+    addWaitsAndLosses(all);
     all.put("FillSlots", new Command.FillSlots(List.of(WORKER, new WorkerId("w2"))));
     all.put(
         "SubmitRun of a kept job",
@@ -417,5 +417,11 @@ class DiskFormatTest {
             + "74057573652073010100000000904e0000000000";
     assertThat(Entry.decode(HexFormat.of().parseHex(entry)).commands())
         .containsExactly(commands().get("SubmitRun with a setup"));
+  }
+
+  private static void addWaitsAndLosses(Map<String, Command> all) {
+    all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
+    all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
+    all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));
   }
 }

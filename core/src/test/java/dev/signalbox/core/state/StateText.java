@@ -97,6 +97,7 @@ final class StateText {
       case RunEvent.AttemptAssigned e ->
           "AttemptAssigned(" + e.task() + " fence=" + e.fence() + ")";
       case RunEvent.AttemptStarted e -> "AttemptStarted(" + e.task() + ")";
+      case RunEvent.AttemptWaiting e -> "AttemptWaiting(" + e.task() + ")";
       case RunEvent.AttemptStopRequested e ->
           "AttemptStopRequested(" + e.task() + " " + e.cause() + ")";
       case RunEvent.AttemptEnded e -> "AttemptEnded(" + e.task() + outcome(e.outcome()) + ")";

@@ -325,6 +325,7 @@ class TransitionTableTest {
     all.put("AssignAttempt, no such worker", s -> assign(s, 0, 0, new WorkerId("w9")));
     all.put("FillSlots", s -> new Command.FillSlots(List.of(Story.WORKER)));
     all.put("FillSlots, no such worker", s -> new Command.FillSlots(List.of(new WorkerId("w9"))));
+    all.put("ReportWaiting", s -> new Command.ReportWaiting(key(s, 0), "no node"));
     all.put("ReportStarted", s -> new Command.ReportStarted(key(s, 0), s.nowMs));
     all.put("ReportStarted, stale", s -> new Command.ReportStarted(key(s, 1), s.nowMs));
     for (AttemptState end : EnumSet.range(AttemptState.SUCCEEDED, AttemptState.TIMED_OUT)) {

@@ -159,6 +159,7 @@ public final class Leader {
       case Command.ConfigureAlerts configure -> {}
       case Command.AlertTried tried -> {}
       case Command.AssignAttempt assign -> {}
+      case Command.ReportWaiting waiting -> {}
       case Command.ReportStarted started -> {}
       case Command.ReportEnded ended -> {}
     }
@@ -183,7 +184,7 @@ public final class Leader {
     }
     for (WorkerId worker : workerLeases.over(nowNs)) {
       if (state.worker(worker).isPresent()) {
-        propose(new Command.LoseWorker(worker, 0.5));
+        propose(new Command.LoseWorker(worker, 0.5, true));
       }
     }
     List<WorkerId> working = workerLeases.working(nowNs);

@@ -177,7 +177,9 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
   @Override
   public void report(ReportRequest request, StreamObserver<ReportResponse> observer) {
     Command command = Entry.decodeCommand(request.getCommand().toByteArray());
-    if (!(command instanceof Command.ReportStarted) && !(command instanceof Command.ReportEnded)) {
+    if (!(command instanceof Command.ReportWaiting)
+        && !(command instanceof Command.ReportStarted)
+        && !(command instanceof Command.ReportEnded)) {
       observer.onError(
           Status.INVALID_ARGUMENT.withDescription("no report of a worker").asRuntimeException());
       return;

@@ -9,6 +9,9 @@ import dev.signalbox.core.run.Outcome;
  * never throw.
  */
 public interface AttemptListener {
+  /** Why it does not run yet, for people. Each reason goes into the log: tell only a new one. */
+  default void waiting(AttemptKey key, String why) {}
+
   /**
    * It runs.
    *

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -26,6 +27,14 @@ public interface Engine extends AutoCloseable {
    * @param secrets none, for most attempts
    */
   default void hide(AttemptKey key, Collection<String> secrets) {}
+
+  /** The attempt goes on with what an earlier one has made. Told when {@link #hide} is. */
+  default void adopt(AttemptKey key, Adoption adoption) {}
+
+  /** Whether another worker may have adopted an attempt that the state no longer has here. */
+  default boolean isShared() {
+    return false;
+  }
 
   /**
    * Finds again what an earlier life of the server started. Called once, before any other call. For
@@ -80,6 +89,11 @@ public interface Engine extends AutoCloseable {
    * stays.
    */
   void forget(AttemptKey key);
+
+  /** As {@link #forget}, but its end was refused: what another worker may need of it stays. */
+  default void release(AttemptKey key) {
+    forget(key);
+  }
 
   /** Lets go of everything without ending what runs. */
   @Override

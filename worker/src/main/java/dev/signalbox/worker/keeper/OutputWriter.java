@@ -117,10 +117,9 @@ public final class OutputWriter implements AutoCloseable {
     }
   }
 
-  /** What comes from now on was never written: nothing of it is left out. */
-  public void goOn() {
-    out.written = 0;
-    err.written = 0;
+  /** What comes of this stream from now on was never written: nothing of it is left out. */
+  public void goOn(StreamKind stream) {
+    (stream == StreamKind.STDERR ? err : out).written = 0;
   }
 
   /** Makes readers see what has come: its rest will not come soon. */

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +62,8 @@ public final class Worker implements WorkerPort, AttemptListener {
   // Ends that are being reported, so that an engine that repeats itself makes no second report.
   private final Set<AttemptKey> ending = ConcurrentHashMap.newKeySet();
   private final Map<AttemptKey, Long> startedMs = new ConcurrentHashMap<>();
+  // The newest reason of each attempt: only that one is repeated.
+  private final Map<AttemptKey, String> waits = new ConcurrentHashMap<>();
   // Which engine an attempt went to; only touched in orders.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
   // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
@@ -117,16 +121,21 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   @Override
   public void forget(AttemptKey key) {
+    drop(key, Engine::forget);
+  }
+
+  private void drop(AttemptKey key, BiConsumer<Engine, AttemptKey> how) {
     context
         .orders()
         .execute(
             () -> {
               ending.remove(key);
               startedMs.remove(key);
+              waits.remove(key);
               deadlines.end(key);
               Engine place = places.remove(key);
               if (place != null) {
-                place.forget(key);
+                how.accept(place, key);
               }
             });
   }
@@ -150,7 +159,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       if (place == null) {
         ended(attempt.key(), noPlace(attempt), 0, 0);
       } else {
-        places.put(attempt.key(), place);
+        assign(attempt, place);
         place.hide(attempt.key(), context.opening().apply(attempt.secrets()).values().values());
         deadlines.begin(attempt.key(), timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
@@ -163,6 +172,12 @@ public final class Worker implements WorkerPort, AttemptListener {
     Set<AttemptKey> never = new HashSet<>();
     expected.forEach((engine, keys) -> never.addAll(engine.recover(keys)));
     held.stream().filter(attempt -> never.contains(attempt.key())).forEach(this::neverHeardOf);
+  }
+
+  private void assign(Held attempt, Engine place) {
+    places.put(attempt.key(), place);
+    Adoption.of(attempt.run().task(attempt.task()))
+        .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
   }
 
   private void neverHeardOf(Held attempt) {
@@ -225,7 +240,7 @@ public final class Worker implements WorkerPort, AttemptListener {
           Parameters.resolve(spec, params)
               .withEnv(Parameters.environment(spec, params, secrets.values()));
       var output = context.files().file(key, attempt.task());
-      places.put(key, place);
+      assign(attempt, place);
       place.hide(key, secrets.values().values());
       deadlines.begin(key, timeoutMs(attempt));
       place.start(
@@ -269,9 +284,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private static String kind(Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
-    return task.container().isNone()
-        ? task.action().kind()
-        : task.runsOn().contains(Labels.KUBERNETES) ? POD : CONTAINER;
+    return task.container().isNone() ? task.action().kind() : Labels.isPod(task) ? POD : CONTAINER;
   }
 
   private static Outcome noPlace(Held attempt) {
@@ -287,6 +300,13 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   // ---- what engines tell -------------------------------------------------------------------
+
+  @Override
+  public void waiting(AttemptKey key, String why) {
+    if (!why.equals(waits.put(key, why))) {
+      reportWaiting(key, why);
+    }
+  }
 
   @Override
   public void started(AttemptKey key, long startedAtMs) {
@@ -312,6 +332,20 @@ public final class Worker implements WorkerPort, AttemptListener {
           new Command.ReportEnded(key, told, started, context.random().getAsDouble());
       context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end));
     }
+  }
+
+  private void reportWaiting(AttemptKey key, String why) {
+    if (!why.equals(waits.get(key)) || startedMs.containsKey(key)) {
+      return;
+    }
+    reports
+        .report(new Command.ReportWaiting(key, why))
+        .whenComplete(
+            (decision, failure) -> {
+              if (failure != null) {
+                context.later().run(() -> reportWaiting(key, why), RETRY_MS);
+              }
+            });
   }
 
   private void reportStarted(AttemptKey key, long startedAtMs) {
@@ -345,7 +379,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         .execute(
             () -> {
               Engine place = places.get(key);
-              if (place != null) {
+              if (place != null && !place.isShared()) {
                 LOG.warn("event=stranger-stopped attempt={}", key);
                 place.stop(key, Engine.StopReason.CANCEL, 0);
               }
@@ -362,7 +396,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               } else if (decision instanceof Decision.Rejected rejected) {
                 LOG.info(
                     "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());
-                forget(end.key());
+                drop(end.key(), Engine::release);
               }
             });
   }

@@ -9,6 +9,7 @@ import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
+import dev.signalbox.worker.engine.process.ValuesReader;
 import dev.signalbox.worker.keeper.OutputWriter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -174,6 +175,7 @@ final class ContainerAttempt {
         // Interrupted by a stop, or the end of this program: both are seen at the next turn.
         if (!Thread.interrupted()) {
           LOG.warn("SB-CONTAINER-503: attempt={} waits for Docker: {}", key, e.toString());
+          tools.listener().waiting(key, "SB-CONTAINER-503: Docker does not answer");
           pause(waitMs);
           waitMs = Math.min(RETRY_MS_MAX, waitMs * 2);
         }
@@ -296,8 +298,7 @@ final class ContainerAttempt {
   }
 
   private OutputWriter writer() throws IOException {
-    return new OutputWriter(
-        output, tools.outputBytesMax(), tools.secrets().getOrDefault(key, List.of()));
+    return new OutputWriter(output, tools.outputBytesMax(), secrets());
   }
 
   private void copy(HttpExchange from, OutputWriter to) throws IOException, InterruptedException {
@@ -317,7 +318,7 @@ final class ContainerAttempt {
    * @param state empty if the container is gone
    */
   private End judge(Optional<ContainerState> state, OutputWriter writer)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     long bytes = writer.finish();
     long endedMs = state.map(ContainerState::endedMs).orElseGet(System::currentTimeMillis);
     int code = state.map(ContainerState::exitCode).orElse(-1);
@@ -329,7 +330,7 @@ final class ContainerAttempt {
     } else if (tools.lease().isOver()) {
       outcome = Outcome.lost(Lease.OVER);
     } else if (state.isPresent()) {
-      outcome = state.get().outcome(writer.lastError());
+      outcome = withValues(state.get().outcome(writer.lastError()));
     } else {
       outcome =
           Outcome.lost(
@@ -339,6 +340,25 @@ final class ContainerAttempt {
                   + " lease");
     }
     return new End(outcome, bytes, endedMs);
+  }
+
+  private Outcome withValues(Outcome outcome) throws IOException {
+    if (outcome.state() != AttemptState.SUCCEEDED) {
+      return outcome;
+    }
+    try {
+      return tools
+          .docker()
+          .file(container, ContainerConfig.valuesFile(key), Outcome.VALUES_BYTES_MAX + 1)
+          .map(file -> ValuesReader.withValues(outcome, file, secrets()))
+          .orElse(outcome);
+    } catch (RefusedException e) {
+      return ValuesReader.refused(e.words());
+    }
+  }
+
+  private List<String> secrets() {
+    return tools.secrets().getOrDefault(key, List.of());
   }
 
   /** As what it was ended, if it did not end by itself. */

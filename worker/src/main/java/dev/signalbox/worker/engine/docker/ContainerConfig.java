@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.worker.engine.AttemptOrder;
 
 /** What a Docker daemon is told of an attempt. All of it travels as data; no shell reads it. */
@@ -21,6 +22,14 @@ final class ContainerConfig {
 
   private ContainerConfig() {}
 
+  /**
+   * Where an attempt writes what it hands on. Every user may make a file there, which saves putting
+   * one into each container; the name is the attempt's own, for the directory may be a mount.
+   */
+  static String valuesFile(AttemptKey key) {
+    return "/tmp/signalbox-values-" + key.run() + "-" + key.fence();
+  }
+
   /** The body of the call that makes the container. */
   static ObjectNode of(AttemptOrder order, DockerEngine.Owner owner) {
     Container container = order.task().container();
@@ -30,6 +39,7 @@ final class ContainerConfig {
     config.put("WorkingDir", order.task().workdir());
     ArrayNode env = config.putArray("Env");
     AttemptOrder found = order.files().isEmpty() ? order : order.withFilesIn("/" + ASSETS);
+    env.add("SIGNALBOX_VALUES=" + valuesFile(order.key()));
     found.variables().forEach((name, value) -> env.add(name + "=" + value));
     program(config, order.task().action(), container);
     config

@@ -3,6 +3,7 @@ package dev.signalbox.worker.engine.docker;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Container.Pull;
+import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
@@ -13,7 +14,11 @@ import java.util.Map;
 
 /** Makes the container of an attempt, with its image and its script; says why it cannot run. */
 record ContainerMaker(
-    DockerApi docker, AttemptOrder order, String container, DockerEngine.Owner owner) {
+    DockerApi docker,
+    AttemptOrder order,
+    String container,
+    DockerEngine.Owner owner,
+    AttemptListener listener) {
   /**
    * Makes it, unless there is one of this name: then that one is the attempt's.
    *
@@ -76,6 +81,9 @@ record ContainerMaker(
   }
 
   private void pull(String image) throws IOException, CannotRunException {
+    // Asked first, so that a daemon that is away does not give two reasons in turn.
+    docker.ping();
+    listener.waiting(order.key(), "the image " + image + " is being pulled");
     try {
       docker.pull(image);
     } catch (RefusedException e) {

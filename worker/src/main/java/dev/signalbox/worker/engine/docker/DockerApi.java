@@ -84,6 +84,21 @@ final class DockerApi {
     call(new Request("PUT", "/containers/" + name + "/archive?path=/", "application/x-tar", tar));
   }
 
+  /** The first bytes of a file in a container, which may have ended; empty if either is missing. */
+  Optional<byte[]> file(String name, String path, int bytesMax) throws IOException {
+    try (HttpExchange exchange =
+        open(request("GET", "/containers/" + name + "/archive?path=" + encoded(path)))) {
+      return Optional.of(
+          TarArchive.firstFile(exchange.body(), bytesMax)
+              .orElseThrow(() -> new RefusedException(400, path + " is no plain file")));
+    } catch (RefusedException e) {
+      if (e.notFound()) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
   /**
    * Starts it.
    *

@@ -93,7 +93,9 @@ public final class DockerEngine implements Engine {
                 order.key(),
                 container,
                 new ContainerAttempt(
-                    tools, new ContainerMaker(tools.docker(), order, container, owner))));
+                    tools,
+                    new ContainerMaker(
+                        tools.docker(), order, container, owner, tools.listener()))));
   }
 
   private ContainerAttempt begin(AttemptKey key, String container, ContainerAttempt attempt) {

@@ -1,11 +1,15 @@
 package dev.signalbox.worker.engine.docker;
 
 import dev.signalbox.core.codec.ByteWriter;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
-/** The bytes of a tar archive, as a daemon unpacks them into a container. */
+/** The bytes of a tar archive, as a daemon takes and gives the files of a container. */
 final class TarArchive {
   private static final int BLOCK = 512;
   private static final int NAME_BYTES_MAX = 100;
@@ -14,6 +18,9 @@ final class TarArchive {
   private static final byte LONG_NAME = 'L';
 
   private static final byte FILE = '0';
+
+  /** More about the next entry. */
+  private static final byte ATTRIBUTES = 'x';
 
   private final ByteWriter out = new ByteWriter(4 * BLOCK);
 
@@ -29,6 +36,23 @@ final class TarArchive {
     files.forEach((name, content) -> tar.add(prefix + name, content));
     tar.raw(new byte[2 * BLOCK]);
     return tar.out.toByteArray();
+  }
+
+  /** The first bytes of an archive's first entry; empty if that is no plain file. */
+  static Optional<byte[]> firstFile(InputStream archive, int bytesMax) throws IOException {
+    DataInputStream in = new DataInputStream(archive);
+    byte[] header = new byte[BLOCK];
+    in.readFully(header);
+    String octal = new String(header, 124, 11, StandardCharsets.US_ASCII);
+    // Gigabytes are written otherwise.
+    long size = octal.matches("[0-7]+") ? Long.parseLong(octal, 8) : bytesMax;
+    if (header[156] == ATTRIBUTES) {
+      in.skipNBytes(Math.ceilDiv(size, BLOCK) * BLOCK);
+      return firstFile(in, bytesMax);
+    }
+    byte[] content = new byte[(int) Math.min(size, bytesMax)];
+    in.readFully(content);
+    return header[156] == FILE ? Optional.of(content) : Optional.empty();
   }
 
   private void add(String name, byte[] content) {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -52,28 +54,36 @@ public final class KubernetesEngine implements Engine {
   public record Config(
       Place place, String cluster, String worker, Path directory, long outputBytesMax) {}
 
+  private static final long LEFTOVERS_ROUND_MS = TimeUnit.MINUTES.toMillis(5);
+
   private final Owner owner;
   private final Supplier<Pod> template;
   private final PodAttempt.Tools tools;
   private final PodLeftovers leftovers;
 
-  /** By the names of their pods. */
-  private final Map<String, PodAttempt> attempts = new ConcurrentHashMap<>();
-
+  private final Map<AttemptKey, PodAttempt> attempts = new ConcurrentHashMap<>();
+  private final Map<AttemptKey, Adoption> adoptions = new ConcurrentHashMap<>();
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
+  private volatile long leaseEndNs = Long.MAX_VALUE;
 
   public KubernetesEngine(KubernetesEngine.Config config, AttemptListener listener) {
+    this(config, listener, LEFTOVERS_ROUND_MS);
+  }
+
+  KubernetesEngine(KubernetesEngine.Config config, AttemptListener listener, long roundMs) {
     owner = new Owner(config.cluster(), config.worker());
     Place place = config.place();
     template = () -> template(place);
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("kubernetes"));
       Pods pods = new Pods(() -> client(place), place.namespace(), config.cluster());
-      tools = new PodAttempt.Tools(pods, notes, listener, config.outputBytesMax(), secrets);
+      tools =
+          new PodAttempt.Tools(
+              pods, notes, listener, config.outputBytesMax(), secrets, this::leaseIsOver);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    leftovers = new PodLeftovers(tools.pods(), owner, attempts);
+    leftovers = new PodLeftovers(tools.pods(), owner, this::isWanted, roundMs);
   }
 
   private static io.fabric8.kubernetes.client.Config client(Place place) {
@@ -103,35 +113,77 @@ public final class KubernetesEngine implements Engine {
   }
 
   @Override
-  public void start(AttemptOrder asked) {
-    AttemptOrder order =
-        asked.files().isEmpty() ? asked : asked.withFilesIn(PodSpecs.ASSETS_DIRECTORY);
-    attempts.computeIfAbsent(
-        owner.pod(order.key()),
-        name -> {
-          List<String> hidden = secrets.getOrDefault(order.key(), List.of());
-          return new PodAttempt(tools, new PodSpecs(order, name, owner, template, hidden)).begin();
-        });
+  public void adopt(AttemptKey key, Adoption adoption) {
+    adoptions.put(key, adoption);
   }
 
   @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  /** The name of an attempt's own pod, or of the one that it adopts. */
+  private String pod(AttemptKey key) {
+    Adoption adoption = adoptions.get(key);
+    return owner.pod(key, adoption == null ? key.number() : adoption.number());
+  }
+
+  private boolean isWanted(String pod) {
+    return attempts.values().stream().anyMatch(attempt -> attempt.name().equals(pod));
+  }
+
+  @Override
+  public void start(AttemptOrder asked) {
+    AttemptOrder order =
+        asked.files().isEmpty() ? asked : asked.withFilesIn(PodSpecs.ASSETS_DIRECTORY);
+    String name = pod(order.key());
+    // This worker may have been taken for gone, and now adopts from itself.
+    attempts.forEach(
+        (key, earlier) -> {
+          if (key.number() < order.key().number() && earlier.name().equals(name)) {
+            release(key);
+            tools.listener().ended(key, Outcome.lost("its pod is adopted"), 0, 0);
+          }
+        });
+    attempts.computeIfAbsent(
+        order.key(),
+        key -> {
+          List<String> hidden = secrets.getOrDefault(key, List.of());
+          PodSpecs specs = new PodSpecs(order, name, owner, template, hidden);
+          return new PodAttempt(tools, specs, Optional.ofNullable(adoptions.get(key))).begin();
+        });
+  }
+
+  /** Pods outlive the lease, for others adopt them; but none is made on an order from before. */
+  @Override
   public void renew(long endNs) {
-    leftovers.renew(endNs);
+    if (leaseIsOver()) {
+      attempts.values().forEach(PodAttempt::leaseLapsed);
+    }
+    leaseEndNs = endNs;
+  }
+
+  private boolean leaseIsOver() {
+    long end = leaseEndNs;
+    return end != Long.MAX_VALUE && System.nanoTime() - end >= 0;
   }
 
   @Override
   public Set<AttemptKey> recover(Set<AttemptKey> expected) {
     Set<AttemptKey> never = new HashSet<>();
     for (AttemptKey key : expected) {
-      String name = owner.pod(key);
-      Optional<Note> note = tools.notes().read(name);
+      String name = pod(key);
+      Optional<Note> note = tools.notes().read(PodAttempt.noteName(key, name));
       if (note.isPresent()) {
-        attempts.put(name, new PodAttempt(tools, key, name, note.get()).begin());
+        attempts.put(key, new PodAttempt(tools, key, name, note.get()).begin());
       } else {
         never.add(key);
       }
     }
-    tools.notes().retain(attempts::containsKey);
+    tools
+        .notes()
+        .retain(
+            expected.stream().map(key -> PodAttempt.noteName(key, pod(key))).toList()::contains);
     leftovers.begin();
     return never;
   }
@@ -143,7 +195,7 @@ public final class KubernetesEngine implements Engine {
           case CANCEL -> AttemptState.CANCELLED;
           case TIMEOUT -> AttemptState.TIMED_OUT;
         };
-    PodAttempt attempt = attempts.get(owner.pod(key));
+    PodAttempt attempt = attempts.get(key);
     if (attempt == null) {
       Outcome outcome = new Outcome(state, -1, 0, "nothing of it was alive");
       tools.listener().ended(key, outcome, 0, System.currentTimeMillis());
@@ -154,13 +206,21 @@ public final class KubernetesEngine implements Engine {
 
   @Override
   public void forget(AttemptKey key) {
-    String name = owner.pod(key);
-    secrets.remove(key);
-    if (attempts.remove(name) != null) {
-      tools.notes().remove(name);
-      tools.pods().forget(name);
-      leftovers.remove(name);
+    if (attempts.containsKey(key)) {
+      leftovers.remove(pod(key));
     }
+    release(key);
+  }
+
+  @Override
+  public void release(AttemptKey key) {
+    PodAttempt attempt = attempts.remove(key);
+    if (attempt != null) {
+      attempt.close();
+      tools.notes().remove(PodAttempt.noteName(key, attempt.name()));
+    }
+    secrets.remove(key);
+    adoptions.remove(key);
   }
 
   /** Leaves the pods alone with what they do. */

@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,7 @@ final class PodAttempt {
   /** For so long a pod may wait for what will not come by itself, most likely. */
   private static final long HOPELESS_MS_MAX = 60_000;
 
-  /** Who waits for longer is told for what. */
+  /** A pod that takes longer to start says so, though Kubernetes gives no reason. */
   private static final long WAITS_MS = 5_000;
 
   /** So often a log that should be there is asked for. */
@@ -50,7 +52,8 @@ final class PodAttempt {
       AttemptNotes notes,
       AttemptListener listener,
       long outputBytesMax,
-      Map<AttemptKey, List<String>> secrets) {}
+      Map<AttemptKey, List<String>> secrets,
+      BooleanSupplier leaseIsOver) {}
 
   private final Tools tools;
   private final AttemptKey key;
@@ -61,6 +64,8 @@ final class PodAttempt {
   /** Empty when the pod is known to be made. */
   private Optional<PodSpecs> specs = Optional.empty();
 
+  private Optional<Adoption> adoption = Optional.empty();
+  private String reasonTold = "";
   private PodLog log;
   private boolean startTold;
 
@@ -71,15 +76,16 @@ final class PodAttempt {
 
   private Optional<AttemptState> stop = Optional.empty();
   private long graceMs = Long.MAX_VALUE;
-  private boolean lost;
+  private volatile boolean leaseLapsed;
   private boolean ended;
   private volatile boolean closed;
   private volatile String logBegins = "";
 
   /** One that begins. */
-  PodAttempt(Tools tools, PodSpecs specs) {
+  PodAttempt(Tools tools, PodSpecs specs, Optional<Adoption> adoption) {
     this(tools, specs.order().key(), specs.name(), specs.order().output(), "");
     this.specs = Optional.of(specs);
+    this.adoption = adoption;
   }
 
   /** One whose pod an earlier life of this program has made. */
@@ -99,6 +105,16 @@ final class PodAttempt {
     thread = Thread.ofPlatform().daemon().name("pod-" + key).unstarted(this::run);
   }
 
+  /** That of the pod with the attempt's own number: two that share a pod do not share a note. */
+  static String noteName(AttemptKey key, String pod) {
+    return pod.substring(0, pod.lastIndexOf('-') + 1) + key.number();
+  }
+
+  /** Of its pod. */
+  String name() {
+    return name;
+  }
+
   PodAttempt begin() {
     tools.pods().tell(name, this::changed);
     thread.start();
@@ -108,6 +124,7 @@ final class PodAttempt {
   /** Leaves the pod alone. */
   void close() {
     closed = true;
+    tools.pods().forget(name);
     thread.interrupt();
   }
 
@@ -119,9 +136,9 @@ final class PodAttempt {
     know(next);
   }
 
-  /** An end is known for good, also when the pod is gone. */
+  /** An end is known for good, also when the pod is gone; an answer may be older than the watch. */
   private synchronized void know(PodState next) {
-    if (state.phase() != Phase.ENDED) {
+    if (state.phase() != Phase.ENDED && next.phase().compareTo(state.phase()) >= 0) {
       state = next;
       notifyAll();
     }
@@ -137,13 +154,9 @@ final class PodAttempt {
     }
   }
 
-  /** It may go on no longer. */
-  synchronized void lose() {
-    if (!ended && !lost) {
-      lost = true;
-      notifyAll();
-      remove(0);
-    }
+  /** Another worker may have been given its task meanwhile. */
+  void leaseLapsed() {
+    leaseLapsed = true;
   }
 
   private void remove(long afterMs) {
@@ -191,16 +204,14 @@ final class PodAttempt {
   }
 
   private synchronized void note() throws IOException {
-    tools.notes().write(name, output, stop, logBegins);
+    tools.notes().write(noteName(key, name), output, stop, logBegins);
   }
 
   // ---- its life
   // ----------------------------------------------------------------------------------
 
   private void run() {
-    try (OutputWriter writer =
-        new OutputWriter(
-            output, tools.outputBytesMax(), tools.secrets().getOrDefault(key, List.of()))) {
+    try (OutputWriter writer = new OutputWriter(output, tools.outputBytesMax(), secrets())) {
       long waitMs = 50;
       while (!closed) {
         try {
@@ -210,10 +221,18 @@ final class PodAttempt {
           remove(0);
           end(Outcome.failed(String.valueOf(e.getMessage())), writer);
           return;
+        } catch (PodMaker.NotYetException e) {
+          waits(String.valueOf(e.getMessage()), writer);
+          pause(RETRY_MS_MAX);
         } catch (KubernetesClientException | IllegalStateException | IOException e) {
           // Whose client is closed throws, too.
           if (!closed) {
             LOG.warn("SB-CONTAINER-503: attempt={} waits for Kubernetes: {}", key, e.toString());
+            reasonTold = "";
+            tools
+                .listener()
+                .waiting(
+                    key, "SB-CONTAINER-503: Kubernetes does not answer, or refuses this worker");
             pause(waitMs);
             waitMs = Math.min(RETRY_MS_MAX, waitMs * 2);
           }
@@ -240,6 +259,9 @@ final class PodAttempt {
 
   private Outcome live(OutputWriter writer)
       throws IOException, InterruptedException, CannotRunException {
+    if (specs.isPresent() && (leaseLapsed || tools.leaseIsOver().getAsBoolean())) {
+      return Outcome.lost("its server did not reach the cluster for as long as its lease");
+    }
     if (!make()) {
       return judge();
     }
@@ -247,6 +269,9 @@ final class PodAttempt {
     if (now.startedMs() > 0 && !startTold) {
       startTold = true;
       tools.listener().started(key, now.startedMs());
+      if (adoption.isPresent()) {
+        say("the pod is adopted; its log follows, as far back as Kubernetes has kept it", writer);
+      }
     }
     if (now.startedMs() > 0) {
       read(writer);
@@ -262,17 +287,17 @@ final class PodAttempt {
       return true;
     }
     synchronized (this) {
-      if (stop.isPresent() || lost) {
+      if (stop.isPresent() && adoption.isEmpty()) {
         return false;
       }
     }
-    PodMaker.make(tools.pods(), specs.get());
+    PodMaker.make(tools.pods(), specs.get(), adoption);
     note();
     specs = Optional.empty();
     synchronized (this) {
-      if (stop.isPresent() || lost) {
+      if (stop.isPresent()) {
         // What was asked meanwhile may have found nothing to end.
-        remove(lost ? 0 : graceMs);
+        remove(graceMs);
       }
     }
     return true;
@@ -280,16 +305,17 @@ final class PodAttempt {
 
   private PodState awaitStart(OutputWriter writer) throws InterruptedException, CannotRunException {
     long sinceNs = System.nanoTime();
-    String told = "";
+    long hopefulNs = sinceNs;
     while (true) {
       PodState now = await(1_000, Phase.RUNS, Phase.ENDED, Phase.GONE);
       if (now.phase() != Phase.WAITS) {
         return now;
       }
-      long waitedMs = (System.nanoTime() - sinceNs) / 1_000_000;
+      long nowNs = System.nanoTime();
+      hopefulNs = now.hopeless() ? hopefulNs : nowNs;
       String reason = now.waits().split(":", 2)[0];
       if (now.hopeless()
-          && (waitedMs > HOPELESS_MS_MAX
+          && ((nowNs - hopefulNs) / 1_000_000 > HOPELESS_MS_MAX
               || reason.equals("ErrImageNeverPull")
               || reason.equals("InvalidImageName"))) {
         throw new CannotRunException(
@@ -297,16 +323,37 @@ final class PodAttempt {
                 + ": Kubernetes cannot start the pod: "
                 + now.waits());
       }
-      if (waitedMs > WAITS_MS && !reason.isEmpty() && !reason.equals(told)) {
-        told = reason;
-        say("the pod waits: " + now.waits(), writer);
+      if (!reason.isEmpty()) {
+        waits(now.waits(), writer);
+      } else if ((nowNs - sinceNs) / 1_000_000 > WAITS_MS) {
+        // Not in its output, which must not depend on how fast a node is.
+        tools
+            .listener()
+            .waiting(
+                key,
+                "the pod is being prepared: images are pulled, volumes mounted, init containers run");
       }
     }
+  }
+
+  /** Tells a new reason. What follows its colon has numbers that change all the time. */
+  private void waits(String why, OutputWriter writer) throws InterruptedException {
+    String reason = why.split(":", 2)[0];
+    if (!reason.equals(reasonTold)) {
+      reasonTold = reason;
+      say("the pod waits: " + why, writer);
+      tools.listener().waiting(key, "the pod waits: " + why);
+    }
+  }
+
+  private List<String> secrets() {
+    return tools.secrets().getOrDefault(key, List.of());
   }
 
   /** A line of ours in its output, where whoever waits for it looks. */
   private void say(String what, OutputWriter writer) throws InterruptedException {
     byte[] line = ("signalbox: " + what + "\n").getBytes(StandardCharsets.UTF_8);
+    writer.goOn(StreamKind.STDERR);
     writer.write(StreamKind.STDERR, line, 0, line.length);
     writer.flush();
     tools.listener().output(key, writer.length());
@@ -337,7 +384,8 @@ final class PodAttempt {
 
   /** Reads all that it writes. */
   private void read(OutputWriter writer) throws IOException, InterruptedException {
-    for (int tries = 0; ; ) {
+    boolean followed = false;
+    for (int tries = 0; !closed; ) {
       PodState now = await(0);
       if (now.phase() == Phase.GONE) {
         return;
@@ -348,9 +396,14 @@ final class PodAttempt {
         if (over) {
           return;
         }
+        followed = true;
       } catch (PodLog.ShortenedException e) {
         shortened(writer);
       } catch (IOException e) {
+        if (followed && now.outcome().filter(end -> end.state() == AttemptState.LOST).isPresent()) {
+          // The log of a pod that is removed goes with it, and was followed to its end.
+          return;
+        }
         if (over && ++tries == LOG_TRIES) {
           say("SB-CONTAINER-206: the end of its log cannot be read: " + e.getMessage(), writer);
           return;
@@ -364,7 +417,7 @@ final class PodAttempt {
   }
 
   private void shortened(OutputWriter writer) throws IOException, InterruptedException {
-    writer.goOn();
+    writer.goOn(StreamKind.STDOUT);
     log = PodLog.after(Files.getLastModifiedTime(output).toInstant());
     say(
         "SB-CONTAINER-206: Kubernetes has dropped the oldest part of the log while nobody read it:"
@@ -373,23 +426,23 @@ final class PodAttempt {
   }
 
   private synchronized Outcome judge() {
-    if (lost) {
-      return Outcome.lost("its server did not reach the cluster for as long as its lease");
-    }
     Optional<Outcome> own = state.outcome();
     if (stop.isPresent()) {
       int code = own.map(Outcome::exitCode).orElse(-1);
       String why = stop.get() == AttemptState.TIMED_OUT ? "timed out" : "cancelled";
       return new Outcome(stop.get(), code, 0, why);
     }
-    return own.orElseGet(() -> Outcome.lost(PodState.REMOVED));
+    Outcome outcome = own.orElseGet(() -> Outcome.lost(PodState.REMOVED));
+    return outcome.state() == AttemptState.SUCCEEDED
+        ? state.message().addTo(outcome, secrets())
+        : outcome;
   }
 
   private static void pause(long ms) {
     try {
       Thread.sleep(ms);
     } catch (InterruptedException e) {
-      LOG.debug("event=interrupted");
+      Thread.currentThread().interrupt();
     }
   }
 }

@@ -3,59 +3,50 @@ package dev.signalbox.worker.engine.kubernetes;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Removes pods that nobody needs any more, in the background: those of attempts whose end is
- * recorded, those that were left behind by a crash, after a week those of workers that have not
- * come back for them, and all when the worker may go on no longer.
+ * recorded, those that were left behind by a crash, and after a week those of workers that have not
+ * come back for them.
  */
 final class PodLeftovers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodLeftovers.class);
-  private static final long ROUND_MS = TimeUnit.HOURS.toMillis(1);
   private static final long OTHERS_KEPT_MS = TimeUnit.DAYS.toMillis(7);
-  private static final long LEASE_ROUND_MS = 500;
   private static final long RETRY_MS = 5_000;
 
   private final Pods pods;
   private final Owner owner;
-  private final Map<String, PodAttempt> attempts;
+  private final Predicate<String> wanted;
+  private final long roundMs;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("pod-leftovers").factory());
-  private volatile long leaseEndNs = Long.MAX_VALUE;
+
+  /** Own pods that nobody wanted at the last look. They have until the next to be adopted. */
+  private Set<String> unwanted = Set.of();
 
   /**
-   * @param attempts those that are not forgotten, by the names of their pods
+   * @param wanted whether a pod of this name belongs to an attempt that is not forgotten
+   * @param roundMs between two looks
    */
-  PodLeftovers(Pods pods, Owner owner, Map<String, PodAttempt> attempts) {
+  PodLeftovers(Pods pods, Owner owner, Predicate<String> wanted, long roundMs) {
     this.pods = pods;
     this.owner = owner;
-    this.attempts = attempts;
+    this.wanted = wanted;
+    this.roundMs = roundMs;
   }
 
   void begin() {
-    var _ = thread.scheduleWithFixedDelay(this::look, 0, ROUND_MS, TimeUnit.MILLISECONDS);
-    var _ =
-        thread.scheduleWithFixedDelay(
-            this::endWithLease, LEASE_ROUND_MS, LEASE_ROUND_MS, TimeUnit.MILLISECONDS);
-  }
-
-  /** As {@link dev.signalbox.worker.engine.Engine#renew}. */
-  void renew(long endNs) {
-    leaseEndNs = endNs;
-  }
-
-  private void endWithLease() {
-    long end = leaseEndNs;
-    if (end != Long.MAX_VALUE && System.nanoTime() - end >= 0) {
-      attempts.values().forEach(PodAttempt::lose);
-    }
+    var _ = thread.scheduleWithFixedDelay(this::look, 0, roundMs, TimeUnit.MILLISECONDS);
   }
 
   /** Removes a pod soon; if the API server is away, when it is back. */
@@ -75,12 +66,20 @@ final class PodLeftovers implements AutoCloseable {
   }
 
   private void look() {
+    Set<String> before = unwanted;
+    unwanted = new HashSet<>();
     try {
       for (Pod pod : pods.list(Map.of())) {
         String name = pod.getMetadata().getName();
         boolean own =
             owner.worker().equals(pod.getMetadata().getLabels().get(PodSpecs.WORKER_LABEL));
-        if (own ? !attempts.containsKey(name) : isAbandoned(pod)) {
+        if (wanted.test(name)) {
+          continue;
+        }
+        if (own) {
+          unwanted.add(name);
+        }
+        if (own ? before.contains(name) : isAbandoned(pod)) {
           LOG.info("pod={} action=remove cause=\"nobody needs it\"", name);
           pods.delete(name, 0);
         }

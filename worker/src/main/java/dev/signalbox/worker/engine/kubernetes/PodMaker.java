@@ -1,10 +1,12 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 /** Makes the pod of an attempt once all earlier ones of its task are gone; says why it cannot. */
 final class PodMaker {
@@ -14,7 +16,24 @@ final class PodMaker {
 
   private PodMaker() {}
 
-  static void make(Pods pods, PodSpecs specs) throws IOException, CannotRunException {
+  /** The pod cannot be made now, but later. The message is for users. */
+  static final class NotYetException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NotYetException(String why) {
+      super(why);
+    }
+  }
+
+  static void make(Pods pods, PodSpecs specs, Optional<Adoption> adoption)
+      throws IOException, CannotRunException {
+    if (adoption.isPresent()) {
+      pods.claim(specs.name(), specs.owner().worker());
+      if (adoption.get().hasStarted()) {
+        // If it is gone, making it again would run it twice.
+        return;
+      }
+    }
     if (specs.order().key().number() > 1) {
       endEarlier(pods, specs);
     }
@@ -26,11 +45,15 @@ final class PodMaker {
       }
     } catch (KubernetesClientException e) {
       String said = e.getStatus() == null ? e.toString() : e.getStatus().getMessage();
+      if (e.getCode() == Pods.FORBIDDEN
+          && (said.contains("exceeded quota") || said.contains("status unknown for quota"))) {
+        throw new NotYetException("a quota is used up: " + said);
+      }
       boolean later =
           e.getCode() < CLIENT_ERRORS
               || e.getCode() == TOO_MANY
               || e.getCode() >= SERVER_ERRORS
-              || (e.getCode() == Pods.FORBIDDEN && said.contains("exceeded quota"));
+              || e.getCode() == Pods.CONFLICT;
       if (later) {
         throw e;
       }
@@ -55,7 +78,7 @@ final class PodMaker {
       }
     }
     if (!gone) {
-      throw new IOException("an earlier pod of the task is being ended");
+      throw new NotYetException("an earlier pod of the task is being ended");
     }
   }
 }

@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.api.model.EnvVarBuilder;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.PodSecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -48,6 +47,10 @@ record PodSpecs(
   static final String WORKER_LABEL = "dev.signalbox/worker";
   static final String RUN_LABEL = "dev.signalbox/run";
   static final String TASK_LABEL = "dev.signalbox/task";
+
+  /** What a container writes there, Kubernetes tells with its end. */
+  private static final String VALUES_FILE = "/dev/termination-log";
+
   private static final String SCRIPT = "script";
   private static final String VOLUME = "signalbox-files";
   private static final String DIRECTORY = "/signalbox";
@@ -69,16 +72,19 @@ record PodSpecs(
    */
   record Owner(String cluster, String worker) {
     /** A pod's name: that of its attempt, in the letters that Kubernetes allows. */
-    String pod(AttemptKey key) {
-      return "signalbox-" + cluster + "-" + key.run() + "-" + task(key.task()) + "-" + key.number();
+    String pod(AttemptKey key, int number) {
+      return "signalbox-" + cluster + "-" + key.run() + "-" + task(key.task()) + "-" + number;
     }
 
     /** The same for two tasks only if they are one. */
     static String task(String name) {
       String plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
-      return plain.equals(name) && name.length() <= 50
+      return plain.equals(name)
+              && name.length() <= 50
+              && !name.endsWith("-")
+              && !name.startsWith("-")
           ? name
-          : plain.substring(0, Math.min(40, plain.length()))
+          : plain.substring(0, Math.min(40, plain.length())).replaceFirst("^-", "x")
               + "-"
               + Integer.toHexString(name.hashCode())
               + "x";
@@ -88,9 +94,9 @@ record PodSpecs(
   Pod pod() throws CannotRunException {
     Container asked = order.task().container();
     List<Volume> volumes = new ArrayList<>();
+    PodBuilder base = new PodBuilder(read()).editOrNewSpec().endSpec();
     ContainerBuilder main =
-        new ContainerBuilder()
-            .withName(CONTAINER)
+        main(base)
             .withImage(asked.image())
             .withImagePullPolicy(
                 switch (asked.pull()) {
@@ -98,7 +104,7 @@ record PodSpecs(
                   case MISSING -> "IfNotPresent";
                   case NEVER -> "Never";
                 })
-            .withEnv(environment());
+            .addAllToEnv(environment());
     if (!order.task().workdir().isEmpty()) {
       main.withWorkingDir(order.task().workdir());
     }
@@ -106,9 +112,9 @@ record PodSpecs(
     files(main, volumes);
     mounts(main, asked, volumes);
     resources(main, asked);
+    user(main, asked.user());
     PodBuilder pod =
-        new PodBuilder(read())
-            .editOrNewMetadata()
+        base.editOrNewMetadata()
             .withName(name)
             .addToLabels(labels())
             .addToAnnotations("dev.signalbox/attempt", order.key().toString())
@@ -116,6 +122,7 @@ record PodSpecs(
             .endMetadata()
             .editOrNewSpec()
             .withRestartPolicy("Never")
+            .removeMatchingFromContainers(each -> CONTAINER.equals(each.getName()))
             .addToContainers(main.build())
             .addAllToVolumes(volumes)
             .endSpec();
@@ -124,8 +131,20 @@ record PodSpecs(
     } else if (!asked.network().isEmpty()) {
       throw refused("network", asked.network(), "host, or leave it out");
     }
-    user(pod, asked.user());
     return pod.build();
+  }
+
+  /** The task's container, with what the template says of it. */
+  private static ContainerBuilder main(PodBuilder template) {
+    return template.buildSpec().getContainers().stream()
+        .filter(each -> CONTAINER.equals(each.getName()))
+        .findFirst()
+        .map(ContainerBuilder::new)
+        .orElseGet(ContainerBuilder::new)
+        .withName(CONTAINER)
+        .withArgs(List.of())
+        .withTerminationMessagePath(VALUES_FILE)
+        .withTerminationMessagePolicy("File");
   }
 
   private Pod read() throws CannotRunException {
@@ -154,7 +173,7 @@ record PodSpecs(
         "SB-CONTAINER-400: Kubernetes has no %s \"%s\"; write %s".formatted(field, value, instead));
   }
 
-  private static void user(PodBuilder pod, String user) throws CannotRunException {
+  private static void user(ContainerBuilder main, String user) throws CannotRunException {
     if (user.isEmpty()) {
       return;
     }
@@ -162,12 +181,11 @@ record PodSpecs(
       throw refused("user", user, "numbers, as in 1000:1000");
     }
     String[] ids = user.split(":", -1);
-    PodSecurityContextBuilder context =
-        new PodSecurityContextBuilder().withRunAsUser(Long.valueOf(ids[0]));
+    var context = main.editOrNewSecurityContext().withRunAsUser(Long.valueOf(ids[0]));
     if (ids.length > 1) {
       context.withRunAsGroup(Long.valueOf(ids[1]));
     }
-    pod.editSpec().withSecurityContext(context.build()).endSpec();
+    context.endSecurityContext();
   }
 
   // ---- what it runs ----------------------------------------------------------------------------
@@ -239,6 +257,7 @@ record PodSpecs(
 
   private List<EnvVar> environment() {
     List<EnvVar> env = new ArrayList<>();
+    env.add(new EnvVar("SIGNALBOX_VALUES", VALUES_FILE, null));
     order
         .variables()
         .forEach(
@@ -285,7 +304,7 @@ record PodSpecs(
       limits.put("cpu", new Quantity(asked.cpuMillis() + "m"));
     }
     if (!limits.isEmpty()) {
-      main.withNewResources().withLimits(limits).endResources();
+      main.editOrNewResources().addToLimits(limits).endResources();
     }
   }
 

@@ -4,27 +4,27 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
-import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How a pod is, as far as its attempt must know.
  *
  * @param phase where in its life it is
- * @param waits why it does not run yet, in the cluster's words; empty if it runs
+ * @param waits why it does not run yet, in the cluster's words; empty if that has none
  * @param hopeless whether what it waits for will not come by itself, most likely
  * @param startedMs wall time, milliseconds since 1970; 0 if it never ran
  * @param endedMs the same; only if it has ended
  * @param outcome how it ended; empty while it has not
+ * @param message what its program has left for Kubernetes to tell
  */
 record PodState(
     Phase phase,
@@ -32,8 +32,9 @@ record PodState(
     boolean hopeless,
     long startedMs,
     long endedMs,
-    Optional<Outcome> outcome) {
-  /** Of a pod's life. */
+    Optional<Outcome> outcome,
+    TerminationMessage message) {
+  /** Of a pod's life, in their order. */
   enum Phase {
     WAITS,
     RUNS,
@@ -46,11 +47,10 @@ record PodState(
   private static final int SIGNALS = 128;
 
   static final String REMOVED =
-      "SB-CONTAINER-410: the pod is gone: somebody has removed it, or its worker was away for"
-          + " longer than its lease";
+      "SB-CONTAINER-410: the pod is gone: somebody has removed it, or its node";
 
-  static final PodState NEW = new PodState(Phase.WAITS, "", false, 0, 0, Optional.empty());
-  static final PodState GONE = new PodState(Phase.GONE, "", false, 0, 0, Optional.empty());
+  static final PodState NEW = unended(Phase.WAITS, "", false, 0);
+  static final PodState GONE = unended(Phase.GONE, "", false, 0);
 
   /** The cluster has ended these for reasons of its own. */
   private static final Set<String> TAKEN_AWAY =
@@ -84,36 +84,62 @@ record PodState(
     String phase = text(status.getPhase());
     ContainerStateTerminated ended = main.getTerminated();
     if (ended != null || phase.equals("Failed") || phase.equals("Succeeded")) {
-      boolean deleted = pod.getMetadata().getDeletionTimestamp() != null;
-      return ended(status, ended, deleted && killed(ended));
+      return ended(pod, ended);
     }
-    if (main.getRunning() != null) {
-      long startedMs = time(main.getRunning().getStartedAt());
-      return new PodState(Phase.RUNS, "", false, startedMs, 0, Optional.empty());
-    }
-    ContainerStateWaiting waiting = main.getWaiting();
-    String reason = waiting == null ? "" : text(waiting.getReason());
-    String why =
-        HOPELESS.contains(reason)
-            ? reason + ": " + text(Objects.requireNonNull(waiting).getMessage())
-            : notScheduled(status);
-    return new PodState(Phase.WAITS, why, HOPELESS.contains(reason), 0, 0, Optional.empty());
+    return main.getRunning() == null
+        ? waiting(status)
+        : unended(Phase.RUNS, "", false, time(main.getRunning().getStartedAt()));
   }
 
-  private static String notScheduled(PodStatus status) {
-    return Objects.requireNonNullElse(status.getConditions(), List.<PodCondition>of()).stream()
-        .filter(each -> each.getType().equals("PodScheduled") && each.getStatus().equals("False"))
+  private static PodState unended(Phase phase, String waits, boolean hopeless, long startedMs) {
+    return new PodState(
+        phase, waits, hopeless, startedMs, 0, Optional.empty(), TerminationMessage.NONE);
+  }
+
+  private static PodState waiting(PodStatus status) {
+    Optional<String> stuck =
+        Stream.concat(
+                status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
+            .map(ContainerStatus::getState)
+            .filter(Objects::nonNull)
+            .map(ContainerState::getWaiting)
+            .filter(waiting -> waiting != null && HOPELESS.contains(text(waiting.getReason())))
+            .map(waiting -> waiting.getReason() + ": " + text(waiting.getMessage()))
+            .findFirst();
+    String why = stuck.or(() -> condition(status, "PodScheduled", "False")).orElse("");
+    return unended(Phase.WAITS, why, stuck.isPresent(), 0);
+  }
+
+  /** The cluster's words for a condition, if the pod is in it. */
+  private static Optional<String> condition(PodStatus status, String type, String value) {
+    return status.getConditions().stream()
+        .filter(each -> each.getType().equals(type) && each.getStatus().equals(value))
         .map(each -> text(each.getReason()) + ": " + text(each.getMessage()))
-        .findFirst()
-        .orElse("");
+        .findFirst();
   }
 
   private static boolean killed(@Nullable ContainerStateTerminated ended) {
     return ended == null || Objects.requireNonNullElse(ended.getExitCode(), -1) > SIGNALS;
   }
 
-  private static PodState ended(
-      PodStatus status, @Nullable ContainerStateTerminated ended, boolean removed) {
+  /** A program that is told to go may well exit with 0: its work is not done for that. */
+  private static boolean wasRemoved(Pod pod, @Nullable ContainerStateTerminated ended) {
+    long dueMs = time(pod.getMetadata().getDeletionTimestamp());
+    long graceMs =
+        1_000 * Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
+    return dueMs > 0
+        && (killed(ended) || (ended != null && time(ended.getFinishedAt()) >= dueMs - graceMs));
+  }
+
+  private static Outcome removed(PodStatus status) {
+    return Outcome.lost(
+        condition(status, "DisruptionTarget", "True")
+            .map(why -> "SB-CONTAINER-410: Kubernetes has ended the pod: " + why)
+            .orElse(REMOVED));
+  }
+
+  private static PodState ended(Pod pod, @Nullable ContainerStateTerminated ended) {
+    PodStatus status = pod.getStatus();
     long startedMs = ended == null ? 0 : time(ended.getStartedAt());
     long endedMs = ended == null ? 0 : time(ended.getFinishedAt());
     return new PodState(
@@ -122,7 +148,8 @@ record PodState(
         false,
         startedMs,
         endedMs == 0 ? System.currentTimeMillis() : endedMs,
-        Optional.of(removed ? Outcome.lost(REMOVED) : outcome(status, ended)));
+        Optional.of(wasRemoved(pod, ended) ? removed(status) : outcome(status, ended)),
+        TerminationMessage.of(pod, ended == null ? "" : text(ended.getMessage())));
   }
 
   private static Outcome outcome(PodStatus status, @Nullable ContainerStateTerminated ended) {
@@ -136,7 +163,10 @@ record PodState(
     }
     if (ended == null) {
       return Outcome.failed(
-          "SB-CONTAINER-500: the pod failed: " + reason + " " + status.getMessage());
+          "SB-CONTAINER-500: the pod failed: "
+              + reason
+              + " "
+              + condition(status, "Initialized", "False").orElse(text(status.getMessage())));
     }
     int code = Objects.requireNonNullElse(ended.getExitCode(), -1);
     String why = text(ended.getReason());

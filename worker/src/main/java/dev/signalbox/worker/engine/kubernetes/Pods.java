@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
@@ -28,7 +30,8 @@ import java.util.function.Supplier;
 final class Pods implements AutoCloseable {
   static final int FORBIDDEN = 403;
   private static final int NOT_FOUND = 404;
-  private static final int CONFLICT = 409;
+  static final int CONFLICT = 409;
+  private static final int CALL_RETRIES = 3;
 
   private final String namespace;
   private final String cluster;
@@ -51,8 +54,8 @@ final class Pods implements AutoCloseable {
   }
 
   private KubernetesClient connect(Config config) {
-    // Whoever calls tries again as long as it makes sense.
-    config.setRequestRetryBackoffLimit(0);
+    // In these the library obeys Retry-After. Whoever calls tries again as long as it makes sense.
+    config.setRequestRetryBackoffLimit(CALL_RETRIES);
     KubernetesClient made = new KubernetesClientBuilder().withConfig(config).build();
     SharedIndexInformer<Pod> watch =
         made.pods()
@@ -111,7 +114,8 @@ final class Pods implements AutoCloseable {
     try {
       return client().pods().inNamespace(namespace).resource(pod).create();
     } catch (KubernetesClientException e) {
-      if (e.getCode() != CONFLICT) {
+      // A quota is looked at before the name, and may be used up by this very pod.
+      if (e.getCode() != CONFLICT && e.getCode() != FORBIDDEN) {
         throw e;
       }
       Pod there =
@@ -140,9 +144,30 @@ final class Pods implements AutoCloseable {
         .orElse(PodState.GONE);
   }
 
+  /** Labels a pod, if it is there, as this worker's: the one before must not clear it away. */
+  void claim(String name, String worker) {
+    String patch =
+        client()
+            .getKubernetesSerialization()
+            .asJson(Map.of("metadata", Map.of("labels", Map.of(PodSpecs.WORKER_LABEL, worker))));
+    try {
+      client()
+          .pods()
+          .inNamespace(namespace)
+          .withName(name)
+          .patch(PatchContext.of(PatchType.JSON_MERGE), patch);
+    } catch (KubernetesClientException e) {
+      if (e.getCode() != NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
   /** Asks for its end; it is gone when the watch says so. */
   void delete(String name, long graceSeconds) {
-    client().pods().inNamespace(namespace).withName(name).withGracePeriod(graceSeconds).delete();
+    // With 0 the API server would forget the pod at once, while its processes still live.
+    long seconds = Math.max(1, graceSeconds);
+    client().pods().inNamespace(namespace).withName(name).withGracePeriod(seconds).delete();
   }
 
   /** Those of a task, or all if there is none. */
@@ -190,10 +215,6 @@ final class Pods implements AutoCloseable {
       answer.cancel(true);
       throw e;
     }
-  }
-
-  static boolean isNotFound(KubernetesClientException e) {
-    return e.getCode() == NOT_FOUND;
   }
 
   @Override

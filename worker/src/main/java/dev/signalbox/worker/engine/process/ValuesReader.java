@@ -7,7 +7,10 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.keeper.Mask;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,7 +24,7 @@ import java.util.function.Function;
  * file that {@code SIGNALBOX_VALUES} names. An attempt whose lines cannot be read has failed: a
  * later task would work with something else than what was meant.
  */
-record ValuesReader(
+public record ValuesReader(
     AttemptListener listener,
     Function<AttemptKey, Path> files,
     Function<AttemptKey, List<String>> secrets)
@@ -46,18 +49,35 @@ record ValuesReader(
   }
 
   private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
+    // Most hand on nothing, and an exception would cost them more than this question.
+    if (!Files.exists(file)) {
+      return outcome;
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      return withValues(outcome, in.readNBytes(Outcome.VALUES_BYTES_MAX + 1), secrets);
+    } catch (NoSuchFileException e) {
+      return outcome;
+    } catch (IOException e) {
+      return refused(e.toString());
+    }
+  }
+
+  /** The same for a file that was read elsewhere: all of it, or more than is allowed. */
+  public static Outcome withValues(Outcome outcome, byte[] file, List<String> secrets) {
     try {
-      // Most hand on nothing, and an exception would cost them more than this question.
-      if (!Files.exists(file)) {
-        return outcome;
-      }
-      if (Files.size(file) > Outcome.VALUES_BYTES_MAX) {
+      if (file.length > Outcome.VALUES_BYTES_MAX) {
         return refused(
             "it has written more than "
                 + Outcome.VALUES_BYTES_MAX
                 + " bytes of them: write what is long to a file, and hand on its name");
       }
-      List<String> lines = Files.readAllLines(file);
+      List<String> lines =
+          StandardCharsets.UTF_8
+              .newDecoder()
+              .decode(ByteBuffer.wrap(file))
+              .toString()
+              .lines()
+              .toList();
       // What is handed on is part of the run, which everybody reads.
       return read(
           outcome,
@@ -66,10 +86,6 @@ record ValuesReader(
               : lines.stream().map(line -> Mask.hide(line, secrets)).toList());
     } catch (CharacterCodingException e) {
       return refused("they are not UTF-8 text");
-    } catch (NoSuchFileException e) {
-      return outcome;
-    } catch (IOException e) {
-      return refused(e.toString());
     }
   }
 
@@ -92,7 +108,8 @@ record ValuesReader(
     return outcome.with(values);
   }
 
-  private static Outcome refused(String why) {
+  /** The end of an attempt whose values cannot be read. */
+  public static Outcome refused(String why) {
     return Outcome.failed("SB-TASK-411: the values that it hands on cannot be read: " + why);
   }
 }

@@ -147,6 +147,7 @@ public final class DockerDaemon implements AutoCloseable {
         Files.createSymbolicLink(bin.resolve(name), Path.of("busybox"));
       }
     }
+    run(List.of("mkdir", "-p", "-m", "1777", root.resolve("image/tmp").toString()));
     String image = root.resolve("image").toString();
     run(
         List.of(

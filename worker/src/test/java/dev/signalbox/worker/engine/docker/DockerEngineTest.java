@@ -34,6 +34,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** On a real Docker daemon. */
 @Tag("slow")
@@ -265,6 +266,7 @@ final class DockerEngineTest extends ProgramContract {
     assertThat(next(hangs()).message()).startsWith("SB-CONTAINER-404").contains("pull");
     container = Container.of("127.0.0.1:1/absent");
     assertThat(next(hangs()).message()).startsWith("SB-CONTAINER-404").contains("cannot be pulled");
+    assertThat(recorder.told(key(run - 1)).waits).endsWith("absent is being pulled");
     container =
         new Container(
             DockerDaemon.IMAGE,
@@ -374,5 +376,30 @@ final class DockerEngineTest extends ProgramContract {
     }
     own.close();
     KeeperFixture.clean(worker);
+  }
+
+  @Test
+  void valuesAreHandedOnWithoutSecretsAndNeverCut() {
+    container =
+        new Container(
+            DockerDaemon.IMAGE, Container.Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
+    current().hide(KEY, List.of("hidden-word"));
+    current().start(order(key(2), new Action.Script("yes a=1 | head -n 5000 >$SIGNALBOX_VALUES")));
+    assertThat(
+            run(new Action.Script("(echo a=é; echo b=hidden-word) >>$SIGNALBOX_VALUES")).values())
+        .isEqualTo(Map.of("a", "é", "b", "***"));
+    assertThat(recorder.awaitEnd(key(2)).message())
+        .startsWith("SB-TASK-411")
+        .contains("16384 bytes");
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  void aGigabyteOfLogIsCountedToItsLastByte() throws Exception {
+    Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
+    assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
+    long dropped = 1_000_000_000L - stdout().length();
+    assertThat(Recorder.frames(output(KEY)).getLast().toString())
+        .contains("SB-EXEC-030", Long.toString(dropped));
   }
 }

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Container.Pull;
 import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -16,6 +17,8 @@ import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import dev.signalbox.worker.engine.tck.Recorder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,15 +29,21 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** On a real Kubernetes. */
 @Tag("slow")
+@Timeout(400)
 final class KubernetesEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();
 
   private final String owner = "t" + System.nanoTime();
   private Container container = Container.of(KubernetesCluster.IMAGE);
+  private Optional<Path> template = Optional.empty();
+  private String namespace = "default";
+  private String worker = "w1";
 
   @BeforeAll
   static void begin() {
@@ -50,13 +59,13 @@ final class KubernetesEngineTest extends ProgramContract {
   protected Engine open(AttemptListener listener) {
     return new KubernetesEngine(
         new KubernetesEngine.Config(
-            new KubernetesEngine.Place(
-                Optional.of(CLUSTER.kubeconfig()), "default", Optional.empty()),
+            new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), namespace, template),
             owner,
-            "w1",
-            directory.resolve("w1"),
+            worker,
+            directory.resolve(worker),
             4 << 20),
-        listener);
+        listener,
+        1_000);
   }
 
   @Override
@@ -196,6 +205,7 @@ final class KubernetesEngineTest extends ProgramContract {
     CLUSTER.killApiServer();
     AttemptKey other = key(2);
     current().start(order(other, new Action.Script("echo later")));
+    Thread.sleep(Boolean.getBoolean(Recorder.LONG) ? 60_000 : 0);
     CLUSTER.restartApiServer();
     assertThat(recorder.awaitEnd(KEY).exitCode()).isEqualTo(4);
     assertThat(stdout().lines()).hasSize(50);
@@ -214,5 +224,119 @@ final class KubernetesEngineTest extends ProgramContract {
     current().start(order(second, new Action.Script("echo second")));
     assertThat(recorder.awaitEnd(second).state()).isEqualTo(AttemptState.SUCCEEDED);
     assertThat(pods(KEY).lines()).hasSize(1);
+  }
+
+  @Test
+  void valuesAreHandedOnWithoutSecretsAndNeverCut() {
+    container =
+        new Container(
+            KubernetesCluster.IMAGE, Container.Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
+    current().hide(KEY, List.of("hidden-word"));
+    current().start(order(key(2), new Action.Script("yes a=1 | head -n 1025 >$SIGNALBOX_VALUES")));
+    assertThat(
+            run(new Action.Script("(echo a=é; echo b=hidden-word) >>$SIGNALBOX_VALUES")).values())
+        .isEqualTo(Map.of("a", "é", "b", "***"));
+    assertThat(recorder.awaitEnd(key(2)).message())
+        .startsWith("SB-TASK-411")
+        .contains("4096 bytes");
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  void aGigabyteOfLogIsCountedToItsLastByte() throws Exception {
+    Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
+    assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
+    long dropped = 1_000_000_000L - stdout().length();
+    assertThat(Recorder.frames(output(KEY)).getLast().toString())
+        .contains("SB-EXEC-030", Long.toString(dropped));
+  }
+
+  @Test
+  void whatIsEvictedIsLostThoughItExitsWithZero() throws Exception {
+    current().start(order(KEY, hangs()));
+    recorder.awaitBytes(KEY, 1);
+    String name = pods(KEY).strip().substring("pod/".length());
+    Path eviction =
+        Files.writeString(
+            directory.resolve("eviction.json"),
+            """
+        {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}
+        """
+                .formatted(name));
+    CLUSTER.kubectl(
+        "create",
+        "--raw",
+        "/api/v1/namespaces/default/pods/" + name + "/eviction",
+        "-f",
+        eviction.toString());
+    Outcome outcome = recorder.awaitEnd(KEY);
+    assertThat(outcome.state()).isEqualTo(AttemptState.LOST);
+    assertThat(outcome.message()).startsWith("SB-CONTAINER-410").contains("Eviction");
+  }
+
+  @Test
+  void aQuotaIsToldAndWaitedFor() {
+    namespace = "narrow";
+    CLUSTER.kubectl("create", "namespace", namespace);
+    CLUSTER.kubectl("create", "quota", "none", "--hard=pods=0", "-n", namespace);
+    CLUSTER.kubectl("wait", "quota/none", "--for=jsonpath={.status.used.pods}=0", "-n", namespace);
+    reopen();
+    current().start(order(KEY, new Action.Script("true")));
+    recorder.await(() -> recorder.told(KEY).waits.contains("quota"));
+    CLUSTER.kubectl("delete", "quota", "none", "-n", namespace);
+    assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
+  }
+
+  @Test
+  void aTaskOfAnyNameIsMergedOverTheTemplate() throws Exception {
+    template =
+        Optional.of(
+            Files.writeString(
+                directory.resolve("pod.yaml"),
+                """
+        spec:
+          securityContext: {runAsUser: 5, runAsGroup: 77}
+          containers: [{name: main, env: [{name: FROM, value: template}]}]
+        """));
+    container =
+        new Container(KubernetesCluster.IMAGE, Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
+    reopen();
+    AttemptKey key = new AttemptKey(KEY.run(), "load-", 1, 1);
+    current().start(order(key, new Action.Script("echo $FROM $(id -u) $(id -g)")));
+    assertThat(recorder.awaitEnd(key).message()).isEmpty();
+    assertThat(stdout()).isEqualTo("template 1000 77\n");
+  }
+
+  @Test
+  void twoWorkersThatStartTheSameAttemptShareOnePod() throws Exception {
+    Action once = new Action.Script("cat /proc/sys/kernel/random/uuid");
+    run(once);
+    String first = stdout();
+    current().release(KEY);
+    worker = "w2";
+    reopen();
+    Files.delete(output(KEY));
+    run(once);
+    assertThat(stdout()).isNotEmpty().isEqualTo(first);
+  }
+
+  @Test
+  void aPodThatHasRunAndIsGoneIsNotMadeAgainByItsAdopter() {
+    AttemptKey second = new AttemptKey(KEY.run(), KEY.task(), 2, 2);
+    current().adopt(second, new Adoption(1, 1));
+    current().start(order(second, new Action.Script("true")));
+    assertThat(recorder.awaitEnd(second).message()).startsWith("SB-CONTAINER-410");
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  void aHundredPodsAtOnceEndRight() throws Exception {
+    for (int i = 1; i <= 100; i++) {
+      current().start(order(key(i), writes(i + "\n", "", i)));
+    }
+    for (int i = 1; i <= 100; i++) {
+      assertThat(recorder.awaitEnd(key(i)).exitCode()).isEqualTo(i);
+      assertThat(Recorder.text(output(key(i)), StreamKind.STDOUT)).isEqualTo(i + "\n");
+    }
   }
 }

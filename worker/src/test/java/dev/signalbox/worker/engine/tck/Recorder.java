@@ -24,10 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Remembers what an engine tells and checks its order. */
 public final class Recorder implements AttemptListener {
-  private static final long WAIT_MS = 20_000;
+  /** The system property that asks for the long forms of tests. */
+  public static final String LONG = "signalbox.test.long";
+
+  private static final long WAIT_MS = Boolean.getBoolean(Recorder.LONG) ? 300_000 : 60_000;
 
   /** What was told of an attempt. */
   public static final class Told {
+    public String waits = "";
     public int starts;
     public long bytes;
     public @Nullable Outcome outcome;
@@ -42,6 +46,11 @@ public final class Recorder implements AttemptListener {
    */
   public Recorder(Runnable drive) {
     this.drive = drive;
+  }
+
+  @Override
+  public synchronized void waiting(AttemptKey key, String why) {
+    told(key).waits = why;
   }
 
   @Override

@@ -1,0 +1,55 @@
+package dev.signalbox.core.run;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A pod does not need its worker. When that is gone, the task's next attempt adopts the pod instead
+ * of making one. It is an attempt of its own because an output has one writer: readers hold offsets
+ * into it, which another worker could not reproduce.
+ *
+ * @param number of the attempt that the pod is named for
+ * @param startedMs when the pod began to run; 0 if nobody has reported that
+ */
+public record Adoption(int number, long startedMs) {
+  private static final String CODE = "SB-CONTAINER-307";
+
+  /** The end of an attempt whose pod is left to the next one. */
+  public static Outcome handedOver(WorkerId from) {
+    return Outcome.lost(CODE + ": worker " + from + " is gone; the next attempt adopts its pod");
+  }
+
+  public static boolean isHandedOver(Attempt attempt) {
+    return attempt.state() == AttemptState.LOST && attempt.message().startsWith(CODE);
+  }
+
+  /** What the last attempt of the task adopts, if anything. */
+  public static Optional<Adoption> of(Task task) {
+    List<Attempt> attempts = attempts(task);
+    if (attempts.size() < 2) {
+      return Optional.empty();
+    }
+    long startedMs =
+        attempts.stream().mapToLong(Attempt::startedMs).filter(ms -> ms > 0).findFirst().orElse(0);
+    return Optional.of(new Adoption(attempts.getFirst().number(), startedMs));
+  }
+
+  /** The last attempt of the task, after those that had its pod before. */
+  static List<Attempt> attempts(Task task) {
+    List<Attempt> all = task.attempts();
+    int first = Math.max(0, all.size() - 1);
+    while (first > 0 && isHandedOver(all.get(first - 1))) {
+      first--;
+    }
+    return all.subList(first, all.size());
+  }
+
+  /** The attempts that count against the task's retries. */
+  public static int tries(Task task) {
+    return (int) task.attempts().stream().filter(attempt -> !isHandedOver(attempt)).count();
+  }
+
+  public boolean hasStarted() {
+    return startedMs > 0;
+  }
+}

@@ -1,0 +1,85 @@
+package dev.signalbox.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.RunId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Pods say what they wait for, and outlive their workers. */
+class PodsTest {
+  private static final TaskSpec DOCKER =
+      TaskSpec.of("a", new Action.Script("true")).withContainer(Container.of("busybox"));
+  private static final TaskSpec POD = DOCKER.withRunsOn(Labels.KUBERNETES);
+  private static final Command LOSS = new Command.LoseWorker(Story.WORKER, 0, true);
+
+  private final Story story = Story.withSlots(1);
+
+  private void place() {
+    story.accept(
+        new Command.RegisterWorker(Story.WORKER, 2, List.of(Labels.DOCKER, Labels.KUBERNETES)));
+    story.accept(new Command.FillSlots(List.of(Story.WORKER)));
+  }
+
+  private RunId placed(TaskSpec task) {
+    RunId run = story.submit(task);
+    place();
+    return run;
+  }
+
+  @Test
+  void whyHasTheEnginesWordsUntilItRuns() {
+    RunId run = placed(POD);
+    Command waiting = new Command.ReportWaiting(story.key(run, 0), "no node");
+    story.accept(waiting);
+    assertThat(story.state.why(story.run(run)).getFirst().text())
+        .isEqualTo("does not run yet on worker w1: no node");
+    story.started(run, 0);
+    story.accept(waiting);
+    assertThat(story.state.why(story.run(run)).getFirst().text()).isEqualTo("runs on worker w1");
+  }
+
+  @Test
+  void handingOverCostsNoRetryAndGivesNoNewTimeout() {
+    RunId run = placed(POD.withTimeoutMs(10_000).withRetry(new RetryPolicy(1, 0, 1, 0, 0)));
+    story.started(run, 0);
+    long startedMs = story.attempt(run, 0).startedMs();
+    for (int i = 0; i < 2; i++) {
+      story.nowMs += 4_000;
+      assertThat(story.accept(LOSS).effects()).as("nobody is told to remove it").isEmpty();
+      place();
+      story.started(run, 0);
+      assertThat(Adoption.of(story.run(run).only(0).task(0))).contains(new Adoption(1, startedMs));
+    }
+    story.pass(2_000);
+    assertThat(story.attempt(run, 0).stop().requested()).isTrue();
+    story.ended(run, 0, AttemptState.TIMED_OUT);
+    place();
+    assertThat(Adoption.of(story.run(run).task(0))).isEmpty();
+    story.ended(run, 0, AttemptState.FAILED);
+    assertThat(story.tasks(run)).isEqualTo("a=FAILED");
+  }
+
+  @Test
+  void containersOfDockerAndPodsThatAreBeingStoppedAreLost() {
+    RunId docker = placed(DOCKER);
+    RunId cancelled = placed(POD);
+    story.cancel(cancelled);
+    story.accept(LOSS);
+    assertThat(story.ended).containsKeys(docker, cancelled);
+  }
+
+  @Test
+  void anOlderLogIsReplayedAsItWasDecided() {
+    RunId run = placed(POD);
+    story.accept(new Command.LoseWorker(Story.WORKER, 0));
+    assertThat(story.tasks(run)).isEqualTo("a=FAILED");
+  }
+}

@@ -1,0 +1,48 @@
+package dev.signalbox.worker.engine.kubernetes;
+
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.worker.engine.process.ValuesReader;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/**
+ * The values of a pod, as Kubernetes tells them with its end.
+ *
+ * @param bytesMax where Kubernetes cuts without a word: a text of that length is not to be trusted
+ */
+record TerminationMessage(String text, int bytesMax) {
+  private static final int CONTAINER_BYTES_MAX = 4 * 1024;
+
+  /** Its containers have equal shares of this. */
+  private static final int POD_BYTES_MAX = 12 * 1024;
+
+  /** What Kubernetes puts for bytes that are no text. */
+  private static final int REPLACEMENT = 0xfffd;
+
+  static final TerminationMessage NONE = new TerminationMessage("", CONTAINER_BYTES_MAX);
+
+  static TerminationMessage of(Pod pod, String text) {
+    PodSpec spec = pod.getSpec();
+    int containers =
+        spec.getContainers().size()
+            + spec.getInitContainers().size()
+            + spec.getEphemeralContainers().size();
+    return new TerminationMessage(text, Math.min(CONTAINER_BYTES_MAX, POD_BYTES_MAX / containers));
+  }
+
+  /** The end of a program that has succeeded, with these values. */
+  Outcome addTo(Outcome outcome, List<String> secrets) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    if (bytes.length >= bytesMax) {
+      return ValuesReader.refused(
+          "a pod must write less than "
+              + bytesMax
+              + " bytes of them: write what is long to a file, and hand on its name");
+    }
+    return text.indexOf(REPLACEMENT) >= 0
+        ? ValuesReader.refused("they are not UTF-8 text")
+        : ValuesReader.withValues(outcome, bytes, secrets);
+  }
+}
