@@ -284,7 +284,9 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private static String kind(Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
-    return task.container().isNone() ? task.action().kind() : Labels.isPod(task) ? POD : CONTAINER;
+    return task.container().isNone()
+        ? task.action().kind()
+        : task.runsOn().contains(Labels.KUBERNETES) ? POD : CONTAINER;
   }
 
   private static Outcome noPlace(Held attempt) {
