@@ -20,9 +20,11 @@ final class BenchCluster implements AutoCloseable {
   private final List<Path> dataDirs = new ArrayList<>();
   private final List<String> ports = new ArrayList<>();
   private final List<BenchServer> servers = new ArrayList<>();
+  private final String options;
   private final List<String> more;
 
-  private BenchCluster(List<String> more) {
+  private BenchCluster(String options, List<String> more) {
+    this.options = options;
     this.more = more;
   }
 
@@ -32,7 +34,12 @@ final class BenchCluster implements AutoCloseable {
    * @param more arguments of each
    */
   static BenchCluster start(String... more) throws IOException {
-    BenchCluster cluster = new BenchCluster(List.of(more));
+    return startWith("", more);
+  }
+
+  /** The same with more options for their JVMs. */
+  static BenchCluster startWith(String options, String... more) throws IOException {
+    BenchCluster cluster = new BenchCluster(options, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
       try (ServerSocket free = new ServerSocket(0)) {
         cluster.ports.add("127.0.0.1:" + free.getLocalPort());
@@ -49,7 +56,7 @@ final class BenchCluster implements AutoCloseable {
       arguments.addAll(List.of("--join", ports.getFirst()));
     }
     arguments.addAll(more);
-    return BenchServer.start(dataDirs.get(index), arguments.toArray(String[]::new));
+    return BenchServer.startWith(options, dataDirs.get(index), arguments.toArray(String[]::new));
   }
 
   /** Kills all, as a power cut does, and starts them at once; until each has said it is ready. */
@@ -91,6 +98,20 @@ final class BenchCluster implements AutoCloseable {
       }
       Thread.sleep(PAUSE_MS);
     }
+  }
+
+  /** Kills a follower and starts it again; until it has so many live runs. */
+  double followerRestartMs(long liveRuns) throws Exception {
+    int follower = (servers.indexOf(leader()) + 1) % SERVERS;
+    servers.get(follower).kill();
+    long beganNs = System.nanoTime();
+    BenchServer again = spawn(follower);
+    servers.set(follower, again);
+    while (again.blocking().getServerInfo(GetServerInfoRequest.getDefaultInstance()).getLiveRuns()
+        < liveRuns) {
+      Thread.sleep(PAUSE_MS);
+    }
+    return (System.nanoTime() - beganNs) / 1e6;
   }
 
   /** Kills the leader; until another server has acknowledged a submission. */

@@ -1,5 +1,6 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.api.v1.GetServerInfoRequest;
 import java.util.Arrays;
 import java.util.List;
 
@@ -7,6 +8,9 @@ import java.util.List;
 final class Clusters {
   private static final int KILLS = Integer.getInteger("signalbox.kills", 20);
   private static final int STARTS = 5;
+
+  /** One batch below the limit of a million: the run that holds the queue counts, too. */
+  private static final int LIVE_RUNS = 999_500;
 
   private Clusters() {}
 
@@ -26,6 +30,30 @@ final class Clusters {
           atMost("cluster_failover_p50", ms[KILLS / 2], 1_000),
           atMost("cluster_failover_max", ms[KILLS - 1], 2_000),
           atMost("cluster_cold_start", cold, 3_000));
+    }
+  }
+
+  /** What a million runs that wait cost each server. */
+  static List<Figure> liveRuns() throws Exception {
+    try (BenchCluster cluster =
+        BenchCluster.startWith("-Xmx4g", "--queues.parked.concurrency", "1")) {
+      BenchServer server = cluster.leader();
+      server.park("parked");
+      long live = 0;
+      while (live < LIVE_RUNS) {
+        // A batch may be refused while the leader changes.
+        Memory.fill(server, (int) Math.max(500, LIVE_RUNS - live));
+        live =
+            cluster
+                .leader()
+                .blocking()
+                .getServerInfo(GetServerInfoRequest.getDefaultInstance())
+                .getLiveRuns();
+      }
+      double mb = Memory.residentBytes(server.pid()) / 1e6;
+      return List.of(
+          new Figure("cluster_live_memory", mb, "MB", 0, "resident", "<= 2000 MB", mb <= 2_000),
+          atMost("cluster_live_restart", cluster.followerRestartMs(live), 10_000));
     }
   }
 

@@ -76,6 +76,7 @@ public final class Main {
     all.put("flat", Runs::flat);
     all.put("cluster_failover", Clusters::failover);
     all.put("cluster_runs", Clusters::runs);
+    all.put("cluster_live_runs", Clusters::liveRuns);
     all.put("firing_lag", Schedules::lag);
     all.put("schedule_burst", Schedules::burst);
     all.put("schedules", Schedules::many);

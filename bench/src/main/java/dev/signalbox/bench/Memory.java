@@ -60,7 +60,7 @@ final class Memory {
     }
   }
 
-  private static double residentBytes(long pid) throws IOException {
+  static double residentBytes(long pid) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
       if (line.startsWith("VmRSS:")) {
         return Double.parseDouble(line.replaceAll("[^0-9]", "")) * 1024;
