@@ -39,6 +39,10 @@ final class PodAttempt {
   /** A pod that takes longer to start says so, though Kubernetes gives no reason. */
   private static final long WAITS_MS = 5_000;
 
+  private static final String GAP =
+      "SB-CONTAINER-206: Kubernetes has rotated the log before all of it was read:"
+          + " lines may be missing";
+
   /** So often a log that should be there is asked for. */
   private static final int LOG_TRIES = 5;
 
@@ -275,6 +279,9 @@ final class PodAttempt {
     }
     if (now.startedMs() > 0) {
       read(writer);
+      if (log.hasGap()) {
+        say(GAP, writer);
+      }
     }
     await(Long.MAX_VALUE, Phase.ENDED, Phase.GONE);
     return judge();
@@ -433,6 +440,10 @@ final class PodAttempt {
       return new Outcome(stop.get(), code, 0, why);
     }
     Outcome outcome = own.orElseGet(() -> Outcome.lost(PodState.REMOVED));
+    if (log.hasGap() && outcome.message().isEmpty()) {
+      // The line in its output may be beyond the limit.
+      outcome = new Outcome(outcome.state(), outcome.exitCode(), outcome.signal(), GAP);
+    }
     return outcome.state() == AttemptState.SUCCEEDED
         ? state.message().addTo(outcome, secrets())
         : outcome;

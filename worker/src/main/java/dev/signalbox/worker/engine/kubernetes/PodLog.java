@@ -6,6 +6,7 @@ import dev.signalbox.worker.keeper.OutputWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.function.Consumer;
@@ -18,6 +19,12 @@ import java.util.function.LongConsumer;
 final class PodLog {
   private static final int TIME_CHARS_MAX = 40;
   private static final int SAID_CHARS_MAX = 500;
+
+  /** A kubelet looks every ten seconds whether a log is to be rotated: a file has no less. */
+  private static final Duration FILE_SPAN_MIN = Duration.ofSeconds(5);
+
+  /** It rotates no log that is smaller. */
+  private static final long FILE_BYTES_MIN = 1024 * 1024;
 
   /** Of the line that was begun last, as the log has it; empty before the first. */
   private String time = "";
@@ -33,6 +40,11 @@ final class PodLog {
 
   private final Consumer<String> begins;
   private boolean begun;
+  private boolean gap;
+  private long bytesRead;
+
+  /** How long after it was written the last line was read. */
+  private Duration lag = Duration.ZERO;
 
   /** What the log says instead of a line when it is not there. */
   static final class UnreadableException extends IOException {
@@ -68,6 +80,11 @@ final class PodLog {
     return log;
   }
 
+  /** Whether a rotation has probably taken lines before they were read; Kubernetes does not say. */
+  boolean hasGap() {
+    return gap;
+  }
+
   /** From when on lines are wanted; empty for all. */
   String since() {
     return time;
@@ -86,6 +103,7 @@ final class PodLog {
     boolean inLine = false;
     long left = 0;
     for (int count = log.read(bytes); count >= 0; count = log.read(bytes)) {
+      bytesRead += count;
       for (int at = 0; at < count; ) {
         if (!inLine) {
           char next = (char) bytes[at++];
@@ -115,6 +133,8 @@ final class PodLog {
     if (!before.isEmpty()) {
       throw unreadable(before.toString());
     }
+    // The last line that was read comes again, unless its file is gone.
+    gap |= known.isGone() && bytesRead > FILE_BYTES_MIN;
   }
 
   /** A line begins; answers how much of it was taken before. */
@@ -128,6 +148,13 @@ final class PodLog {
     } catch (DateTimeParseException e) {
       throw unreadable(at);
     }
+    Instant written = Instant.parse(at);
+    // A reader that is behind goes from its file to the newest, past any that were between.
+    gap |=
+        bytesRead > FILE_BYTES_MIN
+            && lag.compareTo(FILE_SPAN_MIN) > 0
+            && Instant.parse(time).plus(FILE_SPAN_MIN).isBefore(written);
+    lag = Duration.between(written, Instant.now());
     sameTime = at.equals(time) ? sameTime + 1 : 1;
     time = at;
     lineBytes = 0;
@@ -173,6 +200,10 @@ final class PodLog {
       this.count = count;
       this.bytes = bytes;
       over = time.isEmpty();
+    }
+
+    boolean isGone() {
+      return !time.isEmpty() && seen == 0;
     }
 
     /** How much is known of the line that begins here; negative if it is new. */

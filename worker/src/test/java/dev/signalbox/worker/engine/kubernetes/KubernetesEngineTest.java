@@ -243,12 +243,15 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
-  void aGigabyteOfLogIsCountedToItsLastByte() throws Exception {
+  void aGigabyteOfLogIsCountedToItsLastByteOrItsLossIsTold() throws Exception {
     Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
     assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
     long dropped = 1_000_000_000L - stdout().length();
-    assertThat(Recorder.frames(output(KEY)).getLast().toString())
-        .contains("SB-EXEC-030", Long.toString(dropped));
+    String notice = Recorder.frames(output(KEY)).getLast().toString();
+    assertThat(notice).contains("SB-EXEC-030");
+    if (!notice.contains(Long.toString(dropped))) {
+      assertThat(outcome.message()).startsWith("SB-CONTAINER-206");
+    }
   }
 
   @Test
