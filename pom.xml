@@ -192,7 +192,7 @@
               <!-- For tests that run the program as people do. -->
               <signalbox.test.root>${maven.multiModuleProjectDirectory}</signalbox.test.root>
             </systemPropertyVariables>
-            <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 120 s

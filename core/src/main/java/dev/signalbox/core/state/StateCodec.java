@@ -33,6 +33,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -261,18 +262,26 @@ public final class StateCodec {
   private static void readPlans(DataInputStream stream, State state, int version)
       throws IOException {
     List<Plan> plans = new ArrayList<>();
+    // Both are in the order of their names.
+    Iterator<KeptJob> jobs = state.jobs().all().iterator();
     for (byte[] bytes = block(stream); bytes.length > 0; bytes = block(stream)) {
       ByteReader in = new ByteReader(bytes);
-      KeptJob job =
-          state
-              .jobs()
-              .get(in.string())
-              .orElseThrow(() -> new MalformedException("a plan without its job"));
+      KeptJob job = nextNamed(jobs, in.string());
       plans.add(
           TickCodec.read(
               in, job, version == VERSION_WITHOUT_BACKFILLS, version > VERSION_WITHOUT_SKIPS));
     }
     state.plans().restore(plans);
+  }
+
+  private static KeptJob nextNamed(Iterator<KeptJob> jobs, String name) {
+    while (jobs.hasNext()) {
+      KeptJob job = jobs.next();
+      if (job.name().equals(name)) {
+        return job;
+      }
+    }
+    throw new MalformedException("a plan without its job");
   }
 
   private static void readJobs(DataInputStream in, State state, UnaryOperator<Assets> known)
