@@ -9,6 +9,8 @@
     <dependency><groupId>com.cronutils</groupId><artifactId>cron-utils</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>com.hubspot.jinjava</groupId><artifactId>jinjava</artifactId></dependency>
+    <!-- Its classes have these annotations, and the compiler warns of those that it does not find. -->
+    <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId></dependency>
     <!-- Its own. -->
     <dependency><groupId>com.hubspot</groupId><artifactId>algebra</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>com.hubspot.immutables</groupId><artifactId>immutables-exceptions</artifactId><scope>runtime</scope></dependency>

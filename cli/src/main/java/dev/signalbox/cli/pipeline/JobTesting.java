@@ -314,6 +314,9 @@ public final class JobTesting {
     TestCluster cluster =
         new TestCluster(jobs, Math.max(0, test.fromMs() - 1), test.given(), variables(), coverage);
     cluster.passUntil(test.toMs());
+    Set<String> tasks = new TreeSet<>(cluster.tasks());
+    jobs.forEach(job -> job.spec().tasks().forEach(task -> tasks.add(task.name())));
+    test.given().keySet().forEach(task -> require("no job has a task ", task, tasks));
     Expected expected = test.expected();
     expected.alerts().forEach((channel, events) -> alerts(cluster, channel, events));
     expected

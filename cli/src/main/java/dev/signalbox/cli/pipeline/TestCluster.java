@@ -19,6 +19,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
@@ -74,6 +75,7 @@ final class TestCluster {
 
   private @Nullable Run lastEnded;
   private final List<String> tasks = new ArrayList<>();
+  private final long startMs;
   private long nowMs;
   private long index;
 
@@ -85,6 +87,7 @@ final class TestCluster {
       Coverage coverage) {
     this.coverage = coverage;
     this.given = given;
+    this.startMs = startMs;
     nowMs = startMs;
     Set<String> labels = new LinkedHashSet<>(List.of(Labels.SERVER));
     for (JobDefinition job : jobs) {
@@ -192,7 +195,9 @@ final class TestCluster {
     ScheduleTimes times =
         schedules.computeIfAbsent(plan.job(), any -> new ScheduleTimes(plan.schedule()));
     ScheduleTimes.Found found = times.next(plan, nowMs, TICKS_AHEAD);
-    apply(new Command.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+    apply(
+        new Command.PlanTicks(
+            plan.job(), plan.knownMs(), sinceStart(found.ticks()), found.untilMs()));
   }
 
   // ---- what comes of it ----------------------------------------------------------------------
@@ -224,8 +229,7 @@ final class TestCluster {
       case Effect.StartAttempt start -> {
         String task = start.key().task();
         tasks.add(task);
-        List<End> ends =
-            given.getOrDefault(task, List.of(new End(AttemptState.SUCCEEDED, 0, Map.of())));
+        List<End> ends = ends(task);
         End end = ends.get(Math.min(start.key().number(), ends.size()) - 1);
         end(start.key(), outcome(end.state()).with(end.values()), end.afterMs());
         if (end.afterMs() > 0) {
@@ -238,6 +242,18 @@ final class TestCluster {
       }
       case Effect.ForgetAttempt forget -> endings.removeIf(e -> e.key().equals(forget.key()));
     }
+  }
+
+  /** What is given for {@code load} holds for {@code load.north}, unless that has its own. */
+  private List<End> ends(String task) {
+    List<End> own = given.get(task);
+    if (own != null) {
+      return own;
+    }
+    int dot = task.lastIndexOf('.');
+    return dot < 0
+        ? List.of(new End(AttemptState.SUCCEEDED, 0, Map.of()))
+        : ends(task.substring(0, dot));
   }
 
   private static AttemptState stopped(Effect.StopAttempt stop) {
@@ -255,5 +271,10 @@ final class TestCluster {
       case LOST -> Outcome.lost("as the test says");
       default -> new Outcome(end, -1, 15, "");
     };
+  }
+
+  /** What was due before a test begins counts as done, also where all is caught up. */
+  private List<Tick> sinceStart(List<Tick> found) {
+    return found.stream().filter(tick -> tick.timeMs() > startMs).toList();
   }
 }

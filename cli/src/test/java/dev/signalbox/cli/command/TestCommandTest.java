@@ -293,4 +293,24 @@ class TestCommandTest {
       assertThat(ended.code()).as(ended.out() + ended.err()).isZero();
     }
   }
+
+  @Test
+  void whatIsGivenCountsForEachItemAndOnlyTheTimesOfTheTestRun() throws IOException {
+    Files.writeString(
+        directory.resolve("shops.yaml"),
+        """
+        schedule: {cron: "0 3 * * *", start: 2026-01-01, catchup: all}
+        tasks: {load: {for-each: [a, b], at-most: 1, script: x}}
+        """);
+    var ended =
+        test(
+            """
+            jobs: [shops.yaml]
+            tests:
+              items: {run: shops, given: {load: fail}, expect: {state: failed}}
+              week: {from: 2026-06-01, to: 2026-06-07, expect: {runs: {shops: 7}}}
+              slip: {from: 2026-06-01, to: 2026-06-01, given: {laod: fail}, expect: {runs: {shops: 1}}}
+            """);
+    assertThat(ended.out()).contains("no job has a task \"laod\"", "2 passed, 1 failed");
+  }
 }

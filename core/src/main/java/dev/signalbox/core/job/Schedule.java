@@ -164,6 +164,10 @@ public record Schedule(
             jitterMs, on, dst);
   }
 
+  public boolean hasRulesOf(Schedule other) {
+    return cron.equals(other.cron) && everyMs == other.everyMs && timezone.equals(other.timezone);
+  }
+
   public Schedule withDst(Dst other) {
     return new Schedule(
         cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,

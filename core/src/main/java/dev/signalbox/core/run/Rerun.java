@@ -1,5 +1,7 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
@@ -29,12 +31,26 @@ public final class Rerun {
 
   /** The job of the new run; empty if there is nothing left to do. */
   public static Optional<JobSpec> unfinished(Run run) {
-    return unfinished(run, List.of());
+    return new Rerun(run).job();
   }
 
-  /** The same if somebody has done the work of some tasks by hand. */
-  public static Optional<JobSpec> unfinished(Run run, List<String> done) {
-    return new Rerun(run).job(done);
+  /** With tasks that only succeed in the place of those whose work somebody has done by hand. */
+  public static JobSpec withDone(JobSpec job, List<String> names) {
+    Set<String> done = named(job, names);
+    return job.withTasks(
+        job.tasks().stream()
+            .map(
+                task ->
+                    done.contains(task.name()) && !task.standsForOthers() ? doneByHand(task) : task)
+            .toList());
+  }
+
+  private static TaskSpec doneByHand(TaskSpec task) {
+    return TaskSpec.of(task.name(), new Action.Command(List.of("echo", "done by hand")))
+        .withNeeds(task.needs().toArray(String[]::new))
+        .withWhen(task.when().rule())
+        .withParent(task.parent())
+        .withFanOut(task.fanOut().isOfItem() ? task.fanOut() : FanOut.NONE);
   }
 
   /**
@@ -46,9 +62,11 @@ public final class Rerun {
   public static JobSpec only(Run run, List<String> names, boolean downstream) {
     Rerun rerun = new Rerun(run);
     JobSpec job = run.submission().spec();
-    rerun.again.addAll(named(job, names));
+    Set<String> chosen = named(job, names);
+    rerun.again.addAll(chosen);
     if (downstream) {
       rerun.addFollowers(job);
+      rerun.removeBlocked(job, chosen);
     }
     return rerun.left(job);
   }
@@ -58,6 +76,8 @@ public final class Rerun {
     Set<String> covered = named(run.spec(), part.tasks().stream().map(TaskSpec::name).toList());
     return unfinished(run).stream()
         .flatMap(job -> job.tasks().stream())
+        .filter(task -> task.when().rule() != TriggerRule.ANY_FAILED)
+        .filter(task -> run.task(run.spec().indexOf(task.name())).state() != TaskState.SUCCEEDED)
         .allMatch(task -> covered.contains(task.name()));
   }
 
@@ -85,7 +105,7 @@ public final class Rerun {
     return values;
   }
 
-  private Optional<JobSpec> job(List<String> done) {
+  private Optional<JobSpec> job() {
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskState state = run.task(task).state();
       boolean skippedForNothing =
@@ -96,11 +116,7 @@ public final class Rerun {
         again.add(run.taskSpec(task).name());
       }
     }
-    again.removeAll(named(run.spec(), done));
-    // What stands for others is redone only if one of these is: it follows on them.
-    run.spec().tasks().stream()
-        .filter(TaskSpec::standsForOthers)
-        .forEach(task -> again.remove(task.name()));
+
     if (again.isEmpty()) {
       return Optional.empty();
     }
@@ -116,6 +132,35 @@ public final class Rerun {
         more |= follows(task);
       }
     }
+  }
+
+  /** A follower still needs what else it needs, and that stays as it ended. */
+  private void removeBlocked(JobSpec job, Set<String> chosen) {
+    boolean more = true;
+    while (more) {
+      more = false;
+      for (TaskSpec task : job.tasks()) {
+        if (again.contains(task.name())
+            && !chosen.contains(task.name())
+            && (task.needs().stream().noneMatch(again::contains)
+                || task.needs().stream().anyMatch(need -> blocks(need, task)))) {
+          more |= again.remove(task.name());
+        }
+      }
+    }
+  }
+
+  private boolean blocks(String need, TaskSpec task) {
+    int index = run.spec().indexOf(need);
+    TaskState state = run.task(index).state();
+    if (again.contains(need) || state == TaskState.SUCCEEDED) {
+      return false;
+    }
+    return switch (task.when().rule()) {
+      case ALL_SUCCEEDED -> true;
+      case NONE_FAILED -> state.failure() || Triggers.failed(run, index).isPresent();
+      case ALL_DONE, ANY_FAILED, ALWAYS -> false;
+    };
   }
 
   private JobSpec left(JobSpec job) {

@@ -99,9 +99,11 @@ public record Backfill(
         : Optional.empty();
   }
 
-  /** Whether a time after one, up to another, has still to run, or runs now. */
+  /** Whether a time after one, up to another, has still to run, runs now, or has failed. */
   boolean awaits(long afterMs, long untilMs) {
-    return Stream.concat(live.stream().map(Ran::tick), order.ticks().stream().skip(begun))
+    return Stream.concat(
+            Stream.concat(live.stream(), failed.stream()).map(Ran::tick),
+            order.ticks().stream().skip(begun))
         .anyMatch(tick -> tick.timeMs() > afterMs && tick.timeMs() <= untilMs);
   }
 

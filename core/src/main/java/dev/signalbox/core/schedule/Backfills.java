@@ -57,10 +57,18 @@ public final class Backfills {
     return ticks.stream().anyMatch(tick -> times.contains(tick.timeMs()));
   }
 
-  /** Whether one of these jobs still has to run again within a tick's interval. */
-  public boolean awaits(Tick tick, List<String> jobs) {
+  /**
+   * Whether one of these jobs still has to run again for a time that a tick needs.
+   *
+   * @param sinceMs backfills that had failed before this do not count
+   */
+  public boolean awaits(Tick tick, List<String> jobs, long sinceMs) {
     return !jobs.isEmpty()
-        && live().stream()
+        && all().stream()
+            .filter(
+                b ->
+                    !b.phase().ended()
+                        || (b.phase() == Backfill.Phase.FAILED && b.endedMs() >= sinceMs))
             .filter(backfill -> jobs.contains(backfill.job()))
             .anyMatch(backfill -> backfill.awaits(tick.fromMs(), tick.needsUntilMs()));
   }

@@ -147,6 +147,26 @@ public record Plan(
     };
   }
 
+  /**
+   * With another schedule, which counts from where this one has got to: nothing runs twice, what
+   * was due is still owed, and others go on waiting for what has failed.
+   */
+  Plan changed(Schedule other, long nowMs) {
+    long decidedMs = ticks.isEmpty() ? knownMs : ticks.getFirst().timeMs() - 1;
+    long fromMs = Math.max(Math.min(nowMs, decidedMs), other.startMs() - 1);
+    return new Plan(
+        job,
+        other,
+        paused,
+        List.of(),
+        fromMs,
+        lastRun,
+        ran,
+        other.hasRulesOf(schedule) ? waiting : Wait.NONE,
+        undone,
+        skippedMs);
+  }
+
   /** With the ticks that come next. */
   Plan knowing(List<Tick> next, long untilMs) {
     List<Tick> all = new ArrayList<>(ticks);

@@ -120,7 +120,10 @@ public final class Plans {
     } else if (before != null && before.schedule().equals(schedule)) {
       put(before.paused(paused));
     } else {
-      put(Plan.begin(job, schedule, paused, nowMs));
+      put(
+          before == null
+              ? Plan.begin(job, schedule, paused, nowMs)
+              : before.changed(schedule, nowMs).paused(paused));
     }
   }
 
@@ -208,7 +211,7 @@ public final class Plans {
   /** When a tick that waits is late, or fails, whichever comes first. */
   private static long waitsUntilMs(Plan plan) {
     return Math.min(
-        plan.waiting().deadlineMs(),
+        Math.max(plan.dueMs(), plan.waiting().deadlineMs()),
         plan.schedule().after().timeoutMs() > 0 ? timeoutMs(plan) : Plan.NEVER);
   }
 

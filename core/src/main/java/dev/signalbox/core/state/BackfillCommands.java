@@ -78,6 +78,7 @@ final class BackfillCommands {
     }
     step.emit(new Event.BackfillChanged(number, action));
     if (action == Backfill.Action.CANCEL) {
+      pauseFollowers(step, found.get());
       for (Backfill.Ran ran : found.get().live()) {
         RunId run = new RunId(ran.run());
         if (!step.state.run(run).orElseThrow().stop().requested()) {
@@ -88,6 +89,15 @@ final class BackfillCommands {
     }
     passTicks(step);
     return step.accepted();
+  }
+
+  /** They would run without the data that they have waited for. */
+  private static void pauseFollowers(Step step, Backfill cancelled) {
+    for (Backfill other : step.state.backfills().live()) {
+      if (step.state.jobs().needs(other.job()).contains(cancelled.job())) {
+        step.emit(new Event.BackfillChanged(other.number(), Backfill.Action.PAUSE));
+      }
+    }
   }
 
   /** Begins what may begin. What finds no place now is begun later. */

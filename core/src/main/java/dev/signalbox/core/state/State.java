@@ -139,7 +139,10 @@ public final class State {
   boolean mayGoOn(Backfill backfill) {
     String job = backfill.job();
     return !jobs.isPaused(job)
-        && backfill.next().filter(t -> !backfills.awaits(t, jobs.needs(job))).isPresent();
+        && backfill
+            .next()
+            .filter(t -> !backfills.awaits(t, jobs.needs(job), backfill.beganMs()))
+            .isPresent();
   }
 
   public int liveRuns() {

@@ -19,6 +19,8 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Decision.Reason;
@@ -222,5 +224,58 @@ class AfterTest {
         .asString()
         .contains("still waits for r1 of first");
     assertThat(box.gathering().isEmpty()).isTrue();
+  }
+
+  @Test
+  void changedSchedulesForgetNeitherWhatHasFailedNorWhatWaits() {
+    keep(0);
+    passMinutes(3);
+    end(2, AttemptState.FAILED);
+    story.keep(definition("first", new After(List.of("first"), 0)));
+    story.keep(definition("second", new After(List.of("first"), 60 * MINUTE)));
+    Plan second = story.state.plans().get("second").orElseThrow();
+    assertThat(second.knownMs()).isEqualTo(Story.START_MS + 3 * MINUTE - 1);
+    ticks("second", 3, 2);
+    end(1, AttemptState.SUCCEEDED);
+    assertThat(lacks()).hasValueSatisfying(what -> assertThat(what).startsWith("r2 of first"));
+  }
+
+  @Test
+  void aChangedScheduleThatCatchesUpDoesNotBeginAtItsStartAgain() {
+    JobDefinition job = Story.definition("first", Story.task("a"));
+    for (Overlap overlap : List.of(Overlap.ALLOW, Overlap.QUEUE)) {
+      Schedule all =
+          new Schedule(
+              List.of("* * * * *"),
+              0,
+              "UTC",
+              Story.START_MS,
+              Long.MAX_VALUE,
+              CatchUp.ALL,
+              0,
+              overlap);
+      story.keep(new JobDefinition(job.spec(), 0, all, overlap.name(), ""));
+      if (overlap == Overlap.ALLOW) {
+        ticks("first", 1, 6);
+        passMinutes(3);
+      }
+    }
+    assertThat(story.state.plans().get("first").orElseThrow().knownMs()).isEqualTo(story.nowMs);
+  }
+
+  @Test
+  void aBackfillDoesNotRunAfterOneThatHasFailedOrWasCancelled() {
+    keep(0);
+    List<Tick> past = List.of(new Tick(10, 0, 0), new Tick(20, 10, 0));
+    for (String job : List.of("first", "second")) {
+      story.accept(new Command.BeginBackfill(new BackfillOrder(job, job, "", 1, false, past)));
+    }
+    end(1, AttemptState.FAILED);
+    story.pass(1_000);
+    assertThat(story.state.runs()).isEmpty();
+    story.accept(new Command.ControlBackfill(1, Backfill.Action.CANCEL));
+    assertThat(story.state.runs()).isEmpty();
+    story.accept(new Command.ControlBackfill(2, Backfill.Action.RESUME));
+    assertThat(story.state.runs()).hasSize(1);
   }
 }

@@ -3,12 +3,14 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Rerun;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -93,5 +95,37 @@ class RerunTest {
     Run run = story.run(id);
     assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), false))).isFalse();
     assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), true))).isTrue();
+  }
+
+  @Test
+  void aFollowerWhoseOtherNeedHasFailedIsLeftOut() {
+    RunId id =
+        story.submit(
+            Story.task("a"),
+            Story.task("b"),
+            Story.task("both", "a", "b"),
+            Story.task("last", "both"),
+            Story.task("c", "a"));
+    story.attempt(id, 0, AttemptState.FAILED);
+    story.attempt(id, 1, AttemptState.FAILED);
+    assertThat(Rerun.only(story.run(id), List.of("a"), true).tasks())
+        .extracting(TaskSpec::name)
+        .containsExactly("a", "c");
+  }
+
+  @Test
+  void whatRunsAfterAFailureIsNotOwedOnceThatIsRepaired() {
+    RunId id =
+        story.submit(Story.task("a"), Story.task("undo", "a").withWhen(TriggerRule.ANY_FAILED));
+    story.attempt(id, 0, AttemptState.FAILED);
+    story.attempt(id, 1, AttemptState.FAILED);
+    Run run = story.run(id);
+    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), false))).isTrue();
+
+    RunId byHand =
+        story.submit(
+            Submission.of(Rerun.withDone(Rerun.unfinished(run).orElseThrow(), List.of("a"))));
+    story.attempt(byHand, 0, AttemptState.SUCCEEDED);
+    assertThat(story.tasks(byHand)).isEqualTo("a=SUCCEEDED undo=SKIPPED");
   }
 }

@@ -111,22 +111,18 @@ final class Retries {
   private JobSpec unfinished() {
     requireKnown("done", options.getDoneList(), before.spec());
     JobSpec job =
-        Rerun.unfinished(before, options.getDoneList())
+        Rerun.unfinished(before)
             .orElseThrow(
                 () ->
                     refused(
                         "unfinished", "all that run " + before.id() + " had to do has succeeded"));
-    for (String done : options.getDoneList()) {
-      if (job.indexOf(done) >= 0) {
-        throw refused("done", done + " follows on tasks that run again: name those, too");
-      }
-    }
+
     if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
       throw refused(
           "params",
           "some of the tasks were made with the old values: retry the whole run, or name tasks");
     }
-    return job;
+    return Rerun.withDone(job, options.getDoneList());
   }
 
   private JobSpec chosen() {
