@@ -28,6 +28,7 @@ class PlansTest {
   }
 
   private void begin(CatchUp catchUp, long withinMs, Overlap overlap) {
+    plans.remove("job");
     plans.change("job", schedule(catchUp, withinMs, overlap), false, BEGAN);
   }
 
@@ -207,15 +208,16 @@ class PlansTest {
   }
 
   @Test
-  void anotherScheduleBeginsWhenItIsGiven() {
+  void anotherScheduleGoesOnFromWhereTheOldOneWas() {
     begin(CatchUp.ALL, 0, Overlap.ALLOW);
     at(1);
-    plans.change("job", schedule(CatchUp.ALL, 0, Overlap.SKIP), false, BEGAN + 5 * MINUTE);
+    plans.change(
+        "job", schedule(CatchUp.WITHIN, 9 * MINUTE, Overlap.ALLOW), false, BEGAN + 5 * MINUTE);
     at(6);
-    assertThat(ran).containsExactly(1L, 6L);
+    assertThat(ran).containsExactly(1L, 2L, 3L, 4L, 5L, 6L);
     plans.change("job", Schedule.NONE, false, BEGAN + 6 * MINUTE);
     at(9);
-    assertThat(ran).containsExactly(1L, 6L);
+    assertThat(ran).hasSize(6);
     assertThat(plans.wanting(1)).isEmpty();
   }
 }
