@@ -6,6 +6,8 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,5 +69,26 @@ class ContainerTest {
     return RunRequest.newBuilder()
         .setDocument(JobDocument.newBuilder().setText(document).setName("contained"))
         .build();
+  }
+
+  @Test
+  void aSecretIsAFileInTheContainerApartFromItsAssetsAndHiddenInItsLog() throws Exception {
+    String job =
+        """
+        container: {image: "%s", user: "1000"}
+        assets: {a.txt: text}
+        secret-files: [key]
+        script: ls -A "$SIGNALBOX_ASSETS"; echo "$(cat "$KEY") has $(wc -c <"$KEY")"
+        """
+            .formatted(DockerDaemon.IMAGE);
+    try (ServerProcess server =
+        ServerProcess.start(temp.resolve("data"), "--docker.host", DAEMON.host())) {
+      SecretServiceGrpc.newBlockingStub(server.api().getChannel())
+          .set(SetValueRequest.newBuilder().setName("key").setValue("0123456789").build());
+      Job run = server.api().run(request(job));
+      assertThat(Client.fetchAll(server, run.getToken()).lines())
+          .containsExactly("a.txt", "*** has 10");
+      Await.until("nothing is left", () -> DAEMON.docker("ps", "-aq").isEmpty());
+    }
   }
 }

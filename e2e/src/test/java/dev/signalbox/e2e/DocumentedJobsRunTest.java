@@ -38,12 +38,13 @@ class DocumentedJobsRunTest {
     prices.start();
     String url = "http://127.0.0.1:" + prices.getAddress().getPort() + "/";
     try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      for (String page : List.of("graphs", "parameters", "values", "limits")) {
+      for (String page : List.of("graphs", "parameters", "values", "limits", "coming-from")) {
         String text = Files.readString(Launcher.root().resolve("docs/" + page + ".md"));
         List<String> jobs = JOB.matcher(text).results().map(job -> job.group(1)).toList();
         assertThat(jobs).as(page).isNotEmpty();
         for (String shown : jobs) {
           String job = shown.replace("/data/in/", temp + "/").replace("https://example.org/", url);
+          job = job.replaceAll("(/opt|\\.)/(report|load)\\.sh", "echo");
           Path file = Files.writeString(temp.resolve(page + ".yaml"), job);
           Launcher.Result run = Launcher.run("run", "--server", server.address(), file.toString());
           assertThat(run.exitCode()).as(job + run.out() + run.err()).isZero();
@@ -78,6 +79,54 @@ class DocumentedJobsRunTest {
       Launcher.Result run = Launcher.run("run", "--server", address, "nightly");
       assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
       assertThat(run.out()).contains("north: 12 rows", "south: 12 rows", "both regions are loaded");
+    }
+  }
+
+  /** With the scripts that they call, and the jobs that they come after. */
+  @Test
+  void theJobsAndCommandsOfSchedulesAndLimitsWork() throws Exception {
+    Path jobs = Files.createDirectory(temp.resolve("work"));
+    String text = Files.readString(Launcher.root().resolve("docs/schedules.md"));
+    List<String> shown = JOB.matcher(text).results().map(job -> job.group(1)).toList();
+    List<String> names = List.of("nightly", "weekdays", "report", "load-orders");
+    assertThat(shown).hasSameSizeAs(names);
+    for (int i = 0; i < names.size(); i++) {
+      String job = shown.get(i);
+      Files.writeString(
+          jobs.resolve(names.get(i) + ".yaml"),
+          job.contains("script:") ? job : job + "script: ./report.sh\n");
+    }
+    StringBuilder script =
+        new StringBuilder(
+            """
+            set -ex; cd "$0"; export PATH=$1:$PATH SIGNALBOX_SERVER=$2
+            crontab() { echo '0 3 * * * ./backup.sh'; }
+            printf '#!/bin/sh\\n' | tee report.sh >load.sh; chmod +x *.sh
+            echo '{schedule: "@daily", script: ./load.sh}' | tee orders.yaml >customers.yaml
+            mkdir jobs; cp orders.yaml jobs/other.yaml
+            signalbox job apply .
+            for job in %s; do signalbox run $job; done
+            """
+                .formatted(String.join(" ", names)));
+    (text + Files.readString(Launcher.root().resolve("docs/limits.md")))
+        .lines()
+        .filter(line -> line.startsWith("$ "))
+        .forEach(line -> script.append(line.substring(2).replace("bin/", "")).append('\n'));
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      Shell.Result result =
+          Shell.run(
+              script.toString(),
+              jobs.toString(),
+              Launcher.root().resolve("bin").toString(),
+              server.address());
+      assertThat(result.exitCode()).as(result.output()).isZero();
+      assertThat(result.output()).contains("load-orders: r", "b1 runs nightly for 31 past times");
+      Await.until(
+          "the backfill is done",
+          () ->
+              Launcher.run("backfill", "status", "b1", "--server", server.address())
+                  .out()
+                  .contains("SUCCEEDED"));
     }
   }
 }

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Years of schedules, by the engine and by a plain list of rules that has nothing in common with
@@ -66,6 +67,7 @@ class ScheduleReferenceTest {
 
   @Test
   @Tag("slow")
+  @Timeout(900)
   void twoYearsOfManySchedulesAreAsTheDocumentationSays() throws IOException {
     List<Given> jobs = IntStream.range(0, JOBS).mapToObj(this::job).toList();
     Map<String, List<String>> after = after(jobs);
