@@ -19,6 +19,8 @@ import dev.signalbox.core.job.Bounds;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -49,6 +52,8 @@ import picocli.CommandLine.Parameters;
       "  signalbox secret set db-password"
     })
 final class SecretCommand extends CommandGroup {
+  private static final long PASTE_MS = 200;
+
   private final ProcessContext context;
 
   SecretCommand(ProcessContext context) {
@@ -163,7 +168,7 @@ final class SecretCommand extends CommandGroup {
                 + " elsewhere; use standard input or --from-file");
       }
       char[] typed = console.get().readPassword("Value of %s (not shown): ", name);
-      refuseMoreLines();
+      refuseMoreLines(console.get().reader());
       return typed == null ? "" : new String(typed);
     }
     try {
@@ -173,21 +178,21 @@ final class SecretCommand extends CommandGroup {
     }
   }
 
-  /** The rest of what was pasted is dropped, for the shell would run it. */
-  private void refuseMoreLines() {
-    InputStream in = context.input();
+  /**
+   * The rest of what was pasted is read, for the shell would run it. A console cannot say whether
+   * it holds more, so a thread tries for a moment.
+   */
+  private static void refuseMoreLines(Reader console) {
+    StringWriter rest = new StringWriter();
     try {
-      if (in.available() == 0) {
-        return;
-      }
-      while (in.available() > 0) {
-        in.readNBytes(in.available());
-      }
-    } catch (IOException e) {
-      throw unreadable("standard input", e);
+      Thread.startVirtualThread(new FutureTask<>(() -> console.transferTo(rest))).join(PASTE_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-    throw CliException.usage(
-        "SB-CLI-402: the value has several lines, and nothing was set; use --from-file");
+    if (!rest.toString().isBlank()) {
+      throw CliException.usage(
+          "SB-CLI-402: the value has several lines, and nothing was set; use --from-file");
+    }
   }
 
   private String read(Path file) {
