@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
@@ -52,10 +53,20 @@ public final class AttemptFiles {
   /** Writes a file that only this user can read, and run. */
   public Path write(AttemptKey key, byte[] bytes) throws IOException {
     Path file = path(key);
-    Files.deleteIfExists(file);
-    Files.createFile(file, PRIVATE);
-    Files.write(file, bytes);
+    if (!isWritten(file, bytes)) {
+      Files.deleteIfExists(file);
+      Files.createFile(file, PRIVATE);
+      Files.write(file, bytes);
+    }
     return file;
+  }
+
+  /**
+   * An order may come again: after a full disk, which has cut the file, or while its process reads
+   * the file, and would take an empty script for one that has succeeded.
+   */
+  private static boolean isWritten(Path file, byte[] bytes) throws IOException {
+    return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), bytes);
   }
 
   /** Writes several into a directory, for nobody to change: this user can read them, and run. */
@@ -64,9 +75,10 @@ public final class AttemptFiles {
     for (Map.Entry<String, byte[]> each : files.entrySet()) {
       Path file = made.resolve(each.getKey());
       Files.createDirectories(Objects.requireNonNull(file.getParent()), PRIVATE);
-      // It may be a second try, after a full disk.
-      Files.deleteIfExists(file);
-      Files.write(file, each.getValue());
+      if (!isWritten(file, each.getValue())) {
+        Files.deleteIfExists(file);
+        Files.write(file, each.getValue());
+      }
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-x------"));
     }
     return made;
