@@ -119,7 +119,9 @@ public final class SpecCheck {
     duration("spec.timeout", spec.timeoutMs());
     duration("spec.expected", spec.limits().expectedMs());
     duration("spec.deadline", spec.limits().deadlineMs());
-    text("spec.concurrency.key", spec.limits().key(), RunLimits.KEY_BYTES_MAX);
+    if (!spec.limits().key().isEmpty()) {
+      text("spec.concurrency.key", spec.limits().key(), RunLimits.KEY_BYTES_MAX);
+    }
     require(
         RunLimits.isKey(spec.limits().key()),
         "spec.concurrency.key",
