@@ -13,6 +13,7 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><scope>test</scope></dependency>
     <!-- Its scripted Armada. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>test</scope></dependency>
     <!-- Its Docker daemon for tests. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>

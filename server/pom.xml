@@ -11,6 +11,11 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId></dependency>
+    <!-- For the steps of programs on Argo: its splitter, and none of its databases. -->
+    <dependency>
+      <groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

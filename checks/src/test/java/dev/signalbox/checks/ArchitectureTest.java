@@ -48,7 +48,7 @@ final class ArchitectureTest {
           "sql", List.of("core"),
           "worker", List.of("core"),
           "cli", List.of("core", "api", "arrow", "jobfile", "sql"),
-          "server", List.of("core", "api", "armada", "arrow", "jobfile", "worker"));
+          "server", List.of("core", "api", "armada", "arrow", "jobfile", "sql.split", "worker"));
 
   /** What a package must not know, as the first lines of each say. */
   private static final Map<String, List<String>> MUST_NOT_KNOW =

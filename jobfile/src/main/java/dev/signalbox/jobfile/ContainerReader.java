@@ -3,9 +3,11 @@ package dev.signalbox.jobfile;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Container.Pull;
+import dev.signalbox.core.job.Parameters;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Reads what a task runs in: an image, or a map with more.
@@ -14,13 +16,23 @@ import java.util.List;
  */
 record ContainerReader(Problems problems, String directory) {
   private static final List<String> KEYS =
-      List.of("image", "pull", "entrypoint", "user", "network", "mounts", "memory", "cpus");
+      List.of(
+          "image",
+          "pull",
+          "credentials",
+          "entrypoint",
+          "user",
+          "network",
+          "mounts",
+          "memory",
+          "cpus");
 
   private static final String IMAGE_FORM = "the name of an image, such as python:3.13";
   private static final double CPUS_MIN = 0.01;
   private static final double CPUS_MAX = 10_000;
 
-  Container read(Fields task, YamlNode node) {
+  /** Adds to the task's variables the one that names the secret for its registry. */
+  Container read(Fields task, YamlNode node, Map<String, String> env) {
     if (node instanceof YamlNode.Scalar) {
       return task.checked("container", Container::isImage, IMAGE_FORM)
           .map(Container::of)
@@ -31,6 +43,9 @@ record ContainerReader(Problems problems, String directory) {
     if (fields.isMap() && !fields.has("image")) {
       problems.add(node.place(), Problems.MISSING, what + " has no \"image\"; add one");
     }
+    fields
+        .checked("credentials", Bounds::isName, "the name of a secret that holds USER:PASSWORD")
+        .ifPresent(name -> env.put(Container.LOGIN_VARIABLE, Parameters.secret(name)));
     return new Container(
         fields.checked("image", Container::isImage, IMAGE_FORM).orElse(""),
         fields

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Condition;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
@@ -140,6 +141,8 @@ final class TaskReader {
                   .withRunsOn(runsOn(fields).toArray(String[]::new));
           default -> settings(name, action, fields);
         };
+    Engines.problem(task)
+        .ifPresent(why -> problems.add(fields.place(), Problems.VALUE, fields.what() + ": " + why));
     return task.withNeeds(needs.toArray(String[]::new))
         .withWhen(new Trigger(rule(fields, needs), condition(fields)))
         .withFanOut(fanOut);
@@ -193,6 +196,11 @@ final class TaskReader {
     Map<String, String> env = new LinkedHashMap<>();
     common.ifPresent(all -> env.putAll(variables(all)));
     env.putAll(variables(fields));
+    Container container =
+        fields
+            .node("container")
+            .map(node -> new ContainerReader(problems, directory).read(fields, node, env))
+            .orElse(Container.NONE);
     return new TaskSpec(
         name.isEmpty() ? "defaults" : name,
         List.of(),
@@ -206,10 +214,7 @@ final class TaskReader {
         fields.node("limits").map(node -> limits(fields, node)).orElse(ResourceLimits.NONE),
         false,
         runsOn(fields),
-        fields
-            .node("container")
-            .map(node -> new ContainerReader(problems, directory).read(fields, node))
-            .orElse(Container.NONE),
+        container,
         FanOut.NONE,
         "");
   }

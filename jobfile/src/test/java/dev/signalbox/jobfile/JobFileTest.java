@@ -169,7 +169,7 @@ class JobFileTest {
     assertThat(bad("sql: select 1\ncontainer: x"))
         .singleElement()
         .asString()
-        .contains("only a command");
+        .contains("no container");
   }
 
   @Test

@@ -12,6 +12,8 @@ import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
+import dev.signalbox.server.service.RunService;
+import dev.signalbox.server.service.Suspensions;
 import dev.signalbox.worker.engine.fake.FakeEngine;
 import dev.signalbox.worker.engine.fake.FakeProcesses;
 import dev.signalbox.worker.engine.probe.ProbeEngine;
@@ -43,6 +45,8 @@ final class LocalWorker implements AutoCloseable {
 
   private final CompletableFuture<Node> node = new CompletableFuture<>();
   private final CompletableFuture<WorkerContext.Copies> copies = new CompletableFuture<>();
+  private final CompletableFuture<RunService> service = new CompletableFuture<>();
+  private final Suspensions suspensions;
   private final Keepers keepers;
   private final ExecutorService orders =
       Executors.newSingleThreadExecutor(
@@ -87,7 +91,9 @@ final class LocalWorker implements AutoCloseable {
                 listener -> new ProcessEngine(places, keepers, listener))
             .with(List.of(WaitFor.KIND), ProbeEngine::new)
             .with(List.of("sql"), listener -> new SqlEngine(sqlPlaces, child, keepers, listener));
-    Containers.from(config, dataDir).addTo(worker, keepers);
+    suspensions =
+        new Containers(config, dataDir)
+            .addTo(worker, keepers, new WorkflowRuns(node, service, sources));
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());
       worker.with(List.of("fake"), listener -> new FakeEngine(place, listener));
@@ -121,7 +127,12 @@ final class LocalWorker implements AutoCloseable {
     return worker;
   }
 
-  void reportTo(Node to, WorkerContext.Copies outputs) {
+  Suspensions suspensions() {
+    return suspensions;
+  }
+
+  void reportTo(Node to, WorkerContext.Copies outputs, RunService runs) {
+    service.complete(runs);
     copies.complete(outputs);
     node.complete(to);
   }

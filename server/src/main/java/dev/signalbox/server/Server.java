@@ -1,6 +1,7 @@
 package dev.signalbox.server;
 
 import dev.signalbox.armada.Peers;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
@@ -142,19 +143,18 @@ final class Server implements AutoCloseable {
     Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
     node.reach(cluster);
     ClusterOutput outputs = outputs(cluster, node, channels, output);
-    worker.reportTo(node, copies(cluster, outputs));
     StateCheck states = stateCheck(log, channels, state);
     MembersCalls members = new MembersCalls(cluster, outputs, states, dataDir.key(), blocking);
     NamespaceSecrets secrets = new NamespaceSecrets(dataDir.key());
     WorkerCalls.Parts parts = new WorkerCalls.Parts(node, cluster, outputs, secrets::open);
     WorkerCalls workers = new WorkerCalls(parts, dataDir.key(), blocking);
     Receivers receivers = new Receivers(config.alerts(), System::getenv);
-    SubmissionRules rules = new SubmissionRules(gate.limits(), sources, secrets, receivers);
+    var rules =
+        new SubmissionRules(gate.limits(), sources, secrets, receivers, worker.suspensions());
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
-    listeners.lead(
-        new RunService(node, outputs, new TokenCodec(dataDir.key()), rules, blocking),
-        () -> forMembers(members, workers, armada),
-        armada);
+    var service = new RunService(node, outputs, new TokenCodec(dataDir.key()), rules, blocking);
+    worker.reportTo(node, copies(cluster, outputs), service);
+    listeners.lead(service, () -> forMembers(members, workers, armada), armada);
     closing.add("listeners", listeners);
     closing.add("sessions of workers", workers);
     log.start();
@@ -401,12 +401,14 @@ final class Server implements AutoCloseable {
             config.limits().jobs(),
             Runtime.getRuntime().maxMemory() / LIVE_PART_OF_HEAP),
         config.cluster().lease(),
-        config.queues());
+        config.queues(),
+        config.engines().defaults());
   }
 
   private Command.RegisterWorker ownWorker() {
     List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
     labels.addAll(Containers.labels(config.worker()));
+    config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
     return new Command.RegisterWorker(new WorkerId(member), config.worker().slots(), labels);
   }
 

@@ -60,7 +60,7 @@ final class SessionWorker implements AutoCloseable {
                 List.of("command", "script"),
                 listener -> new ProcessEngine(places, keepers, listener))
             .with(List.of(WaitFor.KIND), ProbeEngine::new);
-    Containers.from(config, dataDir).addTo(worker, keepers);
+    new Containers(config, dataDir).addTo(worker, keepers);
     keepers.begin();
   }
 

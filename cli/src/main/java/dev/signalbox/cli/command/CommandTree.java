@@ -44,6 +44,8 @@ final class CommandTree {
     commands.put("results", ResultsCommand::new);
     commands.put("retry", RetryCommand::new);
     commands.put("cancel", CancelCommand::new);
+    commands.put("suspend", SuspendCommand::new);
+    commands.put("resume", ResumeCommand::new);
     commands.put("mark", MarkCommand::new);
     commands.put("skip", SkipCommand::new);
     commands.put("list", ListCommand::new);

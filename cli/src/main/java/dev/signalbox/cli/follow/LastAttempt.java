@@ -85,6 +85,12 @@ final class LastAttempt implements Results {
     results.flush();
   }
 
+  /** What is held stays: another attempt may follow. */
+  @Override
+  public void failed() {
+    results.failed();
+  }
+
   private boolean hold(Response response) {
     int most = attemptsMax.getOrDefault(response.getTask(), 1);
     if (response.getAttempt() >= most) {

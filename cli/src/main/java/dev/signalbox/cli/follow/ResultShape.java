@@ -62,9 +62,9 @@ public record ResultShape(
   Results results(Screen screen, boolean prefixed) {
     StatementEnds ends = new StatementEnds(screen, prefixed);
     if (!format.isForPrograms()) {
-      return new ResultTables(screen, prefixed, limit, ends);
+      return new AdoptedResults(new ResultTables(screen, prefixed, limit, ends));
     }
     Results rows = new ResultRows(screen, this, ends);
-    return attemptsMax.isEmpty() ? rows : new LastAttempt(rows, attemptsMax);
+    return new AdoptedResults(attemptsMax.isEmpty() ? rows : new LastAttempt(rows, attemptsMax));
   }
 }

@@ -58,13 +58,16 @@ public final class ResultView implements FollowView {
             results.end(response);
           } else {
             // The program itself says on stderr what went wrong, and where.
-            results.flush();
+            results.failed();
           }
         }
         case NOTICE -> notice(Cells.printable(response.getNotice().getText()));
-        case STATUS, KIND_NOT_SET -> {
-          // How it ended is said by its last status.
+        case STATUS -> {
+          if (response.getAttempt() > 0) {
+            results.attempt(response);
+          }
         }
+        case KIND_NOT_SET -> {}
       }
     }
     results.page();

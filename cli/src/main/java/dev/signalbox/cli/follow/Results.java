@@ -21,6 +21,11 @@ interface Results {
   /** An attempt has another state. */
   default void attempt(Response response) {}
 
+  /** A statement has failed, and its result gets no end. */
+  default void failed() {
+    flush();
+  }
+
   /** A page has been shown. */
   default void page() {}
 

@@ -17,6 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.cli.Sessions;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.WorkerId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,6 +177,17 @@ class RunCommandTest extends ServerFixture {
         .page(RUNNING, state("q", 1, "ASSIGNED", 1), head("q", "n"), row("q", 1))
         .page(CANCELLED, state("q", 1, "CANCELLED", 2));
     assertThat(sessions.run("run", "job.yaml", "-o", "csv").out()).isEqualTo("n\n1\n");
+  }
+
+  @Test
+  void rowsThatComeAgainFromAnAdoptedPodAreLeftOut() throws IOException {
+    Files.writeString(directory.resolve("q.sql"), "select 1");
+    Response.Builder lost = state("q", 1, "LOST", 2).toBuilder();
+    lost.getStatusBuilder().setMessage(Adoption.handedOver(new WorkerId("n1")).message());
+    server
+        .page(RUNNING, head("q", "n"), row("q", 1), lost.build(), again(head("q", "n")))
+        .page(SUCCEEDED, again(row("q", 1)), again(row("q", 2)), again(statementEnd("q", 2)));
+    assertThat(sessions.run("run", "q.sql", "-o", "csv").out()).isEqualTo("n\n1\n2\n");
   }
 
   /** The same of the second attempt. */

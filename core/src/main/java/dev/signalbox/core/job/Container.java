@@ -32,6 +32,9 @@ public record Container(
 
   public static final int MOUNTS_MAX = 100;
 
+  /** Of a task's variables the one that is for its registry, and that its program does not get. */
+  public static final String LOGIN_VARIABLE = "SIGNALBOX_REGISTRY_LOGIN";
+
   /** What {@link #isMount} takes, in a sentence. */
   public static final String MOUNT_FORM =
       "SOURCE:TARGET or SOURCE:TARGET:ro, with a directory or a volume's name, and an absolute path"

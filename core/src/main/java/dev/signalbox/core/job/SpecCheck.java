@@ -134,6 +134,7 @@ public final class SpecCheck {
     }
     spec.tasks().forEach(task -> task(task, names));
     at = "";
+    Engines.problem(spec).ifPresent(problem -> add(problem.path(), problem.message()));
     if (problems.isEmpty() && names.size() > 1) {
       Cycle.find(spec.tasks())
           .ifPresent(cycle -> add("tasks", "they need each other: " + String.join(" → ", cycle)));
@@ -228,11 +229,7 @@ public final class SpecCheck {
     if (container.isNone()) {
       return;
     }
-    require(
-        task.action() instanceof Action.Command || task.action() instanceof Action.Script,
-        ".container",
-        "only a command or a script runs in a container");
-    require(!task.input(), ".container", "a task in a container cannot have an input");
+
     require(
         Container.isImage(container.image()),
         ".container.image",

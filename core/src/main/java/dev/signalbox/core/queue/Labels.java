@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.WorkerId;
 import java.util.List;
@@ -15,12 +16,6 @@ import java.util.TreeSet;
 public final class Labels {
   /** Of workers that are part of a server. */
   public static final String SERVER = "server";
-
-  /** Of workers that have a Docker daemon, for tasks in containers. */
-  public static final String DOCKER = "docker";
-
-  /** Of workers that reach a Kubernetes; who asks for it has its containers run there. */
-  public static final String KUBERNETES = "kubernetes";
 
   /** The name of the label that each worker has with its id. */
   public static final String WORKER = "worker";
@@ -49,19 +44,19 @@ public final class Labels {
     }
     TreeSet<String> all = new TreeSet<>(task.runsOn());
     if (!implied.isEmpty()) {
-      all.add(implied);
+      all.addAll(List.of(implied.split(",", -1)));
     }
     return String.join(",", all);
   }
 
-  /** Whether the task runs on Kubernetes. */
-  public static boolean isPod(TaskSpec task) {
-    return !task.container().isNone() && task.runsOn().contains(KUBERNETES);
-  }
-
   private static String implied(TaskSpec task) {
-    if (!task.container().isNone()) {
-      return isPod(task) ? "" : DOCKER;
+    // Only servers know data sources.
+    boolean isSql = task.action() instanceof Action.Sql;
+    if (Engines.isInPod(task)) {
+      return isSql ? SERVER : "";
+    }
+    if (Engines.isInContainer(task)) {
+      return isSql ? Engines.DOCKER + "," + SERVER : Engines.DOCKER;
     }
     return switch (task.action()) {
       case Action.Sql sql ->

@@ -1,5 +1,6 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -33,6 +34,7 @@ public final class Lines {
   /** By what their runs have in common; most runs are in none. */
   private final TreeMap<String, RunGroup> groups = new TreeMap<>();
 
+  private DefaultEngines engines = DefaultEngines.NONE;
   private final Namespaces namespaces = new Namespaces();
 
   public Lines() {
@@ -52,6 +54,14 @@ public final class Lines {
   boolean hasRoom(String name) {
     QueueLine queue = queues.get(name);
     return queue != null && queue.free() > 0;
+  }
+
+  public DefaultEngines engines() {
+    return engines;
+  }
+
+  public void configure(DefaultEngines defaults) {
+    engines = defaults;
   }
 
   public Namespaces namespaces() {

@@ -20,7 +20,11 @@ public record Adoption(int number, long startedMs) {
   }
 
   public static boolean isHandedOver(Attempt attempt) {
-    return attempt.state() == AttemptState.LOST && attempt.message().startsWith(CODE);
+    return isHandedOver(attempt.state(), attempt.message());
+  }
+
+  public static boolean isHandedOver(AttemptState state, String message) {
+    return state == AttemptState.LOST && message.startsWith(CODE);
   }
 
   /** What the last attempt of the task adopts, if anything. */

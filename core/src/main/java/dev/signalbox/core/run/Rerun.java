@@ -1,11 +1,13 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.sql.ContainerOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,7 +123,26 @@ public final class Rerun {
       return Optional.empty();
     }
     addFollowers(run.spec());
-    return Optional.of(left(run.spec()));
+    JobSpec left = left(run.spec());
+    return Optional.of(left.withTasks(left.tasks().stream().map(this::fromFailedStep).toList()));
+  }
+
+  /** The steps of a program that have succeeded are done, as tasks are. */
+  private TaskSpec fromFailedStep(TaskSpec task) {
+    if (!Engines.isInWorkflow(task) || !(task.action() instanceof Action.Sql)) {
+      return task;
+    }
+    Map<String, String> env = new TreeMap<>(task.env());
+    if (task.needs().isEmpty()) {
+      run.task(run.spec().indexOf(task.name()))
+          .last()
+          .map(attempt -> attempt.values().get(ContainerOrder.RESUME_VALUE))
+          .ifPresent(statement -> env.put(ContainerOrder.FROM_VARIABLE, statement));
+    } else {
+      // What it needs runs again, and may give other data.
+      env.remove(ContainerOrder.FROM_VARIABLE);
+    }
+    return task.withEnv(env);
   }
 
   private void addFollowers(JobSpec job) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.Run;
@@ -48,6 +49,10 @@ final class ClientCommands {
     }
     if (!Assets.areWhole(submission.spec())) {
       return Step.rejected(Reason.JOB_CHANGED, submission.spec().name());
+    }
+    var unfit = Engines.problem(state.lines().engines().applyTo(submission.spec(), 0));
+    if (unfit.isPresent()) {
+      return Step.rejected(Reason.WRONG_ENGINE, unfit.get().toString());
     }
     LeaderCommands.forgetOldRequests(step);
     JobLimits.makeRoom(step, submission);

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobChange;
 import dev.signalbox.core.queue.Labels;
@@ -194,6 +195,9 @@ public sealed interface Command {
    * removes it once it is empty.
    */
   record ConfigureQueue(String name, int concurrency) implements Command {}
+
+  /** The configuration says where tasks run that do not say it themselves. */
+  record ConfigureEngines(DefaultEngines engines) implements Command {}
 
   /** Somebody says how many turns a namespace has for each one of a namespace that weighs 1. */
   record WeighNamespace(String name, int weight) implements Command {

@@ -69,6 +69,8 @@ public sealed interface Decision {
     NO_VARIABLE,
     /** As many runs of the job go on or wait as may, and it wants no other to wait. */
     JOB_FULL,
-    TOO_MANY_NAMESPACES
+    TOO_MANY_NAMESPACES,
+    /** It cannot run on the default engine of its queue; the detail says why. */
+    WRONG_ENGINE
   }
 }

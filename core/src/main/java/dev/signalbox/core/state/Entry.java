@@ -5,6 +5,7 @@ import dev.signalbox.core.alert.AlertCodec;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunCodec;
@@ -57,6 +58,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int WEIGH_NAMESPACE = 26;
   private static final int WAITING = 30;
   private static final int LOSE_AND_HAND_OVER = 31;
+  private static final int ENGINES = 32;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -142,10 +144,7 @@ public record Entry(long timeMs, List<Command> commands) {
               .varint(c.task())
               .varint(c.attempt())
               .string(c.worker().value());
-      case Command.FillSlots c -> {
-        out.u8(FILL).varint(c.workers().size());
-        c.workers().forEach(worker -> out.string(worker.value()));
-      }
+      case Command.FillSlots c -> writeFill(c, out);
       case Command.ReportWaiting c -> writeKey(c.key(), out.u8(WAITING)).string(c.why());
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
       case Command.ReportEnded c -> {
@@ -171,9 +170,15 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.AlertTried c ->
           out.u8(ALERT_TRIED).string(c.channel()).varint(c.number()).string(c.error());
       case Command.ConfigureQueue c -> out.u8(QUEUE).string(c.name()).varint(c.concurrency());
+      case Command.ConfigureEngines c -> c.engines().write(out.u8(ENGINES));
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeFill(Command.FillSlots c, ByteWriter out) {
+    out.u8(FILL).varint(c.workers().size());
+    c.workers().forEach(worker -> out.string(worker.value()));
   }
 
   private static void writeWorker(Command.RegisterWorker c, ByteWriter out) {
@@ -205,12 +210,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case MARK_TASK ->
           new Command.MarkTask(
               new RunId(in.varint()), in.string(), in.oneOf(TaskState.values()), in.string());
-      case ASSIGN ->
-          new Command.AssignAttempt(
-              new RunId(in.varint()),
-              in.count(Integer.MAX_VALUE),
-              in.count(Integer.MAX_VALUE),
-              new WorkerId(in.string()));
+      case ASSIGN -> readAssignment(in);
       case FILL -> readFill(in);
       case WAITING -> new Command.ReportWaiting(readKey(in), in.string());
       case STARTED -> new Command.ReportStarted(readKey(in), in.varint());
@@ -236,10 +236,19 @@ public record Entry(long timeMs, List<Command> commands) {
       case CONFIGURE_ALERTS -> new Command.ConfigureAlerts(AlertCodec.readChannels(in));
       case ALERT_TRIED -> new Command.AlertTried(in.string(), in.varint(), in.string());
       case QUEUE -> new Command.ConfigureQueue(in.string(), in.count(Integer.MAX_VALUE));
+      case ENGINES -> new Command.ConfigureEngines(DefaultEngines.read(in));
       case WEIGH_NAMESPACE -> new Command.WeighNamespace(in.string(), in.count(Integer.MAX_VALUE));
       case SET_QUEUE -> new Command.SetQueue(in.string(), in.count(Integer.MAX_VALUE));
       default -> throw new MalformedException("a command of kind " + kind);
     };
+  }
+
+  private static Command readAssignment(ByteReader in) {
+    return new Command.AssignAttempt(
+        new RunId(in.varint()),
+        in.count(Integer.MAX_VALUE),
+        in.count(Integer.MAX_VALUE),
+        new WorkerId(in.string()));
   }
 
   private static Command readTicks(ByteReader in, Function<ByteReader, List<Tick>> ticks) {

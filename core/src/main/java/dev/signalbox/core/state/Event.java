@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.WorkerId;
@@ -23,6 +24,8 @@ public sealed interface Event {
 
   /** Concurrency 0: the queue goes with its last run. */
   record QueueConfigured(String name, int concurrency, boolean own) implements Event {}
+
+  record EnginesConfigured(DefaultEngines engines) implements Event {}
 
   /** From now on it has so many turns for each one of a namespace that weighs 1. */
   record NamespaceWeighed(String name, int weight) implements Event {}

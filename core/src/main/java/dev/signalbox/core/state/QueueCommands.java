@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.queue.Namespaces;
 import dev.signalbox.core.queue.QueueLine;
@@ -20,6 +21,13 @@ final class QueueCommands {
     Optional<QueueLine> now = step.state.queue(name);
     if (now.filter(queue -> queue.own() || queue.concurrency() == concurrency).isEmpty()) {
       step.emit(new Event.QueueConfigured(name, concurrency, false));
+    }
+    return step.accepted();
+  }
+
+  static Decision configure(Step step, DefaultEngines engines) {
+    if (!step.state.lines().engines().equals(engines)) {
+      step.emit(new Event.EnginesConfigured(engines));
     }
     return step.accepted();
   }

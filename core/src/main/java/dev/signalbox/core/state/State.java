@@ -261,6 +261,7 @@ public final class State {
       case Event.WorkerLost(WorkerId worker) -> lines.remove(worker);
       case Event.ClockSet(long ahead) -> setClock(ahead);
       case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());
+      case Event.EnginesConfigured e -> lines.configure(e.engines());
       case Event.NamespaceWeighed e -> lines.namespaces().weigh(e.name(), e.weight());
       case Event.JobsChanged(List<KeptJob> changed, List<String> gone) -> {
         change(jobs.with(changed, gone));

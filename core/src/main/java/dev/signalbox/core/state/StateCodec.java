@@ -10,6 +10,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.job.KeptJobs;
@@ -335,7 +336,8 @@ public final class StateCodec {
     state.workers().forEach(worker -> out.string(worker.id().value()).varint(worker.slots()));
     List<WorkerSlots> labelled = state.workers().stream().filter(StateCodec::isLabelled).toList();
     List<String> own = state.queues().stream().filter(QueueLine::own).map(QueueLine::name).toList();
-    boolean limits = !own.isEmpty() || !state.lines().namespaces().isPlain();
+    boolean engines = !state.lines().engines().equals(DefaultEngines.NONE);
+    boolean limits = engines || !own.isEmpty() || !state.lines().namespaces().isPlain();
     if (state.aheadMs() != 0 || !labelled.isEmpty() || limits) {
       out.zigzag(state.aheadMs());
     }
@@ -347,6 +349,9 @@ public final class StateCodec {
     }
     if (limits) {
       state.lines().namespaces().write(out.strings(own, own.size()));
+    }
+    if (engines) {
+      state.lines().engines().write(out);
     }
     return out.toByteArray();
   }
@@ -379,6 +384,9 @@ public final class StateCodec {
     Set<String> own = new TreeSet<>(limits ? in.strings() : List.of());
     if (limits) {
       state.lines().namespaces().read(in);
+    }
+    if (in.remaining() > 0) {
+      state.lines().configure(DefaultEngines.read(in));
     }
     return queues.stream()
         .map(q -> new Event.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))

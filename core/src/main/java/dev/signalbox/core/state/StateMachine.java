@@ -27,6 +27,7 @@ final class StateMachine {
       case Command.ShareValue c -> ValueCommands.share(step, c);
       case Command.ConfigureAlerts c -> AlertCommands.configure(step, c.channels());
       case Command.AlertTried c -> AlertCommands.tried(step, c);
+      case Command.ConfigureEngines c -> QueueCommands.configure(step, c.engines());
       case Command.ConfigureQueue c -> QueueCommands.configure(step, c.name(), c.concurrency());
       case Command.WeighNamespace c -> QueueCommands.weigh(step, c.name(), c.weight());
       case Command.SetQueue c -> QueueCommands.set(step, c.name(), c.concurrency());

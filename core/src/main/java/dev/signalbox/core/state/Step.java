@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
@@ -62,7 +63,12 @@ final class Step {
   private RunId submit(Submission submission, Variables variables, Consumer<RunId> begun) {
     RunId id = new RunId(state.nextRun());
     Submission whole = submission.withVariables(variables);
-    emit(new RunEvent.RunSubmitted(Run.submitted(id, whole, state.index(), state.clockMs())));
+    Run run = Run.submitted(id, whole, state.index(), state.clockMs());
+    DefaultEngines engines = state.lines().engines();
+    if (engines.concern(run.spec().queue())) {
+      run = run.with(engines.applyTo(run.spec(), 0));
+    }
+    emit(new RunEvent.RunSubmitted(run));
     begun.accept(id);
     if (variables.problem().isEmpty()) {
       rulesOf(id).begin();
@@ -83,7 +89,13 @@ final class Step {
         state.clockMs(),
         state.jobs(),
         state.values()::variable,
-        this::emit);
+        event -> emit(event instanceof RunEvent.TasksMade made ? withEngines(made) : event));
+  }
+
+  /** The new tasks only: the others stay where they are, also if the default has changed. */
+  private RunEvent withEngines(RunEvent.TasksMade made) {
+    int before = state.run(made.run()).orElseThrow().tasks().size();
+    return new RunEvent.TasksMade(made.run(), state.lines().engines().applyTo(made.spec(), before));
   }
 
   Decision accepted() {

@@ -1,7 +1,7 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.AttemptKey;
@@ -52,7 +52,7 @@ final class WorkerCommands {
   }
 
   private static boolean mayHandOver(Run run, int task) {
-    return Labels.isPod(run.taskSpec(task))
+    return Engines.isInPod(run.taskSpec(task))
         && !run.liveAttempt(task).stop().requested()
         && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
   }

@@ -175,7 +175,9 @@ final class SpecCheckTest {
             text -> assertThat(text).startsWith("tasks.t.container.memory: -1 is negative"));
     Action sql = new Action.Sql("SELECT 1", "default");
     assertThat(problems(JobSpec.of("j", task.withAction(sql))))
-        .containsExactly("tasks.t.container: only a command or a script runs in a container");
+        .singleElement()
+        .asString()
+        .startsWith("tasks.t: the default database is a file of the server");
   }
 
   @Test

@@ -131,6 +131,7 @@ class DiskFormatTest {
   private static void limits(Map<String, Command> all) {
     all.put("ConfigureQueue", new Command.ConfigureQueue("etl", 200));
     all.put("SubmitRun with a limit", new Command.SubmitRun(Submission.of(keyed())));
+    all.put("ConfigureEngines", PodsTest.ON_ARGO);
     all.put("WeighNamespace", new Command.WeighNamespace("team", 3));
     all.put("SetQueue", new Command.SetQueue("etl", 200));
   }

@@ -4,27 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.DefaultEngines;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Pods say what they wait for, and outlive their workers. */
 class PodsTest {
   private static final TaskSpec DOCKER =
       TaskSpec.of("a", new Action.Script("true")).withContainer(Container.of("busybox"));
-  private static final TaskSpec POD = DOCKER.withRunsOn(Labels.KUBERNETES);
+  static final Command ON_ARGO =
+      new Command.ConfigureEngines(
+          new DefaultEngines(Engines.ARGO, Map.of("pods", Engines.KUBERNETES)));
+  private static final TaskSpec POD = DOCKER.withRunsOn(Engines.KUBERNETES);
   private static final Command LOSS = new Command.LoseWorker(Story.WORKER, 0, true);
 
   private final Story story = Story.withSlots(1);
 
   private void place() {
     story.accept(
-        new Command.RegisterWorker(Story.WORKER, 2, List.of(Labels.DOCKER, Labels.KUBERNETES)));
+        new Command.RegisterWorker(Story.WORKER, 2, List.of(Engines.DOCKER, Engines.KUBERNETES)));
     story.accept(new Command.FillSlots(List.of(Story.WORKER)));
   }
 
@@ -81,5 +92,36 @@ class PodsTest {
     RunId run = placed(POD);
     story.accept(new Command.LoseWorker(Story.WORKER, 0));
     assertThat(story.tasks(run)).isEqualTo("a=FAILED");
+  }
+
+  @Test
+  void tasksThatSayNothingRunOnTheDefaultEngineOfTheirQueue() {
+    TaskSpec script = TaskSpec.of("b", new Action.Script("true"));
+    JobSpec job = JobSpec.of("job", DOCKER, script, script.withName("c").withRunsOn("gpu"));
+    story.accept(new Command.ConfigureQueue("pods", 1));
+    story.accept(ON_ARGO);
+    Submission submission = Submission.of(job).withRequestId("once");
+    RunId run = story.submit(submission);
+    assertThat(asked(run)).containsExactly("argo", "argo", "gpu");
+    assertThat(story.apply(new Command.SubmitRun(submission)))
+        .isEqualTo(new Decision.Existing(run));
+    assertThat(asked(story.submit(Submission.of(job.as("job", "pods", 0)))))
+        .containsExactly("kubernetes", "", "gpu");
+    story.keep(Story.definition("inner", script));
+    assertThat(asked(story.submit(TaskSpec.of("outer", new Action.SubJob("inner", Map.of())))))
+        .containsExactly("", "argo");
+  }
+
+  private List<String> asked(RunId run) {
+    return story.run(run).spec().tasks().stream().map(Labels::asked).toList();
+  }
+
+  @Test
+  void theDefaultEnginesAreInASnapshot() throws IOException {
+    story.accept(ON_ARGO);
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    StateCodec.copy(story.state).write(bytes);
+    State restored = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
+    assertThat(new Command.ConfigureEngines(restored.lines().engines())).isEqualTo(ON_ARGO);
   }
 }

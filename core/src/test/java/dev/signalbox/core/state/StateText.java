@@ -41,6 +41,7 @@ final class StateText {
       case Event.WorkerLost e -> "WorkerLost(" + e.worker() + ")";
       case Event.ClockSet e -> "ClockSet(" + e.aheadMs() + ")";
       case Event.QueueConfigured e -> "QueueConfigured(" + e.name() + "=" + e.concurrency() + ")";
+      case Event.EnginesConfigured e -> "EnginesConfigured(" + e.engines().cluster() + ")";
       case Event.NamespaceWeighed e -> "NamespaceWeighed(" + e.name() + "=" + e.weight() + ")";
       case Event.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
       case Event.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";

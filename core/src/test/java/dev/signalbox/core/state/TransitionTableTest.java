@@ -360,6 +360,7 @@ class TransitionTableTest {
   private static void queues(Map<String, Function<Story, Command>> all) {
     all.put("ConfigureQueue", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 7));
     all.put("ConfigureQueue, away", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
+    all.put("ConfigureEngines", s -> PodsTest.ON_ARGO);
     all.put("WeighNamespace", s -> new Command.WeighNamespace("team", 3));
     all.put("SetQueue", s -> new Command.SetQueue(JobSpec.QUEUE_DEFAULT, 7));
     all.put("SetQueue, away", s -> new Command.SetQueue(JobSpec.QUEUE_DEFAULT, 0));

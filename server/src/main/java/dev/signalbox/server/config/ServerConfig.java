@@ -1,6 +1,7 @@
 package dev.signalbox.server.config;
 
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.queue.Labels;
@@ -45,6 +46,7 @@ public record ServerConfig(
     ByteCount outputMax,
     SortedMap<String, Integer> queues,
     WorkerConfig worker,
+    EnginesConfig engines,
     ByteCount diskFreeMin,
     SqlConfig sql,
     SortedMap<String, DataSourceConfig> dataSources,
@@ -139,6 +141,7 @@ public record ServerConfig(
   static ServerConfig from(Settings settings) {
     boolean trusted = settings.one("trust-network", "false", ServerConfig::yesOrNo);
     Function<String, Address> listen = trusted ? Address::parse : ServerConfig::loopback;
+    WorkerConfig worker = worker(settings, trusted);
     return new ServerConfig(
         settings.one("data-dir", "~/.signalbox", ServerConfig::path),
         new Listen(
@@ -149,7 +152,8 @@ public record ServerConfig(
         settings.one("retention", "15d", duration(Duration.ofSeconds(1), Duration.ofDays(36_500))),
         settings.one("output.max", "64MiB", size("64KiB", "1TiB")),
         queues(settings),
-        worker(settings, trusted),
+        worker,
+        EnginesConfig.from(settings, worker.kubernetes().isPresent()),
         settings.one("disk.free-min", "64MiB", size("16MiB", "1TiB")),
         new SqlConfig(
             settings.one("sql.memory", "512MiB", size("64MiB", "1TiB")),
@@ -296,12 +300,11 @@ public record ServerConfig(
   private static String label(String text) {
     if (!Bounds.isLabel(text)
         || text.equals(Labels.SERVER)
-        || text.equals(Labels.DOCKER)
-        || text.equals(Labels.KUBERNETES)
+        || Engines.ALL.contains(text)
         || text.startsWith(Labels.WORKER + "=")) {
       throw new IllegalArgumentException(
           "is not a label: write a name, as gpu, or two, as disk=ssd; \"server\", \"docker\","
-              + " \"kubernetes\" and \"worker=…\" are given by themselves");
+              + " \"kubernetes\", \"argo\" and \"worker=…\" are given by themselves");
     }
     return text;
   }

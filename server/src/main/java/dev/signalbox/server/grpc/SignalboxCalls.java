@@ -77,6 +77,18 @@ final class SignalboxCalls extends SignalboxGrpc.SignalboxImplBase {
   }
 
   @Override
+  public void suspend(GetRequest request, StreamObserver<Run> observer) {
+    Caller caller = GateInterceptor.caller();
+    answering.onBlocking(observer, () -> service.control().suspend(caller, request, true));
+  }
+
+  @Override
+  public void resume(GetRequest request, StreamObserver<Run> observer) {
+    Caller caller = GateInterceptor.caller();
+    answering.onBlocking(observer, () -> service.control().suspend(caller, request, false));
+  }
+
+  @Override
   public void mark(MarkRequest request, StreamObserver<Run> observer) {
     Caller caller = GateInterceptor.caller();
     answering.laterOnBlocking(observer, () -> service.control().mark(caller, request));

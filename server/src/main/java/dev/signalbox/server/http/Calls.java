@@ -131,6 +131,10 @@ final class Calls {
             .by(this::cancel),
         post("/v1/runs/{run}:mark", "mark", "Decide for a task", MARK, Run.getDescriptor())
             .by(this::mark),
+        post("/v1/runs/{run}:suspend", "suspend", "Hold its workflow", null, Run.getDescriptor())
+            .by(visit -> suspend(visit, true)),
+        post("/v1/runs/{run}:resume", "resume", "Let it go on", null, Run.getDescriptor())
+            .by(visit -> suspend(visit, false)),
         post("/v1/runs/{run}:input", "input", "Send its task something to read", INPUT, TAKEN)
             .by(this::input),
         new Draft("POST", "/v1/fetch", "fetch", "What is new since a token", FETCH, NONE, PAGES)
@@ -217,6 +221,11 @@ final class Calls {
     MarkRequest.Builder request = bodies.read(visit.request(), MarkRequest.newBuilder());
     request.setRun(idOf(visit, request.getRun()));
     send(visit, await(service.control().mark(visit.caller(), request.build())));
+  }
+
+  private void suspend(Visit visit, boolean suspended) throws Exception {
+    GetRequest request = GetRequest.newBuilder().setRun(idOf(visit)).build();
+    send(visit, service.control().suspend(visit.caller(), request, suspended));
   }
 
   private void input(Visit visit) throws Exception {

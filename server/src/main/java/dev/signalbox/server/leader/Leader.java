@@ -146,6 +146,7 @@ public final class Leader {
       case Command.LoseWorker worker -> workerLeases.renew(worker.worker(), true, clock.nanos());
       case Command.RegisterWorker registered -> configured = false;
       case Command.ConfigureQueue configure -> configured = false;
+      case Command.ConfigureEngines configure -> configured = false;
       case Command.SetQueue set -> {}
       case Command.WeighNamespace weigh -> {}
       case Command.SubmitRun submit -> {}
@@ -255,6 +256,9 @@ public final class Leader {
     state.queues().stream()
         .filter(queue -> !settings.queues().containsKey(queue.name()))
         .forEach(queue -> propose(new Command.ConfigureQueue(queue.name(), 0)));
+    if (!state.lines().engines().equals(settings.engines())) {
+      propose(new Command.ConfigureEngines(settings.engines()));
+    }
     propose(settings.worker());
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.server.leader;
 
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import java.time.Duration;
@@ -13,9 +14,14 @@ import java.util.TreeMap;
  * @param limits beyond which more is refused
  * @param lease how long a worker goes on without the leader
  * @param queues their concurrency by name; the default queue among them
+ * @param engines where tasks run that do not say it
  */
 public record NodeSettings(
-    Command.RegisterWorker worker, Limits limits, Duration lease, Map<String, Integer> queues) {
+    Command.RegisterWorker worker,
+    Limits limits,
+    Duration lease,
+    Map<String, Integer> queues,
+    DefaultEngines engines) {
   /**
    * What a state may grow to.
    *
@@ -32,7 +38,7 @@ public record NodeSettings(
   /** With a worker that has no labels of its own. */
   public NodeSettings(
       WorkerId worker, int slots, Limits limits, Duration lease, Map<String, Integer> queues) {
-    this(new Command.RegisterWorker(worker, slots), limits, lease, queues);
+    this(new Command.RegisterWorker(worker, slots), limits, lease, queues, DefaultEngines.NONE);
   }
 
   /** The name of this node's own worker. */

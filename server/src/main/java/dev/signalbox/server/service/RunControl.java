@@ -1,6 +1,7 @@
 package dev.signalbox.server.service;
 
 import dev.signalbox.api.v1.CancelRequest;
+import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.MarkRequest;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.SpecCheck;
@@ -11,8 +12,10 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.replica.ReplicatedState;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,6 +28,7 @@ public final class RunControl {
   private final Function<String, RunReference> references;
   private final Function<RunReference, Optional<Run>> runs;
   private final Executor blocking;
+  private final Suspensions suspensions;
 
   /**
    * @param references reads how a run is named; it may read a disk if that is by a job
@@ -34,7 +38,9 @@ public final class RunControl {
       ReplicatedState replica,
       Function<String, RunReference> references,
       Function<RunReference, Optional<Run>> runs,
-      Executor blocking) {
+      Executor blocking,
+      Suspensions suspensions) {
+    this.suspensions = suspensions;
     this.replica = replica;
     this.references = references;
     this.runs = runs;
@@ -93,6 +99,34 @@ public final class RunControl {
     return replica
         .changeJobs(mark)
         .thenApplyAsync(decision -> marked(reference, decision), blocking);
+  }
+
+  /** Lets no further step of a run on Argo begin, or lets them again. Waits for Kubernetes. */
+  public dev.signalbox.api.v1.Run suspend(Caller caller, GetRequest request, boolean suspended) {
+    RunReference reference = references.apply(request.getRun());
+    Run run =
+        runs.apply(reference).orElseThrow(() -> Refusals.noSuchRun(reference.run().toString()));
+    if (run.state().terminal()) {
+      throw new ServiceException(
+          ServiceException.Kind.CONFLICT, "SB-ARGO-409", run.id() + " has ended");
+    }
+    try {
+      if (suspensions.setter().set(run.id(), suspended)) {
+        return RunMessages.full(run);
+      }
+    } catch (IOException e) {
+      throw new ServiceException(
+          ServiceException.Kind.CONFLICT,
+          "SB-CONTAINER-503",
+          "Kubernetes does not answer, or refuses: " + e.getMessage());
+    }
+    throw new ServiceException(
+        ServiceException.Kind.CONFLICT,
+        "SB-ARGO-409",
+        "this server knows no workflow of "
+            + run.id()
+            + ": only a run that has begun on Argo can be suspended. `job pause` holds back the"
+            + " next runs of a job");
   }
 
   /** Who decided something, and why, as a run keeps it. */

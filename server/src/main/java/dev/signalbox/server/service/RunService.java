@@ -22,9 +22,7 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Decision;
-import dev.signalbox.core.state.Reason;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
@@ -45,7 +43,6 @@ import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.replica.ServerFacts;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +94,8 @@ public final class RunService {
     this.jobs = new JobService(replica, rules);
     this.backfills = new BackfillService(replica, jobs);
     this.values = ValueServices.of(replica, rules.secrets());
-    this.control = new RunControl(replica, this::reference, this::find, blocking);
+    this.control =
+        new RunControl(replica, this::reference, this::find, blocking, rules.suspensions());
     this.events = new EventService(jobs, this::runMany, limits.batchMax());
     this.alerts = new AlertService(replica, rules.alerts());
     this.queues = new LimitService(replica);
@@ -290,32 +288,7 @@ public final class RunService {
 
   /** What a run waits for. May read a disk or wait. */
   public WhyResponse why(Caller caller, GetRequest request) {
-    Delay delay =
-        RunReference.isJob(request.getRun()) ? replica.delay(request.getRun()) : Delay.NONE;
-    if (!delay.waitsFor().isEmpty()) {
-      String text = "its next run is due, and waits for " + delay.waitsFor();
-      return WhyResponse.newBuilder()
-          .addReasons(WhyResponse.Reason.newBuilder().setText(text))
-          .setStatus(RunMessages.status(JobStatus.Code.PENDING, ""))
-          .build();
-    }
-    Run run = found(request.getRun());
-    WhyResponse.Builder answer = WhyResponse.newBuilder().setStatus(RunMessages.status(run));
-    if (delay.skippedMs() > 0) {
-      String text =
-          "its run for "
-              + Instant.ofEpochMilli(delay.skippedMs())
-              + " was left out: it was missed, or the run before went on";
-      answer.addReasonsBuilder().setText(text);
-    }
-    for (Reason reason : replica.why(run.id())) {
-      WhyResponse.Reason.Builder told =
-          answer.addReasonsBuilder().setTask(reason.task()).setText(reason.text());
-      if (reason.untilMs() > 0) {
-        told.setUntil(RunMessages.time(reason.untilMs()));
-      }
-    }
-    return answer.build();
+    return new Explanations(replica, this::found, rules.suspensions()).why(request);
   }
 
   /** A live run, from memory: never blocks. Empty if the run is not live. */

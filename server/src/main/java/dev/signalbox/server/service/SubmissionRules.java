@@ -7,4 +7,8 @@ import dev.signalbox.server.secret.NamespaceSecrets;
 
 /** What a submission must keep to, besides what every job must, and what it can name. */
 public record SubmissionRules(
-    ServiceLimits limits, DataSources dataSources, NamespaceSecrets secrets, Receivers alerts) {}
+    ServiceLimits limits,
+    DataSources dataSources,
+    NamespaceSecrets secrets,
+    Receivers alerts,
+    Suspensions suspensions) {}

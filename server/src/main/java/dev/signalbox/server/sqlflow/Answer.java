@@ -10,6 +10,7 @@ import dev.signalbox.api.sqlflow.Row;
 import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.StatementEnd;
 import dev.signalbox.api.v1.StatusChange;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.PageRule;
@@ -51,6 +52,8 @@ final class Answer implements PageRule, AutoCloseable {
   private String news = "";
   private BitSet unsigned;
   private long rows;
+  private long handedOut;
+  private long repeated;
   private long rowsToDecode;
   private long bytes;
   private boolean isLarge;
@@ -64,6 +67,8 @@ final class Answer implements PageRule, AutoCloseable {
     this.large = large;
     this.bytesMax = bytesMax - RESERVED_BYTES;
     this.rows = state.rows();
+    this.handedOut = state.handedOut();
+    this.repeated = state.repeated();
     this.unsigned = state.unsigned();
     this.report = new StringBuilder(state.report());
   }
@@ -95,7 +100,7 @@ final class Answer implements PageRule, AutoCloseable {
 
   /** Where the next answer goes on. */
   FetchState state(String token) {
-    return new FetchState(token, rows, unsigned, report.toString());
+    return new FetchState(token, rows, unsigned, report.toString(), handedOut, repeated);
   }
 
   /** What is told of the run itself, unless it has ended; the latest counts. */
@@ -127,6 +132,11 @@ final class Answer implements PageRule, AutoCloseable {
 
   @Override
   public boolean takes(dev.signalbox.api.v1.Response response) {
+    boolean ofResult = response.hasHead() || response.hasRow() || response.hasStatementEnd();
+    if (ofResult && repeated > 0) {
+      repeated--;
+      return true;
+    }
     boolean taken =
         switch (response.getKindCase()) {
           case HEAD -> head(response.getHead());
@@ -139,6 +149,7 @@ final class Answer implements PageRule, AutoCloseable {
           case PACKED_ROWS, KIND_NOT_SET -> true;
         };
     full |= !taken;
+    handedOut += ofResult && taken ? 1 : 0;
     return taken;
   }
 
@@ -197,7 +208,13 @@ final class Answer implements PageRule, AutoCloseable {
       return true;
     }
     AttemptState state = AttemptState.valueOf(change.getState());
+    if (Adoption.isHandedOver(state, change.getMessage())) {
+      repeated = handedOut;
+      return true;
+    }
     if (state.terminal()) {
+      handedOut = 0;
+      repeated = 0;
       // It may have died within a result.
       endResult(0);
     }

@@ -14,23 +14,30 @@ import java.util.BitSet;
  * @param rows of the result that has begun and not ended: the client keeps them for its end
  * @param unsigned columns of that result whose numbers are unsigned, by index
  * @param report what the program has said of its failure so far; it is told when the run has ended
+ * @param handedOut how many heads, rows and ends of statements the client has had
+ * @param repeated how many of them are still to come again, from an attempt that has adopted the
+ *     pods
  */
-record FetchState(String token, long rows, BitSet unsigned, String report) {
-  private static final int PARTS = 3;
+record FetchState(
+    String token, long rows, BitSet unsigned, String report, long handedOut, long repeated) {
+  private static final int PARTS = 5;
 
   /** With the job alone, a client begins. */
   static FetchState of(FetchRequest request) {
     if (request.getStepId().isEmpty()) {
-      return new FetchState(request.getJob().getId(), 0, new BitSet(), "");
+      return new FetchState(request.getJob().getId(), 0, new BitSet(), "", 0, 0);
     }
-    String[] parts = request.getStepPhase().split("\\.", -1);
+    // An older server has not written the last two.
+    String[] parts = (request.getStepPhase() + ".0.0").split("\\.", -1);
     try {
-      if (parts.length == PARTS) {
+      if (parts.length == PARTS || parts.length == PARTS + 2) {
         return new FetchState(
             request.getStepId(),
             Math.max(0, Long.parseLong(parts[0])),
             BitSet.valueOf(bytes(parts[1])),
-            new String(bytes(parts[2]), StandardCharsets.UTF_8));
+            new String(bytes(parts[2]), StandardCharsets.UTF_8),
+            Long.parseLong(parts[3]),
+            Long.parseLong(parts[4]));
       }
     } catch (IllegalArgumentException e) {
       // As if it had other parts.
@@ -45,7 +52,11 @@ record FetchState(String token, long rows, BitSet unsigned, String report) {
             + "."
             + text(unsigned.toByteArray())
             + "."
-            + text(report.getBytes(StandardCharsets.UTF_8));
+            + text(report.getBytes(StandardCharsets.UTF_8))
+            + "."
+            + handedOut
+            + "."
+            + repeated;
     return FetchRequest.newBuilder()
         .setJob(last.getJob())
         .setStepId(token)

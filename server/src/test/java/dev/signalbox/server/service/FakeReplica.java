@@ -86,7 +86,8 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
         limits,
         new DataSources(new TreeMap<>(), seal, variable -> null),
         new NamespaceSecrets(new byte[32]),
-        new Receivers(new TreeMap<>(), variable -> null));
+        new Receivers(new TreeMap<>(), variable -> null),
+        Suspensions.NONE);
   }
 
   /** All of the API before this node. */

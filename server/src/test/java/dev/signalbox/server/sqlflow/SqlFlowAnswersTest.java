@@ -11,7 +11,9 @@ import dev.signalbox.api.sqlflow.Session;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.Value;
+import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.server.access.Caller;
@@ -240,5 +242,21 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
     succeed();
     assertThat(messages(fetch(request)))
         .containsExactly(" data:text/html,<script>", "an end of a line");
+  }
+
+  @Test
+  void rowsThatComeAgainFromAnAdoptedPodAreLeftOut() throws Exception {
+    FetchRequest request = begin();
+    write(done(1, 0), head(2, "a"), rows(0, 2));
+    log("so far\n");
+    FetchResponse first = fetch(request);
+    engine.end(FIRST, 0, Adoption.handedOver(new WorkerId("n1")), true);
+    engine.assign(FIRST, 0);
+    List.of(done(1, 0), head(2, "a"), rows(0, 3), done(2, 3))
+        .forEach(frame -> engine.write(FIRST, 0, 2, frame));
+    succeed();
+    assertThat(cases(first)).startsWith(ResponseCase.HEAD, ResponseCase.ROW, ResponseCase.ROW);
+    assertThat(cases(fetch(first.getUpdatedFetchSince())))
+        .containsExactly(ResponseCase.ROW, ResponseCase.EOE);
   }
 }

@@ -22,7 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the program of an order: its statements in order, up to the first that fails. */
 final class OrderRunner {
+  /** The statements to run, by their numbers; both are included. */
+  record Range(int from, int to) {
+    static final Range ALL = new Range(1, Integer.MAX_VALUE);
+  }
+
   private final SqlOrder order;
+  private final Range range;
   private final FrameOutput output;
   private final HandedOn handedOn;
   private final StderrLog terminal;
@@ -33,8 +39,15 @@ final class OrderRunner {
   /** How many statements have succeeded. */
   private int done;
 
-  OrderRunner(SqlOrder order, FrameOutput output, StderrLog terminal, Cancellation cancellation) {
+  OrderRunner(
+      SqlOrder order,
+      Range range,
+      FrameOutput output,
+      StderrLog terminal,
+      Cancellation cancellation) {
     this.order = order;
+    this.range = range;
+    this.done = range.from() - 1;
     this.output = output;
     this.handedOn = new HandedOn(order.valuesFile());
     this.terminal = terminal;
@@ -70,7 +83,7 @@ final class OrderRunner {
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);
-    for (; done < statements.size(); done++) {
+    for (; done < Math.min(range.to(), statements.size()); done++) {
       Statement statement = statements.get(done);
       if (cancellation.cancelled()) {
         return false;

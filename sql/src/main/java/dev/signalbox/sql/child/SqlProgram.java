@@ -61,9 +61,7 @@ public final class SqlProgram {
 
   public static void main(String[] args) {
     StderrLog terminal = StderrLog.ofProcess();
-    // Drivers log by themselves, URLs among it: what they have to say comes as exceptions.
-    System.setProperty("java.util.logging.config.file", "/dev/null");
-    TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
+    prepareProcess();
     Cancellation cancellation = Cancellation.ofProcess();
     int code;
     try (FileOutputStream frames = frames(terminal);
@@ -76,6 +74,12 @@ public final class SqlProgram {
     }
     cancellation.end();
     System.exit(code);
+  }
+
+  static void prepareProcess() {
+    // Drivers log by themselves, URLs among it: what they have to say comes as exceptions.
+    System.setProperty("java.util.logging.config.file", "/dev/null");
+    TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
   }
 
   /**
@@ -132,16 +136,29 @@ public final class SqlProgram {
   }
 
   private int code(SqlHandover handover, Optional<DataInputStream> input) {
+    return code(
+        () -> {
+          SqlOrder order = SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())));
+          workdir.change(handover.workdir());
+          return run(order, OrderRunner.Range.ALL, handover.connection(), input);
+        });
+  }
+
+  /** Runs a program, and says whether it has succeeded. */
+  interface Work {
+    boolean run() throws RefusedException, SQLException, IOException, InterruptedException;
+  }
+
+  /** The exit code of the work; what it throws is told to people. */
+  int code(Work work) {
     try {
-      SqlOrder order = SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())));
-      workdir.change(handover.workdir());
-      return run(order, handover.connection(), input) ? 0 : 1;
+      return work.run() ? 0 : 1;
     } catch (RefusedException e) {
       terminal.line(String.valueOf(e.getMessage()));
     } catch (SQLException e) {
       terminal.line("SB-SQL-500: the database failed outside of a statement: " + e.getMessage());
     } catch (MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read the order " + handover.orderFile() + ": " + e);
+      terminal.line("SB-SQL-400: cannot read the order: " + e);
       return 2;
     } catch (IOException e) {
       fitness.spoiled();
@@ -159,8 +176,11 @@ public final class SqlProgram {
    * @param input where further statements come from, if any do
    * @return whether every statement succeeded
    */
-  private boolean run(
-      SqlOrder order, Map<String, String> connection, Optional<DataInputStream> input)
+  boolean run(
+      SqlOrder order,
+      OrderRunner.Range range,
+      Map<String, String> connection,
+      Optional<DataInputStream> input)
       throws RefusedException, SQLException, IOException, InterruptedException {
     Map<String, String> settings = new HashMap<>(System.getenv());
     settings.putAll(connection);
@@ -168,7 +188,7 @@ public final class SqlProgram {
     terminal.secrets().replace(source.secrets());
     try (FrameOutput output =
         new FrameOutput(frames, Long.getLong("signalbox.sql.output", Long.MAX_VALUE))) {
-      OrderRunner runner = new OrderRunner(order, output, terminal, cancellation);
+      OrderRunner runner = new OrderRunner(order, range, output, terminal, cancellation);
       boolean reads = source.url().equals(Datasource.DEFAULT) && runner.looksLikeQueries();
       try {
         return run(runner, source, reads, input);

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Variables;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What an engine needs to start an attempt.
@@ -56,13 +58,34 @@ public record AttemptOrder(
    * @param secrets by the variables that are to name their files
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
+    AttemptOrder order = new AttemptOrder(key, job, task, params, output, assets, Set.of());
+    for (Map.Entry<String, String> secret : secrets.entrySet()) {
+      order =
+          order.withSecretFile(secret.getKey(), secret.getValue().getBytes(StandardCharsets.UTF_8));
+    }
+    return order;
+  }
+
+  public AttemptOrder withTask(TaskSpec other) {
+    return new AttemptOrder(key, job, other, params, output, files, secretFiles);
+  }
+
+  /** The same with one more variable. */
+  public AttemptOrder withVariable(String name, String value) {
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.put(name, value);
+    return withTask(task.withEnv(env));
+  }
+
+  /** The same with one more secret, in a file that this variable is to name. */
+  public AttemptOrder withSecretFile(String variable, byte[] content) {
     Map<String, byte[]> all = new TreeMap<>();
-    assets.forEach(
-        (path, bytes) -> all.put(secrets.isEmpty() ? path : ASSETS_PART + "/" + path, bytes));
-    secrets.forEach(
-        (variable, text) ->
-            all.put(SECRETS_PART + "/" + variable, text.getBytes(StandardCharsets.UTF_8)));
-    return new AttemptOrder(key, job, task, params, output, all, secrets.keySet());
+    files.forEach(
+        (path, bytes) -> all.put(secretFiles.isEmpty() ? ASSETS_PART + "/" + path : path, bytes));
+    all.put(SECRETS_PART + "/" + variable, content);
+    Set<String> variables = new TreeSet<>(secretFiles);
+    variables.add(variable);
+    return new AttemptOrder(key, job, task, params, output, all, variables);
   }
 
   /** The same once its files are in this directory. */
@@ -94,6 +117,7 @@ public record AttemptOrder(
           }
         });
     env.putAll(task.env());
+    env.remove(Container.LOGIN_VARIABLE);
     return env;
   }
 }

@@ -52,6 +52,8 @@ public final class Mask {
     Stream.of(whole, numbered(whole, c -> c > '~'), numbered(whole, c -> "<>&".indexOf(c) >= 0))
         .distinct()
         .forEach(each -> forms.add(new Form.Escaped(each.getBytes(UTF_8))));
+    // As the log of a pod has it.
+    forms.add(new Form.Plain(whole.replace("\r\n", "\n").getBytes(UTF_8)));
     // As a shell traces it.
     forms.add(new Form.Plain(whole.replace("'", "'\\''").getBytes(UTF_8)));
     // A key of many lines is also printed indented, or with blanks for its line ends.

@@ -15,13 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Writes the output of an attempt that is no process of the keeper's, in the same frames and within
  * the same bounds. Who takes it up again gives the bytes from their beginning: what is in the file
  * already is left out. Belongs to one thread.
  */
-public final class OutputWriter implements AutoCloseable {
+public final class OutputWriter implements LogSink, AutoCloseable {
   private static final long DISK_RETRY_MS = 200;
 
   private final Arena arena = Arena.ofConfined();
@@ -30,21 +31,23 @@ public final class OutputWriter implements AutoCloseable {
   private final OutputFile file;
   private final Stream out;
   private final Stream err;
+  private final Stream results;
   private Stream current;
   private int batched;
   private boolean finished;
 
-  /** One of the two, and how many of its bytes an earlier writer has written. */
+  /**
+   * Stdout, stderr or the frames of results, and how many of its bytes an earlier writer has
+   * written.
+   */
   private static final class Stream {
     final Sink sink;
     final Mask mask;
-    final boolean isError;
     long written;
 
-    Stream(OutputFile file, int kind, Collection<String> secrets) {
-      sink = new Sink.Lines(file, kind);
+    Stream(Sink sink, Collection<String> secrets) {
+      this.sink = sink;
       mask = new Mask(secrets);
-      isError = kind == FrameCodec.KIND_STDERR;
     }
   }
 
@@ -55,22 +58,30 @@ public final class OutputWriter implements AutoCloseable {
    * @param secrets what it must not show
    */
   public OutputWriter(Path path, long bytesMax, Collection<String> secrets) throws IOException {
+    this(path, bytesMax, secrets, 0);
+  }
+
+  /** The same for bytes whose beginning is at this offset of the file. */
+  public OutputWriter(Path path, long bytesMax, Collection<String> secrets, long from)
+      throws IOException {
     file =
         new OutputFile(libc, arena.allocate(FrameCodec.LOG_BYTES_MAX), path.toString(), bytesMax);
-    out = new Stream(file, FrameCodec.KIND_STDOUT, secrets);
-    err = new Stream(file, FrameCodec.KIND_STDERR, secrets);
+    out = new Stream(new Sink.Lines(file, FrameCodec.KIND_STDOUT), secrets);
+    err = new Stream(new Sink.Lines(file, FrameCodec.KIND_STDERR), secrets);
+    results = new Stream(new Sink.Frames(file), List.of());
     current = out;
     if (Files.exists(path)) {
-      resume(path);
+      resume(path, from);
     }
   }
 
-  private void resume(Path path) throws IOException {
+  private void resume(Path path, long from) throws IOException {
     long length = Recovery.mendOutput(libc, path.toString());
     boolean cut = false;
     try (DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(path)))) {
-      for (long at = 0; at < length; ) {
+      in.skipNBytes(Math.min(from, length));
+      for (long at = from; at < length; ) {
         int size = in.readInt();
         int kind = in.readUnsignedByte();
         if (kind == FrameCodec.KIND_NOTICE) {
@@ -83,7 +94,11 @@ public final class OutputWriter implements AutoCloseable {
                   && notice.droppedBytes() > 0;
         } else {
           in.skipNBytes(size - 1L);
-          (kind == FrameCodec.KIND_STDERR ? err : out).written += size - 1L;
+          if (kind == FrameCodec.KIND_STDOUT || kind == FrameCodec.KIND_STDERR) {
+            (kind == FrameCodec.KIND_STDERR ? err : out).written += size - 1L;
+          } else {
+            results.written += size + 4L;
+          }
         }
         at += 4L + size;
       }
@@ -91,7 +106,17 @@ public final class OutputWriter implements AutoCloseable {
     file.resume(length, cut);
   }
 
-  /** Adds bytes of a stream; waits while the disk is full. */
+  /** Adds bytes of the frames that a SQL program writes. */
+  public void writeResults(byte[] bytes) throws InterruptedException {
+    write(results, bytes);
+  }
+
+  /** Whether some of those were no frames, or beyond the limit. */
+  public boolean lostResults() {
+    return results.sink.lost();
+  }
+
+  @Override
   public void write(StreamKind stream, byte[] bytes, int from, int count)
       throws InterruptedException {
     Stream to = stream == StreamKind.STDERR ? err : out;
@@ -122,7 +147,7 @@ public final class OutputWriter implements AutoCloseable {
     (stream == StreamKind.STDERR ? err : out).written = 0;
   }
 
-  /** Makes readers see what has come: its rest will not come soon. */
+  @Override
   public void flush() throws InterruptedException {
     deliver();
     out.sink.flush(buffer);
@@ -130,7 +155,7 @@ public final class OutputWriter implements AutoCloseable {
     awaitDisk();
   }
 
-  /** The bytes of whole frames that a reader finds. */
+  @Override
   public long length() {
     return file.length();
   }
@@ -163,7 +188,7 @@ public final class OutputWriter implements AutoCloseable {
   private void deliver() throws InterruptedException {
     int known = (int) Math.min(current.written, batched);
     current.written -= known;
-    if (known > 0 && current.isError) {
+    if (known > 0 && current == err) {
       file.seen(buffer, Sink.DATA_AT, known);
     }
     int fresh = batched - known;

@@ -1,10 +1,10 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -284,9 +284,10 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private static String kind(Held attempt) {
     TaskSpec task = attempt.run().taskSpec(attempt.task());
-    return task.container().isNone()
-        ? task.action().kind()
-        : task.runsOn().contains(Labels.KUBERNETES) ? POD : CONTAINER;
+    if (Engines.isInPod(task)) {
+      return POD;
+    }
+    return Engines.isInContainer(task) ? CONTAINER : task.action().kind();
   }
 
   private static Outcome noPlace(Held attempt) {

@@ -1,6 +1,8 @@
 package dev.signalbox.worker.engine.container;
 
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.worker.engine.AttemptOrder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +31,52 @@ public record AttemptNotes(Path directory) {
   /**
    * Of one container.
    *
-   * @param output where its output goes, from the directory of the notes on: that may be moved
+   * @param output where its output goes
    * @param stop as what it was to end; empty if nobody has stopped it
-   * @param logBegins when its log begins, where that can change; else empty
+   * @param sql whether it runs a SQL program
+   * @param workflow whether its pods are steps of a workflow
    */
-  public record Note(String output, Optional<AttemptState> stop, String logBegins) {}
+  public record Note(
+      Path output, Optional<AttemptState> stop, boolean sql, boolean workflow, Progress progress) {
+    public static Note of(AttemptOrder order) {
+      return new Note(
+          order.output(),
+          Optional.empty(),
+          SqlContainers.isSql(order),
+          Engines.isInWorkflow(order.task()),
+          Progress.before(0));
+    }
+
+    public Note withStop(Optional<AttemptState> as) {
+      return new Note(output, as, sql, workflow, progress);
+    }
+
+    public Note with(Progress next) {
+      return new Note(output, stop, sql, workflow, next);
+    }
+  }
+
+  /**
+   * How far the pods of an attempt have been read.
+   *
+   * @param step which of them is being read, from 0
+   * @param logBegins the time of the first line of its log; empty before that
+   * @param offset where a SQL program's log begins in the output; negative before that
+   * @param whole whether all of that log is in the output
+   */
+  public record Progress(int step, String logBegins, long offset, boolean whole) {
+    public static Progress before(int step) {
+      return new Progress(step, "", -1, false);
+    }
+
+    public Progress beginning(String time) {
+      return new Progress(step, time, offset, whole);
+    }
+
+    public Progress at(long inOutput, boolean isWhole) {
+      return new Progress(step, logBegins, inOutput, isWhole);
+    }
+  }
 
   public static AttemptNotes in(Path directory) throws IOException {
     Files.createDirectories(
@@ -41,23 +85,22 @@ public record AttemptNotes(Path directory) {
     return new AttemptNotes(directory);
   }
 
-  /** Where the output of a container goes. */
-  public Path output(Note note) {
-    return directory.resolve(note.output()).normalize();
-  }
-
-  public void write(String container, Path output, Optional<AttemptState> stop) throws IOException {
-    write(container, output, stop, "");
-  }
-
-  /** With when its log begins. */
-  public void write(String container, Path output, Optional<AttemptState> stop, String logBegins)
-      throws IOException {
-    String path = directory.relativize(output.toAbsolutePath().normalize()).toString();
-    String word = stop.map(AttemptState::name).orElse(NO_STOP);
+  public void write(String container, Note note) throws IOException {
+    Progress progress = note.progress();
+    List<Object> lines =
+        List.of(
+            VERSION,
+            note.stop().map(AttemptState::name).orElse(NO_STOP),
+            // Relative, since the data directory may be moved.
+            directory.relativize(note.output().toAbsolutePath().normalize()),
+            progress.logBegins(),
+            note.sql(),
+            note.workflow(),
+            progress.step(),
+            progress.offset(),
+            progress.whole());
     Path next = directory.resolve(container + NEXT);
-    String more = logBegins.isEmpty() ? "" : logBegins + "\n";
-    Files.writeString(next, VERSION + "\n" + word + "\n" + path + "\n" + more);
+    Files.write(next, lines.stream().map(String::valueOf).toList());
     Files.move(next, directory.resolve(container), StandardCopyOption.ATOMIC_MOVE);
   }
 
@@ -67,14 +110,28 @@ public record AttemptNotes(Path directory) {
     try {
       List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
       if (lines.size() >= 3 && lines.getFirst().equals(VERSION)) {
-        Optional<String> stop = Optional.of(lines.get(1)).filter(word -> !word.equals(NO_STOP));
-        String logBegins = lines.size() > 3 ? lines.get(3) : "";
-        return Optional.of(new Note(lines.get(2), stop.map(AttemptState::valueOf), logBegins));
+        return Optional.of(parse(lines));
       }
     } catch (IOException | IllegalArgumentException e) {
       LOG.warn("note={} cause=\"{}\"", file, e.toString());
     }
     return Optional.empty();
+  }
+
+  /** Older notes end after their third or fourth line. */
+  private Note parse(List<String> lines) {
+    BiFunction<Integer, String, String> line =
+        (at, otherwise) -> at < lines.size() ? lines.get(at) : otherwise;
+    return new Note(
+        directory.resolve(lines.get(2)).normalize(),
+        Optional.of(lines.get(1)).filter(word -> !word.equals(NO_STOP)).map(AttemptState::valueOf),
+        Boolean.parseBoolean(line.apply(4, "")),
+        Boolean.parseBoolean(line.apply(5, "")),
+        new Progress(
+            Integer.parseInt(line.apply(6, "0")),
+            line.apply(3, ""),
+            Long.parseLong(line.apply(7, "-1")),
+            Boolean.parseBoolean(line.apply(8, ""))));
   }
 
   public void remove(String container) {

@@ -8,11 +8,12 @@ import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.SqlContainers;
+import dev.signalbox.worker.engine.container.SqlLog;
 import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
 import dev.signalbox.worker.engine.process.ValuesReader;
 import dev.signalbox.worker.keeper.OutputWriter;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class ContainerAttempt {
       AttemptNotes notes,
       AttemptListener listener,
       long outputBytesMax,
+      SqlContainers sql,
       Lease lease,
       Map<AttemptKey, List<String>> secrets) {}
 
@@ -52,7 +54,7 @@ final class ContainerAttempt {
   private final Tools tools;
   private final AttemptKey key;
   private final String container;
-  private final Path output;
+  private final Note noted;
   private final Thread thread;
 
   /** What each stop came to: whether it found the container running. */
@@ -68,17 +70,22 @@ final class ContainerAttempt {
   private Optional<ContainerMaker> maker;
 
   private boolean startTold;
+  private boolean resultsWhole;
+
+  /** And the container was not seen running since. */
+  private boolean daemonWasAway;
+
   private volatile boolean ended;
   private volatile boolean closed;
 
   /** One that begins. */
   ContainerAttempt(Tools tools, ContainerMaker maker) {
-    this(tools, maker.order().key(), maker.container(), maker.order().output(), Optional.of(maker));
+    this(tools, maker.order().key(), maker.container(), Note.of(maker.order()), Optional.of(maker));
   }
 
   /** One whose container an earlier life of this program has made. */
   ContainerAttempt(Tools tools, AttemptKey key, String container, Note note) {
-    this(tools, key, container, tools.notes().output(note), Optional.empty());
+    this(tools, key, container, note, Optional.empty());
     stop = note.stop();
     if (stop.isPresent()) {
       graceMs = TaskSpec.GRACE_MS_DEFAULT;
@@ -87,11 +94,11 @@ final class ContainerAttempt {
   }
 
   private ContainerAttempt(
-      Tools tools, AttemptKey key, String container, Path output, Optional<ContainerMaker> maker) {
+      Tools tools, AttemptKey key, String container, Note noted, Optional<ContainerMaker> maker) {
     this.tools = tools;
     this.key = key;
     this.container = container;
-    this.output = output;
+    this.noted = noted;
     this.maker = maker;
     // Not a virtual one: it writes to the disk in calls that would hold up others.
     thread = Thread.ofPlatform().daemon().name("container-" + key).unstarted(this::run);
@@ -155,7 +162,7 @@ final class ContainerAttempt {
   }
 
   private void note(Optional<AttemptState> asked) throws IOException {
-    tools.notes().write(container, output, asked);
+    tools.notes().write(container, noted.withStop(asked));
   }
 
   // ---- its life --------------------------------------------------------------------------------
@@ -167,7 +174,7 @@ final class ContainerAttempt {
         end(live());
         return;
       } catch (CannotRunException e) {
-        end(End.now(Outcome.failed(String.valueOf(e.getMessage()))));
+        end(End.now(e.outcome()));
         return;
       } catch (InterruptedException e) {
         LOG.debug("attempt={} event=interrupted", key);
@@ -176,6 +183,7 @@ final class ContainerAttempt {
         if (!Thread.interrupted()) {
           LOG.warn("SB-CONTAINER-503: attempt={} waits for Docker: {}", key, e.toString());
           tools.listener().waiting(key, "SB-CONTAINER-503: Docker does not answer");
+          daemonWasAway = startTold;
           pause(waitMs);
           waitMs = Math.min(RETRY_MS_MAX, waitMs * 2);
         }
@@ -193,6 +201,11 @@ final class ContainerAttempt {
   }
 
   private End live() throws IOException, InterruptedException, CannotRunException {
+    synchronized (this) {
+      if (stop.isPresent() && maker.isPresent()) {
+        return End.now(new Outcome(stop.get(), -1, 0, "ended before it started"));
+      }
+    }
     if (make()) {
       return start();
     }
@@ -214,6 +227,7 @@ final class ContainerAttempt {
       }
     }
     started(state.startedMs());
+    daemonWasAway &= !state.running();
     return state.running() ? follow() : read(found);
   }
 
@@ -298,12 +312,16 @@ final class ContainerAttempt {
   }
 
   private OutputWriter writer() throws IOException {
-    return new OutputWriter(output, tools.outputBytesMax(), secrets());
+    long bytesMax = noted.sql() ? tools.sql().outputBytesMax() : tools.outputBytesMax();
+    return new OutputWriter(noted.output(), bytesMax, secrets());
   }
 
   private void copy(HttpExchange from, OutputWriter to) throws IOException, InterruptedException {
-    LogReader.copy(from.body(), to, bytes -> tools.listener().output(key, bytes));
+    SqlLog sql = new SqlLog(to);
+    LogReader.copy(
+        from.body(), noted.sql() ? sql : to, bytes -> tools.listener().output(key, bytes));
     to.flush();
+    resultsWhole = !noted.sql() || sql.isWhole();
   }
 
   private End gone() throws IOException, InterruptedException {
@@ -330,7 +348,7 @@ final class ContainerAttempt {
     } else if (tools.lease().isOver()) {
       outcome = Outcome.lost(Lease.OVER);
     } else if (state.isPresent()) {
-      outcome = withValues(state.get().outcome(writer.lastError()));
+      outcome = withValues(SqlLog.checked(state.get().outcome(writer.lastError()), resultsWhole));
     } else {
       outcome =
           Outcome.lost(
@@ -338,6 +356,11 @@ final class ContainerAttempt {
                   + container
                   + " is gone: somebody has removed it, or its worker was away for longer than its"
                   + " lease");
+    }
+    if (daemonWasAway && !noted.sql() && outcome.message().isEmpty()) {
+      outcome =
+          outcome.because(
+              "SB-CONTAINER-206: it ended while Docker was away: the end of its log may be missing");
     }
     return new End(outcome, bytes, endedMs);
   }

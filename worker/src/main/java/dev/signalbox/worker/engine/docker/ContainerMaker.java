@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Container.Pull;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.RegistryLogin;
 import dev.signalbox.worker.engine.docker.DockerApi.RefusedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,12 +29,20 @@ record ContainerMaker(
     boolean fresh = create();
     if (order.task().action() instanceof Action.Script script && ContainerConfig.isFile(script)) {
       byte[] text = script.text().getBytes(StandardCharsets.UTF_8);
-      docker.unpack(container, TarArchive.of("", Map.of(ContainerConfig.SCRIPT, text)));
+      unpack(TarArchive.of("", Map.of(ContainerConfig.SCRIPT, text)));
     }
     if (!order.files().isEmpty()) {
-      docker.unpack(container, TarArchive.of(ContainerConfig.ASSETS + "/", order.files()));
+      unpack(TarArchive.of(ContainerConfig.ASSETS + "/", order.files()));
     }
     return fresh;
+  }
+
+  private void unpack(byte[] tar) throws IOException, CannotRunException {
+    try {
+      docker.unpack(container, tar);
+    } catch (RefusedException e) {
+      throw refused(e.words());
+    }
   }
 
   private boolean create() throws IOException, CannotRunException {
@@ -85,14 +94,14 @@ record ContainerMaker(
     docker.ping();
     listener.waiting(order.key(), "the image " + image + " is being pulled");
     try {
-      docker.pull(image);
+      docker.pull(image, RegistryLogin.of(order.task()));
     } catch (RefusedException e) {
       throw new CannotRunException(
           "SB-CONTAINER-404: the image "
               + image
               + " cannot be pulled: "
               + e.words()
-              + "; check its name, and that this worker reaches its registry");
+              + "; check its name, its credentials, and that this worker reaches its registry");
     }
   }
 

@@ -3,12 +3,14 @@ package dev.signalbox.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.worker.engine.container.RegistryLogin;
 import dev.signalbox.worker.engine.docker.HttpExchange.Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +22,7 @@ final class DockerApi {
   /** The newest version of the API whose description was read for this. */
   private static final int MINOR_MAX = 51;
 
-  private static final String JSON_TYPE = "application/json";
+  private static final String JSON_TYPE = "Content-Type: application/json";
   private static final byte[] NOTHING = {};
 
   private final DockerHost host;
@@ -81,7 +83,12 @@ final class DockerApi {
 
   /** Unpacks a tar archive at the container's root. */
   void unpack(String name, byte[] tar) throws IOException {
-    call(new Request("PUT", "/containers/" + name + "/archive?path=/", "application/x-tar", tar));
+    call(
+        new Request(
+            "PUT",
+            "/containers/" + name + "/archive?path=/",
+            "Content-Type: application/x-tar",
+            tar));
   }
 
   /** The first bytes of a file in a container, which may have ended; empty if either is missing. */
@@ -160,7 +167,7 @@ final class DockerApi {
   byte[] removalBytes(String name) {
     Request request = removal(name);
     return HttpExchange.bytes(
-        new Request(request.method(), version + request.target(), request.type(), NOTHING));
+        new Request(request.method(), version + request.target(), request.header(), NOTHING));
   }
 
   private static Request removal(String name) {
@@ -184,11 +191,16 @@ final class DockerApi {
   }
 
   /** Fetches an image from its registry; comes back when it is there. */
-  void pull(String image) throws IOException {
+  void pull(String image, Optional<RegistryLogin> login) throws IOException {
+    byte[] auth =
+        Json.MAPPER.writeValueAsBytes(
+            login.map(RegistryLogin::json).orElseGet(Json.MAPPER::createObjectNode));
+    String header = "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(auth);
     boolean tagged = image.indexOf(':', image.lastIndexOf('/') + 1) >= 0;
     String name = tagged ? image : image + ":latest";
     try (HttpExchange exchange =
-            open(request("POST", "/images/create?fromImage=" + encoded(name)));
+            open(
+                new Request("POST", "/images/create?fromImage=" + encoded(name), header, NOTHING));
         MappingIterator<JsonNode> steps =
             Json.MAPPER.readerFor(JsonNode.class).readValues(exchange.body())) {
       while (steps.hasNextValue()) {
@@ -215,7 +227,7 @@ final class DockerApi {
         new HttpExchange(
             host.address(),
             new Request(
-                request.method(), version + request.target(), request.type(), request.body()));
+                request.method(), version + request.target(), request.header(), request.body()));
     try {
       check(exchange);
       return exchange;

@@ -8,6 +8,8 @@ import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.docker.ContainerAttempt.Tools;
 import dev.signalbox.worker.engine.process.Keepers;
 import java.io.IOException;
@@ -48,7 +50,8 @@ public final class DockerEngine implements Engine {
    * @param directory the worker's
    * @param outputBytesMax what is kept of an attempt's output
    */
-  public record Config(DockerHost host, Path directory, Owner owner, long outputBytesMax) {}
+  public record Config(
+      DockerHost host, Path directory, Owner owner, long outputBytesMax, SqlContainers sql) {}
 
   private final Owner owner;
   private final Tools tools;
@@ -70,7 +73,8 @@ public final class DockerEngine implements Engine {
     lease = new Lease(config.host(), docker, keepers);
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("docker"));
-      tools = new Tools(docker, notes, listener, config.outputBytesMax(), lease, secrets);
+      tools =
+          new Tools(docker, notes, listener, config.outputBytesMax(), config.sql(), lease, secrets);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -86,16 +90,19 @@ public final class DockerEngine implements Engine {
 
   @Override
   public void start(AttemptOrder order) {
-    attempts.computeIfAbsent(
-        owner.container(order.key()),
-        container ->
-            begin(
-                order.key(),
-                container,
-                new ContainerAttempt(
-                    tools,
-                    new ContainerMaker(
-                        tools.docker(), order, container, owner, tools.listener()))));
+    String container = owner.container(order.key());
+    if (attempts.containsKey(container)) {
+      return;
+    }
+    try {
+      ContainerMaker maker =
+          new ContainerMaker(
+              tools.docker(), tools.sql().asCommand(order), container, owner, tools.listener());
+      attempts.computeIfAbsent(
+          container, name -> begin(order.key(), name, new ContainerAttempt(tools, maker)));
+    } catch (CannotRunException e) {
+      tools.listener().ended(order.key(), e.outcome(), 0, System.currentTimeMillis());
+    }
   }
 
   private ContainerAttempt begin(AttemptKey key, String container, ContainerAttempt attempt) {

@@ -28,9 +28,9 @@ final class HttpExchange implements AutoCloseable {
    * What is sent.
    *
    * @param target path and query
-   * @param type of the body
+   * @param header one more line of the head, such as the type of the body
    */
-  record Request(String method, String target, String type, byte[] body) {}
+  record Request(String method, String target, String header, byte[] body) {}
 
   private final SocketChannel channel;
   private final InputStream in;
@@ -93,8 +93,8 @@ final class HttpExchange implements AutoCloseable {
         request.method()
             + " "
             + request.target()
-            + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\nContent-Type: "
-            + request.type()
+            + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n"
+            + request.header()
             + "\r\nContent-Length: "
             + request.body().length
             + "\r\n\r\n";

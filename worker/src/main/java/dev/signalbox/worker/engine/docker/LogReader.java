@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.docker;
 
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.worker.keeper.OutputWriter;
+import dev.signalbox.worker.keeper.LogSink;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ final class LogReader {
    *
    * @param grown is told how long the output is whenever nothing more is there for the moment
    */
-  static void copy(InputStream log, OutputWriter to, LongConsumer grown)
+  static void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {
     byte[] header = new byte[HEADER_BYTES];
     byte[] bytes = new byte[FrameCodec.LOG_BYTES_MAX];

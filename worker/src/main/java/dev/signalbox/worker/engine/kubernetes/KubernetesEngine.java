@@ -4,11 +4,15 @@ import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.sql.FrameLine;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -24,8 +28,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -46,17 +52,26 @@ public final class KubernetesEngine implements Engine {
   /**
    * What attempts get.
    *
-   * @param cluster tells clusters of servers apart; letters and digits
    * @param worker the worker's id
    * @param directory the worker's
    * @param outputBytesMax what is kept of an attempt's output
+   * @param runHasEnded whether that is known of a run, as it is to servers
    */
   public record Config(
-      Place place, String cluster, String worker, Path directory, long outputBytesMax) {}
+      Place place,
+      String worker,
+      Path directory,
+      long outputBytesMax,
+      SqlContainers sql,
+      Predicate<RunId> runHasEnded) {}
+
+  /** A kubelet rotates a log at 10 MiB, unless it is told otherwise. */
+  private static final int SQL_LOG_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final long LEFTOVERS_ROUND_MS = TimeUnit.MINUTES.toMillis(5);
 
   private final Owner owner;
+  private final Workload.Kind workflows;
   private final Supplier<Pod> template;
   private final PodAttempt.Tools tools;
   private final PodLeftovers leftovers;
@@ -66,31 +81,30 @@ public final class KubernetesEngine implements Engine {
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
   private volatile long leaseEndNs = Long.MAX_VALUE;
 
-  public KubernetesEngine(KubernetesEngine.Config config, AttemptListener listener) {
-    this(config, listener, LEFTOVERS_ROUND_MS);
+  /**
+   * @param workflows has the attempts that run on Argo; it is closed with the engine, as the pods
+   *     are
+   */
+  public KubernetesEngine(
+      Config config, Pods pods, Workload.Kind workflows, AttemptListener listener) {
+    this(config, pods, workflows, listener, LEFTOVERS_ROUND_MS);
   }
 
-  KubernetesEngine(KubernetesEngine.Config config, AttemptListener listener, long roundMs) {
-    owner = new Owner(config.cluster(), config.worker());
+  KubernetesEngine(
+      Config config, Pods pods, Workload.Kind workflows, AttemptListener listener, long roundMs) {
+    this.workflows = workflows;
+    owner = new Owner(pods.cluster(), config.worker());
     Place place = config.place();
     template = () -> template(place);
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("kubernetes"));
-      Pods pods = new Pods(() -> client(place), place.namespace(), config.cluster());
-      tools =
-          new PodAttempt.Tools(
-              pods, notes, listener, config.outputBytesMax(), secrets, this::leaseIsOver);
+
+      tools = new PodAttempt.Tools(pods, notes, listener, config, secrets, this::leaseIsOver);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    leftovers = new PodLeftovers(tools.pods(), owner, this::isWanted, roundMs);
-  }
-
-  private static io.fabric8.kubernetes.client.Config client(Place place) {
-    return place
-        .kubeconfig()
-        .map(file -> io.fabric8.kubernetes.client.Config.fromKubeconfig(file.toFile()))
-        .orElseGet(() -> io.fabric8.kubernetes.client.Config.autoConfigure(null));
+    leftovers =
+        new PodLeftovers(tools.pods(), owner, this::isWanted, config.runHasEnded(), roundMs);
   }
 
   /** Read for each pod, so that it may change. */
@@ -99,7 +113,22 @@ public final class KubernetesEngine implements Engine {
       return new PodBuilder().build();
     }
     try (InputStream in = Files.newInputStream(place.template().get())) {
-      return Serialization.unmarshal(in, Pod.class);
+      Pod pod =
+          new PodBuilder(Serialization.unmarshal(in, Pod.class))
+              .editOrNewSpec()
+              .addToContainers()
+              .endSpec()
+              .build();
+      // Kubernetes would ignore a misspelled nodeSelector, and run the pod anywhere.
+      Set<String> unknown = new TreeSet<>(pod.getAdditionalProperties().keySet());
+      unknown.addAll(pod.getSpec().getAdditionalProperties().keySet());
+      pod.getSpec()
+          .getContainers()
+          .forEach(each -> unknown.addAll(each.getAdditionalProperties().keySet()));
+      if (!unknown.isEmpty()) {
+        throw new IllegalArgumentException("a pod has no " + unknown + " there");
+      }
+      return pod;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -133,9 +162,10 @@ public final class KubernetesEngine implements Engine {
   }
 
   @Override
-  public void start(AttemptOrder asked) {
-    AttemptOrder order =
-        asked.files().isEmpty() ? asked : asked.withFilesIn(PodSpecs.ASSETS_DIRECTORY);
+  public void start(AttemptOrder order) {
+    if (attempts.containsKey(order.key())) {
+      return;
+    }
     String name = pod(order.key());
     // This worker may have been taken for gone, and now adopts from itself.
     attempts.forEach(
@@ -145,13 +175,31 @@ public final class KubernetesEngine implements Engine {
             tools.listener().ended(key, Outcome.lost("its pod is adopted"), 0, 0);
           }
         });
-    attempts.computeIfAbsent(
-        order.key(),
-        key -> {
-          List<String> hidden = secrets.getOrDefault(key, List.of());
-          PodSpecs specs = new PodSpecs(order, name, owner, template, hidden);
-          return new PodAttempt(tools, specs, Optional.ofNullable(adoptions.get(key))).begin();
-        });
+    try {
+      PodSpecs specs =
+          new PodSpecs(inPod(order), name, owner, template, tools.secrets(order.key()));
+      attempts.computeIfAbsent(
+          order.key(),
+          key ->
+              attempt(key, Note.of(specs.order()))
+                  .begin(specs, Optional.ofNullable(adoptions.get(key))));
+    } catch (CannotRunException e) {
+      tools.listener().ended(order.key(), e.outcome(), 0, System.currentTimeMillis());
+    }
+  }
+
+  private AttemptOrder inPod(AttemptOrder asked) throws CannotRunException {
+    AttemptOrder order = tools.config().sql().asCommand(asked);
+    if (SqlContainers.isSql(order)) {
+      order = order.withVariable(FrameLine.LOG_BYTES_VARIABLE, Integer.toString(SQL_LOG_BYTES_MAX));
+    }
+    return order.files().isEmpty() ? order : order.withFilesIn(PodSpecs.ASSETS_DIRECTORY);
+  }
+
+  private PodAttempt attempt(AttemptKey key, Note note) {
+    String name = pod(key);
+    Workload workload = (note.workflow() ? workflows : tools.pods().single()).of(key, name);
+    return new PodAttempt(tools, key, name, workload, note);
   }
 
   /** Pods outlive the lease, for others adopt them; but none is made on an order from before. */
@@ -175,7 +223,7 @@ public final class KubernetesEngine implements Engine {
       String name = pod(key);
       Optional<Note> note = tools.notes().read(PodAttempt.noteName(key, name));
       if (note.isPresent()) {
-        attempts.put(key, new PodAttempt(tools, key, name, note.get()).begin());
+        attempts.put(key, attempt(key, note.get()).resume());
       } else {
         never.add(key);
       }
@@ -206,8 +254,9 @@ public final class KubernetesEngine implements Engine {
 
   @Override
   public void forget(AttemptKey key) {
-    if (attempts.containsKey(key)) {
-      leftovers.remove(pod(key));
+    PodAttempt attempt = attempts.get(key);
+    if (attempt != null) {
+      leftovers.remove(attempt.workload());
     }
     release(key);
   }
@@ -228,6 +277,7 @@ public final class KubernetesEngine implements Engine {
   public void close() {
     attempts.values().forEach(PodAttempt::close);
     leftovers.close();
+    workflows.close();
     tools.pods().close();
   }
 }

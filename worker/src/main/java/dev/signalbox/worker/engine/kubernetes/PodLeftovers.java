@@ -1,5 +1,7 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -26,6 +28,7 @@ final class PodLeftovers implements AutoCloseable {
   private final Pods pods;
   private final Owner owner;
   private final Predicate<String> wanted;
+  private final Predicate<RunId> runHasEnded;
   private final long roundMs;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
@@ -38,7 +41,13 @@ final class PodLeftovers implements AutoCloseable {
    * @param wanted whether a pod of this name belongs to an attempt that is not forgotten
    * @param roundMs between two looks
    */
-  PodLeftovers(Pods pods, Owner owner, Predicate<String> wanted, long roundMs) {
+  PodLeftovers(
+      Pods pods,
+      Owner owner,
+      Predicate<String> wanted,
+      Predicate<RunId> runHasEnded,
+      long roundMs) {
+    this.runHasEnded = runHasEnded;
     this.pods = pods;
     this.owner = owner;
     this.wanted = wanted;
@@ -47,21 +56,39 @@ final class PodLeftovers implements AutoCloseable {
 
   void begin() {
     var _ = thread.scheduleWithFixedDelay(this::look, 0, roundMs, TimeUnit.MILLISECONDS);
+    var _ = thread.scheduleWithFixedDelay(this::endOrphans, 0, RETRY_MS, TimeUnit.MILLISECONDS);
   }
 
   /** Removes a pod soon; if the API server is away, when it is back. */
-  void remove(String name) {
-    thread.execute(() -> tryRemove(name));
+  void remove(Workload workload) {
+    thread.execute(() -> tryRemove(workload));
   }
 
-  private void tryRemove(String name) {
+  private void tryRemove(Workload workload) {
     try {
-      pods.delete(name, 0);
+      workload.remove();
     } catch (KubernetesClientException e) {
-      LOG.info("pod={} action=remove cause=\"{}\"", name, e.toString());
-      if (!thread.isShutdown()) {
-        var _ = thread.schedule(() -> tryRemove(name), RETRY_MS, TimeUnit.MILLISECONDS);
+      LOG.info("event=not-removed cause=\"{}\"", e.toString());
+      if (!thread.isShutdown() && Pods.mayPass(e) && !Pods.lacksRight(e)) {
+        var _ = thread.schedule(() -> tryRemove(workload), RETRY_MS, TimeUnit.MILLISECONDS);
       }
+    }
+  }
+
+  /** A run may have been cancelled while its pod had no worker. */
+  private void endOrphans() {
+    try {
+      for (Pod pod : pods.watched()) {
+
+        boolean ofWorkflow = !PodSpecs.workload(pod).equals(pod.getMetadata().getName());
+        if (!pod.isMarkedForDeletion()
+            && !(ofWorkflow && PodState.of(pod).isOver())
+            && PodSpecs.run(pod).filter(runHasEnded).isPresent()) {
+          pods.delete(pod.getMetadata().getName(), TaskSpec.GRACE_MS_DEFAULT / 1_000);
+        }
+      }
+    } catch (KubernetesClientException e) {
+      LOG.info("event=orphans-not-ended cause=\"{}\"", e.toString());
     }
   }
 
@@ -73,7 +100,8 @@ final class PodLeftovers implements AutoCloseable {
         String name = pod.getMetadata().getName();
         boolean own =
             owner.worker().equals(pod.getMetadata().getLabels().get(PodSpecs.WORKER_LABEL));
-        if (wanted.test(name)) {
+        // The pods of a workflow go with it.
+        if (wanted.test(name) || !PodSpecs.workload(pod).equals(name)) {
           continue;
         }
         if (own) {

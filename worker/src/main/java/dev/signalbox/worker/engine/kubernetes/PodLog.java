@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.worker.keeper.OutputWriter;
+import dev.signalbox.worker.keeper.LogSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +95,7 @@ final class PodLog {
    *
    * @param grown is told how long the output is whenever nothing more is there for the moment
    */
-  void copy(InputStream log, OutputWriter to, LongConsumer grown)
+  void copy(InputStream log, LogSink to, LongConsumer grown)
       throws IOException, InterruptedException {
     byte[] bytes = new byte[FrameCodec.LOG_BYTES_MAX];
     StringBuilder before = new StringBuilder();
@@ -128,6 +128,9 @@ final class PodLog {
       if (log.available() == 0) {
         to.flush();
         grown.accept(to.length());
+      }
+      if (to.isDone()) {
+        return;
       }
     }
     if (!before.isEmpty()) {

@@ -1,14 +1,23 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.RegistryLogin;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
-import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.EnvVarSource;
+import io.fabric8.kubernetes.api.model.EnvVarSourceBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.KeyToPath;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -17,16 +26,15 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
-import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -36,17 +44,28 @@ import java.util.function.Supplier;
  * @param template what all pods have besides, as its owner has written it
  * @param secrets what must not stand in the pod's own text
  */
-record PodSpecs(
+public record PodSpecs(
     AttemptOrder order,
     String name,
     Owner owner,
     Supplier<Pod> template,
     Collection<String> secrets) {
   static final String CONTAINER = "main";
-  static final String CLUSTER_LABEL = "dev.signalbox/cluster";
+  public static final String CLUSTER_LABEL = "dev.signalbox/cluster";
   static final String WORKER_LABEL = "dev.signalbox/worker";
-  static final String RUN_LABEL = "dev.signalbox/run";
-  static final String TASK_LABEL = "dev.signalbox/task";
+  public static final String RUN_LABEL = "dev.signalbox/run";
+  public static final String TASK_LABEL = "dev.signalbox/task";
+
+  /** Whose step a pod is that a workflow has made and named. */
+  public static final String WORKLOAD_ANNOTATION = "dev.signalbox/workload";
+
+  private static final int SECRET_BYTES_MAX = 1024 * 1024;
+
+  /** A longer text would fill its workflow. */
+  private static final int INLINE_CHARS_MAX = 256;
+
+  /** Of the variables that stand for arguments; a number follows. */
+  private static final String ARGUMENT = "SIGNALBOX_ARGUMENT_";
 
   /** What a container writes there, Kubernetes tells with its end. */
   private static final String VALUES_FILE = "/dev/termination-log";
@@ -70,14 +89,14 @@ record PodSpecs(
    * @param cluster tells clusters of servers apart that share a namespace
    * @param worker the worker's id
    */
-  record Owner(String cluster, String worker) {
+  public record Owner(String cluster, String worker) {
     /** A pod's name: that of its attempt, in the letters that Kubernetes allows. */
     String pod(AttemptKey key, int number) {
       return "signalbox-" + cluster + "-" + key.run() + "-" + task(key.task()) + "-" + number;
     }
 
     /** The same for two tasks only if they are one. */
-    static String task(String name) {
+    public static String task(String name) {
       String plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
       return plain.equals(name)
               && name.length() <= 50
@@ -86,12 +105,40 @@ record PodSpecs(
           ? name
           : plain.substring(0, Math.min(40, plain.length())).replaceFirst("^-", "x")
               + "-"
-              + Integer.toHexString(name.hashCode())
+              + Long.toUnsignedString(
+                  UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).getLeastSignificantBits(), 36)
               + "x";
     }
   }
 
-  Pod pod() throws CannotRunException {
+  /** The name of the workload that a pod is, or is a step of. */
+  public static String workload(Pod pod) {
+    return pod.getMetadata()
+        .getAnnotations()
+        .getOrDefault(WORKLOAD_ANNOTATION, pod.getMetadata().getName());
+  }
+
+  /** The run that a pod or a workflow belongs to. */
+  public static Optional<RunId> run(HasMetadata object) {
+    return RunId.parse(object.getMetadata().getLabels().getOrDefault(RUN_LABEL, "")).stream()
+        .mapToObj(RunId::new)
+        .findFirst();
+  }
+
+  /** With this image, unless the task has one. */
+  public PodSpecs withDefaultImage(String image) {
+    return order.task().container().isNone()
+        ? new PodSpecs(
+            order.withTask(order.task().withContainer(Container.of(image))),
+            name,
+            owner,
+            template,
+            secrets)
+        : this;
+  }
+
+  /** The task's container is its last one. */
+  public Pod pod() throws CannotRunException {
     Container asked = order.task().container();
     List<Volume> volumes = new ArrayList<>();
     PodBuilder base = new PodBuilder(read()).editOrNewSpec().endSpec();
@@ -126,12 +173,19 @@ record PodSpecs(
             .addToContainers(main.build())
             .addAllToVolumes(volumes)
             .endSpec();
-    if (asked.network().equals("host")) {
-      pod.editSpec().withHostNetwork(true).endSpec();
-    } else if (!asked.network().isEmpty()) {
-      throw refused("network", asked.network(), "host, or leave it out");
+    if (RegistryLogin.of(order.task()).isPresent()) {
+      pod.editSpec().addNewImagePullSecret(name).endSpec();
     }
+    network(pod, asked.network());
     return pod.build();
+  }
+
+  private static void network(PodBuilder pod, String network) throws CannotRunException {
+    if (network.equals("host")) {
+      pod.editSpec().withHostNetwork(true).endSpec();
+    } else if (!network.isEmpty()) {
+      throw refused("network", network, "host, or leave it out");
+    }
   }
 
   /** The task's container, with what the template says of it. */
@@ -150,7 +204,8 @@ record PodSpecs(
   private Pod read() throws CannotRunException {
     try {
       return template.get();
-    } catch (UncheckedIOException | KubernetesClientException | IllegalArgumentException e) {
+    } catch (RuntimeException e) {
+      // Its parsers throw many kinds.
       throw new CannotRunException(
           "SB-CONTAINER-400: the file of kubernetes.pod cannot be used: " + e.getMessage());
     }
@@ -191,36 +246,46 @@ record PodSpecs(
   // ---- what it runs ----------------------------------------------------------------------------
 
   private void program(ContainerBuilder main, Container asked) {
-    List<String> entrypoint = asked.entrypoint().stream().map(PodSpecs::literal).toList();
+    List<String> argv = argv();
+    for (int i = 0; i < argv.size(); i++) {
+      argv.set(i, isInSecret(argv.get(i)) ? "$(" + ARGUMENT + i + ")" : literal(argv.get(i)));
+    }
+    // Argo would have to ask the registry for the image's own entry point.
+    boolean whole =
+        order.task().action() instanceof Action.Script || Engines.isInWorkflow(order.task());
+    int first = whole ? argv.size() : asked.entrypoint().size();
+    main.withCommand(argv.subList(0, first)).withArgs(argv.subList(first, argv.size()));
+  }
+
+  private List<String> argv() {
+    List<String> argv = new ArrayList<>(order.task().container().entrypoint());
     if (order.task().action() instanceof Action.Command command) {
-      main.withCommand(entrypoint);
-      main.withArgs(command.argv().stream().map(PodSpecs::literal).toList());
+      argv.addAll(command.argv());
     } else if (order.task().action() instanceof Action.Script script) {
-      List<String> argv = new ArrayList<>(entrypoint);
       if (!script.text().startsWith("#!")) {
         argv.add("/bin/sh");
       }
-      if (isFile(script)) {
-        argv.add(DIRECTORY + "/" + SCRIPT);
-      } else {
-        argv.add("-c");
-        argv.add(literal(script.text()));
-      }
-      main.withCommand(argv);
+      argv.addAll(
+          isFile(script) ? List.of(DIRECTORY + "/" + SCRIPT) : List.of("-c", script.text()));
     } else {
       throw new IllegalArgumentException("not in a pod: " + order.task().action().kind());
     }
+    return argv;
   }
 
-  /** Its script, if that is a file, and the job's own files. */
+  /** Its script, if that is a file, and the job's own files, by their paths. */
+  private Map<String, byte[]> files() {
+    Map<String, byte[]> files = new TreeMap<>();
+    if (order.task().action() instanceof Action.Script script && isFile(script)) {
+      files.put(SCRIPT, script.text().getBytes(UTF_8));
+    }
+    order.files().forEach((path, bytes) -> files.put(ASSETS + "/" + path, bytes));
+    return files;
+  }
+
   private void files(ContainerBuilder main, List<Volume> volumes) {
     List<KeyToPath> items = new ArrayList<>();
-    if (order.task().action() instanceof Action.Script script && isFile(script)) {
-      items.add(new KeyToPath(SCRIPT, null, SCRIPT));
-    }
-    for (String path : new TreeSet<>(order.files().keySet())) {
-      items.add(new KeyToPath(FILE + items.size(), null, ASSETS + "/" + path));
-    }
+    files().keySet().forEach(path -> items.add(new KeyToPath(FILE + items.size(), null, path)));
     if (items.isEmpty()) {
       return;
     }
@@ -243,7 +308,7 @@ record PodSpecs(
   private boolean isFile(Action.Script script) {
     return script.text().startsWith("#!")
         || Bounds.bytes(script.text()) > Bounds.VALUE_BYTES_MAX
-        || isSecret(script.text());
+        || isInSecret(script.text());
   }
 
   /** Kubernetes replaces {@code $(NAME)} in arguments and variables; two dollars are one. */
@@ -251,27 +316,36 @@ record PodSpecs(
     return text.replace("$", "$$");
   }
 
-  private boolean isSecret(String text) {
-    return secrets.stream().anyMatch(text::contains);
+  /** Argo takes two braces for a template, and has no way to escape them; it reads no Secret. */
+  private boolean isInSecret(String text) {
+    return secrets.stream().anyMatch(text::contains)
+        || (Engines.isInWorkflow(order.task())
+            && (text.contains("{{") || text.length() > INLINE_CHARS_MAX));
+  }
+
+  private Map<String, String> variablesInSecret() {
+    Map<String, String> all = new TreeMap<>(order.variables());
+    List<String> argv = argv();
+    for (int i = 0; i < argv.size(); i++) {
+      all.put(ARGUMENT + i, argv.get(i));
+    }
+    all.values().removeIf(value -> !isInSecret(value));
+    if (Engines.isInWorkflow(order.task())) {
+      // So no step starts once the Secret is deleted, whoever tells Argo to run it again.
+      all.put("SIGNALBOX_WORKLOAD", name);
+    }
+    return all;
   }
 
   private List<EnvVar> environment() {
-    List<EnvVar> env = new ArrayList<>();
-    env.add(new EnvVar("SIGNALBOX_VALUES", VALUES_FILE, null));
-    order
-        .variables()
-        .forEach(
-            (variable, value) -> {
-              EnvVarBuilder each = new EnvVarBuilder().withName(variable);
-              env.add(
-                  isSecret(value)
-                      ? each.withNewValueFrom()
-                          .withNewSecretKeyRef(variable, name, false)
-                          .endValueFrom()
-                          .build()
-                      : each.withValue(literal(value)).build());
-            });
-    return env;
+    Map<String, EnvVar> env = new TreeMap<>();
+    env.put("SIGNALBOX_VALUES", new EnvVar("SIGNALBOX_VALUES", VALUES_FILE, null));
+    order.variables().forEach((key, value) -> env.put(key, new EnvVar(key, literal(value), null)));
+    for (String key : variablesInSecret().keySet()) {
+      EnvVarSource source = new EnvVarSourceBuilder().withNewSecretKeyRef(key, name, false).build();
+      env.put(key, new EnvVar(key, null, source));
+    }
+    return List.copyOf(env.values());
   }
 
   // ---- what it may have ------------------------------------------------------------------------
@@ -308,49 +382,30 @@ record PodSpecs(
     }
   }
 
-  // ---- what must not stand in its text
-  // -----------------------------------------------------------
-
-  /** Whether there is anything that only a Secret may have. */
-  boolean needsSecret() {
-    return (order.task().action() instanceof Action.Script script && isFile(script))
-        || !order.files().isEmpty()
-        || order.variables().values().stream().anyMatch(this::isSecret);
-  }
-
-  /** The Secret with its script and its secret variables; it goes when the pod goes. */
-  Secret secret(String podId) {
-    Map<String, String> values = new TreeMap<>();
-    Map<String, String> files = new TreeMap<>();
-    if (order.task().action() instanceof Action.Script script && isFile(script)) {
-      values.put(SCRIPT, script.text());
+  /** The Secret with all that must not stand in the pod's own text; empty if there is nothing. */
+  public Optional<Secret> secret() throws CannotRunException {
+    Map<String, byte[]> data = new TreeMap<>();
+    files().values().forEach(bytes -> data.put(FILE + data.size(), bytes));
+    variablesInSecret().forEach((key, value) -> data.put(key, value.getBytes(UTF_8)));
+    SecretBuilder secret =
+        new SecretBuilder().withNewMetadata().withName(name).addToLabels(labels()).endMetadata();
+    Optional<RegistryLogin> login = RegistryLogin.of(order.task());
+    if (login.isPresent()) {
+      ObjectNode config = JsonNodeFactory.instance.objectNode();
+      config.putObject("auths").set(login.get().registry(), login.get().json());
+      data.put(".dockerconfigjson", config.toString().getBytes(UTF_8));
+      secret.withType("kubernetes.io/dockerconfigjson");
     }
-    for (String path : new TreeSet<>(order.files().keySet())) {
-      byte[] bytes = order.files().getOrDefault(path, new byte[0]);
-      int number = files.size() + (values.isEmpty() ? 0 : 1);
-      files.put(FILE + number, Base64.getEncoder().encodeToString(bytes));
+    long bytes = data.values().stream().mapToLong(each -> each.length).sum();
+    if (bytes > SECRET_BYTES_MAX) {
+      throw new CannotRunException(
+          "SB-CONTAINER-413: its program, files and secrets have "
+              + bytes
+              + " bytes (SQL compressed), and Kubernetes stores "
+              + SECRET_BYTES_MAX
+              + ": make several tasks of it, or put files into the image or a volume");
     }
-    order
-        .variables()
-        .forEach(
-            (variable, value) -> {
-              if (isSecret(value)) {
-                values.put(variable, value);
-              }
-            });
-    return new SecretBuilder()
-        .withNewMetadata()
-        .withName(name)
-        .addToLabels(labels())
-        .addNewOwnerReference()
-        .withApiVersion("v1")
-        .withKind("Pod")
-        .withName(name)
-        .withUid(podId)
-        .endOwnerReference()
-        .endMetadata()
-        .withStringData(values)
-        .withData(files)
-        .build();
+    data.forEach((key, value) -> secret.addToData(key, Base64.getEncoder().encodeToString(value)));
+    return data.isEmpty() ? Optional.empty() : Optional.of(secret.build());
   }
 }

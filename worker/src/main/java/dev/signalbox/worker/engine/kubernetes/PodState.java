@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param endedMs the same; only if it has ended
  * @param outcome how it ended; empty while it has not
  * @param message what its program has left for Kubernetes to tell
+ * @param deleted whether it is gone, or has ended while it was to go
  */
 record PodState(
     Phase phase,
@@ -33,7 +34,8 @@ record PodState(
     long startedMs,
     long endedMs,
     Optional<Outcome> outcome,
-    TerminationMessage message) {
+    TerminationMessage message,
+    boolean deleted) {
   /** Of a pod's life, in their order. */
   enum Phase {
     WAITS,
@@ -68,6 +70,10 @@ record PodState(
   private static final Set<String> NO_PROGRAM =
       Set.of("StartError", "ContainerCannotRun", "RunContainerError");
 
+  boolean isOver() {
+    return phase == Phase.ENDED || phase == Phase.GONE;
+  }
+
   static PodState of(Pod pod) {
     PodStatus status = pod.getStatus();
     if (status == null) {
@@ -93,7 +99,14 @@ record PodState(
 
   private static PodState unended(Phase phase, String waits, boolean hopeless, long startedMs) {
     return new PodState(
-        phase, waits, hopeless, startedMs, 0, Optional.empty(), TerminationMessage.NONE);
+        phase,
+        waits,
+        hopeless,
+        startedMs,
+        0,
+        Optional.empty(),
+        TerminationMessage.NONE,
+        phase == Phase.GONE);
   }
 
   private static PodState waiting(PodStatus status) {
@@ -149,7 +162,8 @@ record PodState(
         startedMs,
         endedMs == 0 ? System.currentTimeMillis() : endedMs,
         Optional.of(wasRemoved(pod, ended) ? removed(status) : outcome(status, ended)),
-        TerminationMessage.of(pod, ended == null ? "" : text(ended.getMessage())));
+        TerminationMessage.of(pod, ended == null ? "" : text(ended.getMessage())),
+        pod.getMetadata().getDeletionTimestamp() != null);
   }
 
   private static Outcome outcome(PodStatus status, @Nullable ContainerStateTerminated ended) {
@@ -178,7 +192,10 @@ record PodState(
           "SB-CONTAINER-507: out of memory: it needed more than it may have; raise memory under"
               + " container");
     }
-    return NO_PROGRAM.contains(why)
+    // In a workflow it is Argo's executor that looks for the program.
+    boolean notFound =
+        code != 0 && text(ended.getMessage()).matches("(?s)failed to (find name|start command).*");
+    return notFound || NO_PROGRAM.contains(why)
         ? Outcome.failed(
             "SB-CONTAINER-422: the image has no such program, or no interpreter for it: "
                 + text(ended.getMessage()))

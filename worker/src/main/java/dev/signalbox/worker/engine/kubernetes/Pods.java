@@ -1,21 +1,29 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.WebSocketHandshakeException;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,13 +32,16 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The pods of one cluster of servers, as the API server has them; one watch tells of all. */
-final class Pods implements AutoCloseable {
-  static final int FORBIDDEN = 403;
-  private static final int NOT_FOUND = 404;
-  static final int CONFLICT = 409;
+public final class Pods implements AutoCloseable {
+  private static final int FORBIDDEN = 403;
+  public static final int NOT_FOUND = 404;
+  public static final int CONFLICT = 409;
+  private static final int CLIENT_ERRORS = 400;
+  private static final int UNAUTHORIZED = 401;
+  private static final int TOO_MANY = 429;
+  private static final int SERVER_ERRORS = 500;
   private static final int CALL_RETRIES = 3;
 
   private final String namespace;
@@ -42,18 +53,26 @@ final class Pods implements AutoCloseable {
   /** Who is told of a pod's changes, by its name. */
   private final Map<String, Consumer<PodState>> told = new ConcurrentHashMap<>();
 
+  /** What the watch has told, by the names of the pods. */
+  private final Map<String, Pod> watched = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
-  Pods(Supplier<Config> config, String namespace, String cluster) {
-    this.namespace = namespace;
+  public Pods(KubernetesEngine.Place place, String cluster) {
+    this.namespace = place.namespace();
     this.cluster = cluster;
     client =
         CompletableFuture.supplyAsync(
-            () -> connect(config.get()),
+            () -> connect(place),
             task -> Thread.ofPlatform().daemon().name("kubernetes-client").start(task));
   }
 
-  private KubernetesClient connect(Config config) {
+  private KubernetesClient connect(KubernetesEngine.Place place) {
+    Config config =
+        place
+            .kubeconfig()
+            .map(file -> Config.fromKubeconfig(file.toFile()))
+            .orElseGet(() -> Config.autoConfigure(null));
     // In these the library obeys Retry-After. Whoever calls tries again as long as it makes sense.
     config.setRequestRetryBackoffLimit(CALL_RETRIES);
     KubernetesClient made = new KubernetesClientBuilder().withConfig(config).build();
@@ -69,7 +88,43 @@ final class Pods implements AutoCloseable {
     return made;
   }
 
-  private KubernetesClient client() {
+  /** Each attempt as one pod. */
+  public Workload.Kind single() {
+    return (key, name) -> new SinglePod(this, name);
+  }
+
+  public String namespace() {
+    return namespace;
+  }
+
+  /** Tells clusters of servers apart that share a namespace. */
+  public String cluster() {
+    return cluster;
+  }
+
+  /** What the API server has said. */
+  public static String words(KubernetesClientException e) {
+    return String.valueOf(e.getStatus() == null ? e.getMessage() : e.getStatus().getMessage());
+  }
+
+  /** Whether the account may not do it. An API server that has just started says so of all. */
+  static boolean lacksRight(KubernetesClientException e) {
+    return e.getCode() == FORBIDDEN && words(e).matches("(?s).* cannot \\w+ resource .*");
+  }
+
+  /** Whether the same call may succeed later. */
+  static boolean mayPass(KubernetesClientException e) {
+    int code = e.getCode();
+    return lacksRight(e)
+        || code < CLIENT_ERRORS
+        || code == UNAUTHORIZED
+        || code == CONFLICT
+        || code == TOO_MANY
+        || code >= SERVER_ERRORS;
+  }
+
+  /** Waits until its library is loaded. */
+  public KubernetesClient client() {
     try {
       return client.join();
     } catch (CompletionException e) {
@@ -94,6 +149,9 @@ final class Pods implements AutoCloseable {
     }
 
     private void tell(Pod pod, PodState state) {
+      watched.compute(
+          pod.getMetadata().getName(),
+          (name, before) -> state.phase() == PodState.Phase.GONE ? null : pod);
       Consumer<PodState> to = told.get(pod.getMetadata().getName());
       if (to != null) {
         to.accept(state);
@@ -101,12 +159,19 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  void tell(String name, Consumer<PodState> to) {
+  /** Tells of a pod's changes, until what it gives back is run. */
+  Runnable watch(String name, Consumer<PodState> to) {
     told.put(name, to);
+    return () -> told.remove(name, to);
   }
 
-  void forget(String name) {
-    told.remove(name);
+  Optional<PodState> watched(String name) {
+    return Optional.ofNullable(watched.get(name)).map(PodState::of);
+  }
+
+  /** All that the watch knows, from memory. */
+  public Collection<Pod> watched() {
+    return watched.values();
   }
 
   /** Creates a pod, unless there is one of its name; answers which one is there now. */
@@ -127,8 +192,10 @@ final class Pods implements AutoCloseable {
     }
   }
 
-  /** The same for what belongs to a pod. */
-  void create(Secret secret) {
+  /** The same for a Secret, which goes when its owner goes. */
+  public void create(Secret secret, HasMetadata owner) {
+    secret.getMetadata().setNamespace(namespace);
+    secret.addOwnerReference(owner);
     try {
       client().secrets().inNamespace(namespace).resource(secret).create();
     } catch (KubernetesClientException e) {
@@ -170,7 +237,75 @@ final class Pods implements AutoCloseable {
     client().pods().inNamespace(namespace).withName(name).withGracePeriod(seconds).delete();
   }
 
-  /** Those of a task, or all if there is none. */
+  /** Whether its program has ended well. */
+  public static boolean hasSucceeded(Pod pod) {
+    return PodState.of(pod)
+        .outcome()
+        .filter(end -> end.state() == AttemptState.SUCCEEDED)
+        .isPresent();
+  }
+
+  /** Deletes a pod unless its program has ended; whether it had not. */
+  public boolean end(Pod pod, long graceSeconds) {
+    boolean lives = !PodState.of(pod).isOver();
+    if (lives) {
+      delete(pod.getMetadata().getName(), graceSeconds);
+    }
+    return lives;
+  }
+
+  /** An earlier attempt of the task may be lost to us, and live on there. */
+  public void endEarlier(PodSpecs specs) throws Workload.NotYetException {
+    AttemptKey key = specs.order().key();
+    boolean lives = false;
+    for (Pod pod : key.number() > 1 ? ofTask(key) : List.<Pod>of()) {
+      lives |= !PodSpecs.workload(pod).equals(specs.name()) && end(pod, 0);
+    }
+    if (lives) {
+      throw new Workload.NotYetException("an earlier pod of the task is being ended");
+    }
+  }
+
+  /** Those of all attempts of a task. */
+  public List<Pod> ofTask(AttemptKey key) {
+    return list(
+        Map.of(
+            PodSpecs.RUN_LABEL,
+            key.run().toString(),
+            PodSpecs.TASK_LABEL,
+            PodSpecs.Owner.task(key.task())));
+  }
+
+  /** What a command writes that is run beside the program of a pod. */
+  InputStream exec(String name, String... argv) throws IOException, CannotRunException {
+    try {
+      ExecWatch command =
+          client()
+              .pods()
+              .inNamespace(namespace)
+              .withName(name)
+              .inContainer(PodSpecs.CONTAINER)
+              .redirectingOutput()
+              .exec(argv);
+      return new FilterInputStream(command.getOutput()) {
+        @Override
+        public void close() {
+          command.close();
+        }
+      };
+    } catch (KubernetesClientException e) {
+      if (e.getCode() == FORBIDDEN
+          || (e.getCause() instanceof WebSocketHandshakeException refused
+              && refused.getResponse().code() == FORBIDDEN)) {
+        throw new CannotRunException(
+            "SB-CONTAINER-400: large results are read by pods/exec, which Kubernetes refuses this"
+                + " server: allow it to get and create that");
+      }
+      throw new IOException(e);
+    }
+  }
+
+  /** Those that have these labels. */
   List<Pod> list(Map<String, String> labels) {
     return client()
         .pods()
@@ -205,6 +340,9 @@ final class Pods implements AutoCloseable {
       if (!response.isSuccessful()) {
         try (InputStream body = response.body()) {
           String said = new String(body.readNBytes(1_000), StandardCharsets.UTF_8);
+          if (response.code() == FORBIDDEN) {
+            throw new KubernetesClientException(said, FORBIDDEN, null);
+          }
           throw new IOException("status " + response.code() + ": " + said);
         }
       }

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.process.KeeperFixture;
 import dev.signalbox.worker.engine.process.Keepers;
 import dev.signalbox.worker.engine.tck.Recorder;
@@ -40,7 +41,9 @@ final class DockerBench {
     long[] scripts = new long[ROUNDS];
     try (DockerEngine engine =
         new DockerEngine(
-            new DockerEngine.Config(host, worker, owner, 1 << 20), keepers, recorder)) {
+            new DockerEngine.Config(host, worker, owner, 1 << 20, SqlContainers.NONE),
+            keepers,
+            recorder)) {
       for (int i = 0; i < ROUNDS; i++) {
         long beganNs = System.nanoTime();
         daemon.docker("run", "--rm", DockerDaemon.IMAGE, "echo", "hi");

@@ -11,6 +11,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.process.KeeperEngine;
 import dev.signalbox.worker.engine.process.KeeperFixture;
 import dev.signalbox.worker.engine.process.Keepers;
@@ -80,7 +81,8 @@ final class DockerEngineTest extends ProgramContract {
         DockerHost.parse(DAEMON.host()),
         directory.resolve(worker),
         new DockerEngine.Owner(owner.cluster(), worker),
-        OUTPUT_BYTES_MAX);
+        OUTPUT_BYTES_MAX,
+        SqlContainers.NONE);
   }
 
   @Override
@@ -401,5 +403,32 @@ final class DockerEngineTest extends ProgramContract {
     long dropped = 1_000_000_000L - stdout().length();
     assertThat(Recorder.frames(output(KEY)).getLast().toString())
         .contains("SB-EXEC-030", Long.toString(dropped));
+  }
+
+  @Test
+  void filesThatTheDaemonRefusesFailTheAttempt() {
+    container =
+        new Container(
+            DockerDaemon.IMAGE,
+            Container.Pull.NEVER,
+            List.of(),
+            "",
+            "",
+            List.of("/etc/passwd:/bin"),
+            0,
+            0);
+    assertThat(run(new Action.Script("#!/bin/sh\n")).message()).startsWith("SB-CONTAINER-4");
+  }
+
+  @Test
+  void whatIsCancelledBeforeItIsMadeEndsWithoutTheDaemon() {
+    DAEMON.kill();
+    try {
+      current().start(order(KEY, hangs()));
+      current().stop(KEY, Engine.StopReason.CANCEL, 0);
+      assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.CANCELLED);
+    } finally {
+      DAEMON.restart();
+    }
   }
 }

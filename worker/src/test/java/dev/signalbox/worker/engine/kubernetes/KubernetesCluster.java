@@ -18,6 +18,9 @@ import org.junit.jupiter.api.Assumptions;
 public final class KubernetesCluster implements AutoCloseable {
   public static final String IMAGE = "docker.io/library/busybox:test";
 
+  /** This machine, as pods reach it. */
+  public static final String HOST = "10.249.0.1";
+
   private static final List<String> PROGRAMS =
       List.of("kube-apiserver", "kubelet", "kubectl", "etcd", "containerd", "busybox");
 
@@ -32,6 +35,27 @@ public final class KubernetesCluster implements AutoCloseable {
     Assumptions.assumeTrue(
         "root".equals(System.getProperty("user.name")), "skipped: only root can start a cluster");
     run(List.of(script(), "up", root.toString()));
+  }
+
+  /** The same with Argo Workflows. */
+  public void beginWithArgo() {
+    Assumptions.assumeTrue(isThere("argoexec"), "skipped: no Argo; see CONTRIBUTING.md");
+    begin();
+    restartArgo();
+  }
+
+  public void restartArgo() {
+    run(List.of(script(), "argo", root.toString()));
+  }
+
+  /** Adds the image in this file. */
+  public void load(Path image) {
+    run(List.of(script(), "load", root.toString(), image.toString()));
+  }
+
+  /** Starts the kubelet again, with logs that are rotated at this size. */
+  public void rotateLogsAt(String size) {
+    run(List.of(script(), "node", root.toString(), size));
   }
 
   /** The programs of a Kubernetes may lie in a directory of their own. */
@@ -53,9 +77,22 @@ public final class KubernetesCluster implements AutoCloseable {
     return root.resolve("kubeconfig");
   }
 
+  /** That of an account which has just the rights that the docs ask for. */
+  public Path serversKubeconfig() {
+    return root.resolve("servers.kubeconfig");
+  }
+
   /** Runs the command and answers what it prints. */
   public String kubectl(String... arguments) {
-    List<String> argv = new ArrayList<>(List.of("kubectl", "--kubeconfig=" + kubeconfig()));
+    return client("kubectl", arguments);
+  }
+
+  public String argo(String... arguments) {
+    return client("argo", arguments);
+  }
+
+  private String client(String program, String... arguments) {
+    List<String> argv = new ArrayList<>(List.of(program, "--kubeconfig=" + kubeconfig()));
     argv.addAll(List.of(arguments));
     return run(argv);
   }

@@ -15,6 +15,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import dev.signalbox.worker.engine.tck.Recorder;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real Kubernetes. */
 @Tag("slow")
@@ -44,6 +48,7 @@ final class KubernetesEngineTest extends ProgramContract {
   private Optional<Path> template = Optional.empty();
   private String namespace = "default";
   private String worker = "w1";
+  private final Set<RunId> endedRuns = ConcurrentHashMap.newKeySet();
 
   @BeforeAll
   static void begin() {
@@ -57,13 +62,18 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Override
   protected Engine open(AttemptListener listener) {
+    var place = new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), namespace, template);
+    Pods pods = new Pods(place, owner);
     return new KubernetesEngine(
         new KubernetesEngine.Config(
-            new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), namespace, template),
-            owner,
+            place,
             worker,
             directory.resolve(worker),
-            4 << 20),
+            4 << 20,
+            SqlContainers.NONE,
+            endedRuns::contains),
+        pods,
+        pods.single(),
         listener,
         1_000);
   }
@@ -243,6 +253,20 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  void aGigabyteOfLogIsCountedToItsLastByteIfTheKubeletKeepsIt() throws Exception {
+    CLUSTER.rotateLogsAt("2Gi");
+    try {
+      assertThat(run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000")))
+          .isEqualTo(Outcome.exited(0));
+      assertThat(Recorder.frames(output(KEY)).getLast().toString())
+          .contains(Long.toString(1_000_000_000L - stdout().length()));
+    } finally {
+      CLUSTER.rotateLogsAt("10Mi");
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
   void aGigabyteOfLogIsCountedToItsLastByteOrItsLossIsTold() throws Exception {
     Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
     assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
@@ -341,5 +365,45 @@ final class KubernetesEngineTest extends ProgramContract {
       assertThat(recorder.awaitEnd(key(i)).exitCode()).isEqualTo(i);
       assertThat(Recorder.text(output(key(i)), StreamKind.STDOUT)).isEqualTo(i + "\n");
     }
+  }
+
+  @Test
+  void aPodWhoseRunHasEndedWhileItHadNoWorkerIsRemoved() {
+    current().start(order(KEY, hangs()));
+    recorder.awaitBytes(KEY, 1);
+    worker = "w2";
+    reopen();
+    endedRuns.add(KEY.run());
+    current().recover(Set.of());
+    recorder.await(() -> isGone(KEY));
+  }
+
+  @Test
+  void whatDoesNotFitIntoASecretIsRefusedWithTheLimit() {
+    assertThat(run(new Action.Script("#".repeat((1 << 20) + 1))).message())
+        .startsWith("SB-CONTAINER-413")
+        .contains("1048576");
+    assertThat(isGone(KEY)).isTrue();
+  }
+
+  @Test
+  void longNamesThatEndAlikeAreDifferentPods() {
+    assertThat(PodSpecs.Owner.task("x".repeat(50) + ".an"))
+        .isNotEqualTo(PodSpecs.Owner.task("x".repeat(50) + ".c0"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"spec:\n\tnodeSelector: {}", "spec: {nodeselector: {a: b}}"})
+  void aFaultyTemplateFailsTheAttempt(String text) throws Exception {
+    template = Optional.of(Files.writeString(directory.resolve("pod.yaml"), text));
+    reopen();
+    assertThat(run(new Action.Script("true")).message()).contains("kubernetes.pod cannot be used");
+  }
+
+  @Test
+  void aSecretWithCarriageReturnsIsHidden() throws Exception {
+    current().hide(KEY, List.of("user=bob\r\npw=short"));
+    run(new Action.Script("printf 'user=bob\\r\\npw=short\\n'"));
+    assertThat(stdout()).isEqualTo("***\n");
   }
 }

@@ -1,0 +1,27 @@
+package dev.signalbox.cli.command;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code signalbox resume}. */
+@Command(
+    name = "resume",
+    sortOptions = false,
+    customSynopsis = "signalbox resume [OPTIONS] RUN",
+    description = {"Lets a suspended run on Argo go on, as `argo resume` does.", ""},
+    footer = {"", "Examples:", "  signalbox resume r42"})
+final class ResumeCommand implements Callable<Integer> {
+  private final ProcessContext context;
+
+  @Mixin private SuspendOptions options = new SuspendOptions();
+
+  ResumeCommand(ProcessContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() {
+    return options.suspend(context, false);
+  }
+}

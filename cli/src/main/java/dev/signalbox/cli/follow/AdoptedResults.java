@@ -1,0 +1,118 @@
+package dev.signalbox.cli.follow;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.PackedRows;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.cli.rows.Rows;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.AttemptState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Shows an attempt that has adopted pods as the rest of the one before. It has their results from
+ * the beginning, of which those that were shown are left out.
+ */
+final class AdoptedResults implements Results {
+  private final Results results;
+  private final Map<String, Counts> tasks = new HashMap<>();
+
+  /** Of one task. Heads, rows and ends of statements count alike. */
+  private static final class Counts {
+    long shown;
+    long repeated;
+    int adoptions;
+
+    /** How many of so many were shown before. */
+    int known(int count) {
+      int known = (int) Math.min(count, repeated);
+      repeated -= known;
+      shown += count - known;
+      return known;
+    }
+  }
+
+  AdoptedResults(Results results) {
+    this.results = results;
+  }
+
+  private Counts counts(Response response) {
+    return tasks.computeIfAbsent(response.getTask(), task -> new Counts());
+  }
+
+  private Response renumbered(Response response) {
+    int adoptions = counts(response).adoptions;
+    return adoptions == 0
+        ? response
+        : response.toBuilder().setAttempt(response.getAttempt() - adoptions).build();
+  }
+
+  @Override
+  public void head(Response response) {
+    if (counts(response).known(1) == 0) {
+      results.head(renumbered(response));
+    }
+  }
+
+  @Override
+  public void rows(Response response) {
+    int count =
+        response.hasRow() ? 1 : new ByteReader(Rows.packed(response)).count(Integer.MAX_VALUE);
+    int known = counts(response).known(count);
+    if (known == 0) {
+      results.rows(renumbered(response));
+    } else if (known < count) {
+      byte[] rest = FrameCodec.packRows(Rows.of(response).subList(known, count));
+      results.rows(
+          renumbered(response).toBuilder()
+              .setPackedRows(PackedRows.newBuilder().setData(ByteString.copyFrom(rest)))
+              .build());
+    }
+  }
+
+  @Override
+  public void end(Response response) {
+    if (counts(response).known(1) == 0) {
+      results.end(renumbered(response));
+    }
+  }
+
+  @Override
+  public void attempt(Response response) {
+    Counts counts = counts(response);
+    AttemptState state = AttemptState.valueOf(response.getStatus().getState());
+    if (Adoption.isHandedOver(state, response.getStatus().getMessage())) {
+      counts.repeated = counts.shown;
+      counts.adoptions++;
+      return;
+    }
+    if (state.terminal()) {
+      counts.shown = 0;
+      counts.repeated = 0;
+    }
+    results.attempt(renumbered(response));
+  }
+
+  @Override
+  public List<String> unsaid() {
+    return results.unsaid();
+  }
+
+  @Override
+  public void page() {
+    results.page();
+  }
+
+  @Override
+  public void failed() {
+    results.failed();
+  }
+
+  @Override
+  public void flush() {
+    results.flush();
+  }
+}

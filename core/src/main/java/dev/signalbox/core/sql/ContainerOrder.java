@@ -1,0 +1,74 @@
+package dev.signalbox.core.sql;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Deflated;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import java.util.Map;
+
+/**
+ * What the SQL child in a container is told, in a file that is kept as secrets are.
+ *
+ * @param connection how the data source is opened, passwords included
+ * @param memoryBytes what its engine may take
+ * @param outputBytesMax what its frames may have together
+ */
+public record ContainerOrder(
+    Action.Sql sql,
+    Map<String, String> params,
+    Map<String, String> connection,
+    long memoryBytes,
+    long outputBytesMax) {
+  /** The variable that names the file. */
+  public static final String VARIABLE = "SIGNALBOX_SQL_ORDER";
+
+  /** The number of the first statement to run, if it is not 1. */
+  public static final String FROM_VARIABLE = "SIGNALBOX_SQL_FROM";
+
+  /** The number of the last one, if it is not the program's last. */
+  public static final String TO_VARIABLE = "SIGNALBOX_SQL_TO";
+
+  /** Of an attempt that ended after some of its steps: the first statement of the others. */
+  public static final String RESUME_VALUE = "resume_at";
+
+  private static final int VERSION = 1;
+  private static final int BYTES_MAX = 64 * 1024 * 1024;
+
+  public ContainerOrder {
+    params = Bounds.copy(params);
+    connection = Bounds.copy(connection);
+  }
+
+  /** Compressed, since a program may be longer than what Kubernetes stores in one object. */
+  public byte[] toBytes() {
+    ByteWriter body = new ByteWriter(sql.text().length() + 256);
+    body.string(sql.text()).string(sql.datasource()).string(sql.setup());
+    body.map(params).map(connection).varint(memoryBytes).varint(outputBytesMax);
+    ByteWriter out = new ByteWriter(256).u8(VERSION);
+    Deflated.write(body, out);
+    return out.toByteArray();
+  }
+
+  /**
+   * Reads what {@link #toBytes} wrote.
+   *
+   * @throws MalformedException if the bytes are no order, or one of another version
+   */
+  public static ContainerOrder fromBytes(byte[] bytes) {
+    ByteReader packed = new ByteReader(bytes);
+    if (packed.u8() != VERSION) {
+      throw new MalformedException("an order of another version: take the server's own image");
+    }
+    ByteReader in = Deflated.read(packed, BYTES_MAX);
+    Action.Sql sql = new Action.Sql(in.string(), in.string(), in.string());
+    return new ContainerOrder(sql, in.map(), in.map(), in.varint(), in.varint());
+  }
+
+  /** Without the passwords. */
+  @Override
+  public String toString() {
+    return "the order of a SQL program";
+  }
+}

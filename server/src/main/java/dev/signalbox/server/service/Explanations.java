@@ -1,0 +1,51 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.schedule.Delay;
+import dev.signalbox.core.state.Reason;
+import dev.signalbox.server.fetch.RunMessages;
+import dev.signalbox.server.replica.ReplicatedState;
+import java.time.Instant;
+import java.util.function.Function;
+
+/**
+ * Says what a run waits for.
+ *
+ * @param runs finds one, or refuses
+ */
+record Explanations(ReplicatedState replica, Function<String, Run> runs, Suspensions suspensions) {
+  WhyResponse why(GetRequest request) {
+    Delay delay =
+        RunReference.isJob(request.getRun()) ? replica.delay(request.getRun()) : Delay.NONE;
+    if (!delay.waitsFor().isEmpty()) {
+      String text = "its next run is due, and waits for " + delay.waitsFor();
+      return WhyResponse.newBuilder()
+          .addReasons(WhyResponse.Reason.newBuilder().setText(text))
+          .setStatus(RunMessages.status(JobStatus.Code.PENDING, ""))
+          .build();
+    }
+    Run run = runs.apply(request.getRun());
+    WhyResponse.Builder answer = WhyResponse.newBuilder().setStatus(RunMessages.status(run));
+    if (delay.skippedMs() > 0) {
+      String text =
+          "its run for "
+              + Instant.ofEpochMilli(delay.skippedMs())
+              + " was left out: it was missed, or the run before went on";
+      answer.addReasonsBuilder().setText(text);
+    }
+    if (suspensions.suspended().test(run.id())) {
+      answer.addReasonsBuilder().setText("its workflow is suspended: signalbox resume " + run.id());
+    }
+    for (Reason reason : replica.why(run.id())) {
+      WhyResponse.Reason.Builder told =
+          answer.addReasonsBuilder().setTask(reason.task()).setText(reason.text());
+      if (reason.untilMs() > 0) {
+        told.setUntil(RunMessages.time(reason.untilMs()));
+      }
+    }
+    return answer.build();
+  }
+}

@@ -1,0 +1,39 @@
+package dev.signalbox.worker.engine.argo;
+
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.worker.engine.container.LineSink;
+import dev.signalbox.worker.keeper.LogSink;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Leaves out what Argo's executor, which starts the program, writes into the same log. */
+final class ExecutorLines extends LineSink {
+  /** As text, or as JSON. */
+  private static final Pattern LOGGED =
+      Pattern.compile("time=.{1,40} level=\\w+ msg=.* argo=true\\b|\\{\"argo\":true,.*\"msg\":");
+
+  private static final Pattern EXIT = Pattern.compile("Error: exit status \\d+\n");
+
+  private boolean exited;
+
+  ExecutorLines(LogSink next) {
+    super(next);
+  }
+
+  @Override
+  protected void line(byte[] line) throws InterruptedException {
+    String text = new String(line, StandardCharsets.ISO_8859_1);
+    Matcher logged = LOGGED.matcher(text);
+    if (text.contains("argo") && logged.find()) {
+      if (logged.start() > 0) {
+        // The program's last line on stderr had no end.
+        line[logged.start()] = '\n';
+        next.write(StreamKind.STDOUT, line, 0, logged.start() + 1);
+      }
+      exited |= text.contains("sub-process exited");
+    } else if (!exited || !EXIT.matcher(text).matches()) {
+      next.write(StreamKind.STDOUT, line, 0, line.length);
+    }
+  }
+}

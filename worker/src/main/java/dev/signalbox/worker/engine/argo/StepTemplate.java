@@ -1,0 +1,89 @@
+package dev.signalbox.worker.engine.argo;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.kubernetes.PodSpecs;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One step in a workflow: the pod that an attempt would be without Argo, as a patch over Argo's.
+ */
+record StepTemplate(ObjectNode json) {
+  private static final String STEP_ANNOTATION = "dev.signalbox/step";
+
+  /**
+   * Those of an attempt.
+   *
+   * @param statements as {@link Runs#steps} gives them
+   */
+  static List<StepTemplate> of(PodSpecs specs, List<Integer> statements) throws CannotRunException {
+    // Argo takes no name that begins with a digit.
+    String task = PodSpecs.Owner.task(specs.order().key().task()).replaceFirst("^\\d", "task--$0");
+    String attempt = task + specs.name().substring(specs.name().lastIndexOf('-'));
+    if (statements.isEmpty()) {
+      return List.of(of(attempt, specs.name(), specs.pod()));
+    }
+    List<StepTemplate> steps = new ArrayList<>();
+    for (int i = 0; i < statements.size(); i++) {
+      String from = statements.get(i).toString();
+      int to = i + 1 < statements.size() ? statements.get(i + 1) - 1 : Integer.MAX_VALUE;
+      Pod pod = specs.pod();
+      List<EnvVar> env = pod.getSpec().getContainers().getLast().getEnv();
+      env.removeIf(variable -> variable.getName().equals(ContainerOrder.FROM_VARIABLE));
+      env.add(new EnvVar(ContainerOrder.FROM_VARIABLE, from, null));
+      env.add(new EnvVar(ContainerOrder.TO_VARIABLE, Integer.toString(to), null));
+
+      steps.add(of(attempt + "-statement" + from, specs.name(), pod));
+    }
+    return steps;
+  }
+
+  private static StepTemplate of(String name, String workload, Pod pod) throws CannotRunException {
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", name);
+    pod.getMetadata().getLabels().forEach(json.withObject("/metadata/labels")::put);
+    ObjectNode annotations = json.withObject("/metadata/annotations");
+    pod.getMetadata().getAnnotations().forEach(annotations::put);
+    annotations.put(PodSpecs.WORKLOAD_ANNOTATION, workload).put(STEP_ANNOTATION, name);
+    Container main = pod.getSpec().getContainers().getLast();
+    json.putObject("container").put("image", main.getImage());
+    json.put("podSpecPatch", Serialization.asJson(pod.getSpec()));
+    if (json.toString().contains("{{")) {
+      throw new CannotRunException(
+          "SB-ARGO-400: a path of the task, or the file of kubernetes.pod, has {{ in it, which Argo"
+              + " would take for a template: remove it, or take runs-on: kubernetes");
+    }
+    return new StepTemplate(json);
+  }
+
+  String name() {
+    return json.path("name").asText();
+  }
+
+  String workload() {
+    return json.at("/metadata/annotations").path(PodSpecs.WORKLOAD_ANNOTATION).asText();
+  }
+
+  boolean isOfTask(String task) {
+    return json.at("/metadata/labels")
+        .path(PodSpecs.TASK_LABEL)
+        .asText()
+        .equals(PodSpecs.Owner.task(task));
+  }
+
+  boolean isWithdrawn() {
+    return json.has("timeout");
+  }
+
+  /** Whether Argo has made this pod for it. A copy of the workflow makes others. */
+  boolean hasMade(Pod pod, RunWorkflow workflow) {
+    return name().equals(pod.getMetadata().getAnnotations().get(STEP_ANNOTATION))
+        && pod.hasOwnerReferenceFor(workflow.resource());
+  }
+}

@@ -1,0 +1,14 @@
+package dev.signalbox.worker.engine.argo;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fabric8.kubernetes.api.model.Namespaced;
+import io.fabric8.kubernetes.client.CustomResource;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Version;
+
+/** Argo's resource, as trees: what we do not know of it is written back as it was read. */
+@Group("argoproj.io")
+@Version("v1alpha1")
+public final class Workflow extends CustomResource<ObjectNode, ObjectNode> implements Namespaced {
+  private static final long serialVersionUID = 1;
+}

@@ -1,0 +1,251 @@
+package dev.signalbox.worker.engine.argo;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.kubernetes.PodSpecs;
+import dev.signalbox.worker.engine.kubernetes.Pods;
+import dev.signalbox.worker.engine.kubernetes.Workload;
+import dev.signalbox.worker.keeper.LogSink;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** An attempt as steps in the workflow of its run. */
+record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, String name)
+    implements Workload {
+  /** Leaves room for the status: Argo compresses that in a workflow of more than 1 MiB. */
+  private static final int SPEC_CHARS_MAX = 640 * 1024;
+
+  private static final Duration CONTROLLER_PATIENCE = Duration.ofSeconds(30);
+
+  @Override
+  public void create(PodSpecs asked, Optional<Adoption> adoption)
+      throws IOException, CannotRunException {
+    if (adoption.filter(Adoption::hasStarted).isPresent()
+        || (runs.hasWorkflow(key.run()) && workflows.get(key.run()).isEmpty())) {
+      // What has run and is gone is not made again: the attempt finds that it is lost.
+      return;
+    }
+    PodSpecs specs = asked.withDefaultImage(workflows.config().image());
+    Secret secret = specs.secret().orElseThrow();
+    List<StepTemplate> steps = StepTemplate.of(specs, runs.steps(key));
+    if (key.number() > 1) {
+      withdrawEarlier();
+      pods.endEarlier(specs);
+    }
+    List<String> before = new ArrayList<>(runs.before(key));
+    before.add(key.task());
+    RunWorkflow workflow =
+        workflows.createOrChange(key.run(), specs.order().job(), to -> add(steps, before, to));
+    if (workflow.steps(name).isEmpty()) {
+      throw new CannotRunException(
+          "SB-ARGO-413: with its steps the workflow would have more than "
+              + SPEC_CHARS_MAX
+              + " bytes: make several jobs of it, or take runs-on: kubernetes");
+    }
+    pods.create(secret, workflow.resource());
+  }
+
+  /** One whose worker was lost while it was being stopped may have steps to come. */
+  private void withdrawEarlier() {
+    workflows.change(
+        key.run(),
+        workflow ->
+            workflow.steps().stream()
+                .filter(step -> step.isOfTask(key.task()) && !step.workload().equals(name))
+                .forEach(workflow::withdraw));
+  }
+
+  private void add(List<StepTemplate> steps, List<String> before, RunWorkflow workflow) {
+    int chars = steps.stream().mapToInt(step -> step.json().toString().length()).sum();
+    if (!workflow.steps(name).isEmpty()
+        || workflow.spec().toString().length() + chars > SPEC_CHARS_MAX) {
+      return;
+    }
+    // That they may begin is decided: these edges only show after what, however that has ended.
+    List<String> edges = new ArrayList<>();
+    List<StepTemplate> newestFirst = workflow.steps().reversed();
+    for (String task : before) {
+      newestFirst.stream()
+          .filter(step -> step.isOfTask(task))
+          .findFirst()
+          .ifPresent(
+              step ->
+                  edges.add(
+                      "(%1$s || %1$s.Failed || %1$s.Errored || %1$s.Omitted)"
+                          .formatted(step.name())));
+    }
+    String depends = String.join(" && ", edges);
+    for (StepTemplate step : steps) {
+      workflow.add(step, depends);
+      depends = step.name() + ".Succeeded";
+    }
+  }
+
+  @Override
+  public Step step(int index) {
+    Step watched =
+        workflows
+            .watched(key.run())
+            .map(workflow -> step(index, workflow, pods.watched()))
+            .orElse(gone());
+    // The watches may be behind: that a step has no pod for good, only the API server can say.
+    return watched instanceof Step.Never
+        ? workflows
+            .get(key.run())
+            .map(workflow -> step(index, workflow, pods.ofTask(key)))
+            .orElse(gone())
+        : watched;
+  }
+
+  private Step step(int index, RunWorkflow workflow, Collection<Pod> known) {
+    List<StepTemplate> steps = workflow.steps(name);
+    if (index >= steps.size()) {
+      return gone();
+    }
+    StepTemplate step = steps.get(index);
+    for (Pod pod : known) {
+      if (step.hasMade(pod, workflow)) {
+        return new Step.InPod(pod.getMetadata().getName(), index == steps.size() - 1);
+      }
+    }
+    JsonNode node = workflow.node(step);
+    if (hasSucceeded(node)) {
+      return new Step.Never(
+          Outcome.lost(
+              "SB-CONTAINER-206: step "
+                  + step.name()
+                  + " has succeeded, but its pod was removed before its output was read"));
+    }
+    if (node.has("hostNodeName") || step.isWithdrawn() || workflow.isShutDown()) {
+      return new Step.Never(
+          Outcome.lost("SB-CONTAINER-410: the pod of step " + step.name() + " is gone"));
+    }
+    if (RunWorkflow.isFinished(node)) {
+      boolean omitted = index > 0 && node.path("phase").asText().equals("Omitted");
+      return givenUp(omitted ? workflow.node(steps.get(index - 1)) : node);
+    }
+    return RunWorkflow.isFinished(workflow.status())
+        ? givenUp(workflow.status())
+        : new Step.Waits(why(workflow, node));
+  }
+
+  private static Step gone() {
+    return new Step.Never(Outcome.lost(Runs.DELETED));
+  }
+
+  private static Step givenUp(JsonNode status) {
+    return new Step.Never(
+        Outcome.failed("SB-ARGO-500: Argo does not run it: " + status.path("message").asText()));
+  }
+
+  private static String why(RunWorkflow workflow, JsonNode node) {
+    if (workflow.isSuspended()) {
+      return "its workflow is suspended";
+    }
+    Instant created = Instant.parse(workflow.resource().getMetadata().getCreationTimestamp());
+    if (!workflow.status().has("phase")
+        && created.plus(CONTROLLER_PATIENCE).isBefore(Instant.now())) {
+      return "no controller of Argo has taken its workflow: does one run, and watch this namespace?";
+    }
+    return node.path("message").asText(workflow.status().path("message").asText());
+  }
+
+  @Override
+  public void stop(long graceSeconds) {
+    withdraw(graceSeconds);
+  }
+
+  private Optional<RunWorkflow> withdraw(long graceSeconds) {
+    Optional<RunWorkflow> after =
+        workflows.change(key.run(), workflow -> workflow.steps(name).forEach(workflow::withdraw));
+    for (Pod pod : pods.ofTask(key)) {
+      if (PodSpecs.workload(pod).equals(name)) {
+        pods.end(pod, graceSeconds);
+      }
+    }
+    deleteSecret();
+    return after;
+  }
+
+  /** Argo would make a pod again that was deleted before it saw it run. */
+  @Override
+  public Outcome failed(int index, Outcome outcome) {
+    deleteSecret();
+    Optional<RunWorkflow> workflow =
+        withdraw(0)
+            .filter(
+                found ->
+                    !found.resource().isMarkedForDeletion() && index < found.steps(name).size());
+    Outcome end = outcome;
+    int next = index;
+    if (workflow.isEmpty()) {
+      end = outcome.state() == AttemptState.LOST ? Outcome.lost(Runs.DELETED) : outcome;
+    } else {
+      next = outcome.state() == AttemptState.FAILED ? index : firstUndone(index, workflow.get());
+      if (workflow.get().isShutDown()) {
+        // Before the end is reported, so that no retry follows.
+        workflows.stoppedInArgo(key.run());
+        end = new Outcome(AttemptState.CANCELLED, outcome.exitCode(), 0, Workflows.STOPPED);
+      }
+    }
+    List<Integer> statements = runs.steps(key);
+    if (next == 0 || statements.isEmpty()) {
+      return end;
+    }
+    int statement = next < statements.size() ? statements.get(next) : Integer.MAX_VALUE;
+    return end.with(Map.of(ContainerOrder.RESUME_VALUE, Integer.toString(statement)));
+  }
+
+  /** Argo may have been ahead of the reader: steps go on while no server is up. */
+  private int firstUndone(int from, RunWorkflow workflow) {
+    List<Pod> succeeded = pods.ofTask(key).stream().filter(Pods::hasSucceeded).toList();
+    Predicate<StepTemplate> done =
+        step ->
+            hasSucceeded(workflow.node(step))
+                || succeeded.stream().anyMatch(pod -> step.hasMade(pod, workflow));
+    return from + (int) workflow.steps(name).stream().skip(from).takeWhile(done).count();
+  }
+
+  private static boolean hasSucceeded(JsonNode node) {
+    return node.path("phase").asText().equals("Succeeded");
+  }
+
+  /** Its steps stay, for whoever looks at the workflow. */
+  @Override
+  public void remove() {
+    deleteSecret();
+  }
+
+  private void deleteSecret() {
+    pods.client().secrets().inNamespace(pods.namespace()).withName(name).delete();
+  }
+
+  /** Told by the attempts that come first in the workflow. */
+  @Override
+  public Optional<String> link() {
+    return workflows
+        .config()
+        .url()
+        .filter(url -> key.number() == 1 && runs.before(key).isEmpty())
+        .map(url -> url + "/workflows/" + pods.namespace() + "/" + workflows.name(key.run()));
+  }
+
+  @Override
+  public LogSink filter(LogSink to) {
+    return new ExecutorLines(to);
+  }
+}

@@ -1,0 +1,250 @@
+package dev.signalbox.worker.engine.argo;
+
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.kubernetes.PodSpecs;
+import dev.signalbox.worker.engine.kubernetes.Pods;
+import dev.signalbox.worker.engine.kubernetes.Workload;
+import io.fabric8.kubernetes.api.model.KubernetesResourceList;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
+import io.fabric8.kubernetes.client.informers.cache.Store;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The workflows of one cluster of servers. Watches tell of those that are not settled; what they
+ * know is compared with their runs again and again, by every server, so that no crash loses a
+ * change.
+ */
+public final class Workflows implements Workload.Kind {
+  static final String STOPPED = "its workflow was stopped in Argo";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Workflows.class);
+  private static final long ROUND_MS = 250;
+  private static final long FAILED_ROUND_MS = 2_000;
+  private static final String COMPLETED = "workflows.argoproj.io/completed";
+  private static final int LOCKS = 64;
+
+  /**
+   * What is said of Argo.
+   *
+   * @param image of tasks that name none
+   * @param url of its pages, without a slash at the end
+   */
+  public record Config(String image, Optional<String> url) {}
+
+  private final Config config;
+  private final Pods pods;
+  private final Runs runs;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().daemon().name("argo-workflows").factory());
+
+  /** The tasks of a fan-out change one workflow at once: all but one would have to try again. */
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
+
+  private volatile List<Store<Workflow>> watches = List.of();
+
+  public Workflows(Config config, Pods pods, Runs runs) {
+    this.config = config;
+    this.pods = pods;
+    this.runs = runs;
+    thread.execute(this::round);
+  }
+
+  @Override
+  public Workload of(AttemptKey key, String name) {
+    return new WorkflowSteps(this, pods, runs, key, name);
+  }
+
+  /**
+   * Lets no further step of a run begin, or lets them again.
+   *
+   * @return false if it has no workflow
+   */
+  public boolean suspend(RunId run, boolean suspended) throws IOException {
+    try {
+      return change(run, workflow -> workflow.suspend(suspended)).isPresent();
+    } catch (KubernetesClientException e) {
+      throw new IOException(Pods.words(e), e);
+    }
+  }
+
+  /** From memory. */
+  public boolean isSuspended(RunId run) {
+    return watched(run).filter(RunWorkflow::isSuspended).isPresent();
+  }
+
+  Config config() {
+    return config;
+  }
+
+  /** A second one of this name is refused: that is why a run has one workflow. */
+  String name(RunId run) {
+    return "signalbox-" + pods.cluster() + "-" + run;
+  }
+
+  private NonNamespaceOperation<Workflow, KubernetesResourceList<Workflow>, Resource<Workflow>>
+      api() {
+    return pods.client().resources(Workflow.class).inNamespace(pods.namespace());
+  }
+
+  /** From memory, and not to be changed. */
+  Optional<RunWorkflow> watched(RunId run) {
+    return watches.stream()
+        .map(all -> all.getByKey(pods.namespace() + "/" + name(run)))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(RunWorkflow::new);
+  }
+
+  Optional<RunWorkflow> get(RunId run) {
+    return Optional.ofNullable(api().withName(name(run)).get()).map(RunWorkflow::new);
+  }
+
+  RunWorkflow createOrChange(RunId run, String job, Consumer<RunWorkflow> change)
+      throws CannotRunException {
+    synchronized (lock(name(run))) {
+      Optional<RunWorkflow> changed = change(run, change);
+      if (changed.isPresent()) {
+        return changed.get();
+      }
+      Map<String, String> labels =
+          Map.of(PodSpecs.CLUSTER_LABEL, pods.cluster(), PodSpecs.RUN_LABEL, run.toString());
+      RunWorkflow made = RunWorkflow.empty(name(run), labels, job + " " + run);
+      change.accept(made);
+      try {
+        return new RunWorkflow(api().resource(made.resource()).create());
+      } catch (KubernetesClientException e) {
+        if (e.getCode() == Pods.NOT_FOUND) {
+          throw new CannotRunException(
+              "SB-ARGO-404: this Kubernetes has no Argo Workflows, or no namespace "
+                  + pods.namespace()
+                  + ": see docs/argo.md");
+        }
+        throw e;
+      }
+    }
+  }
+
+  /** Gives it as it is afterwards; empty if there is none. */
+  Optional<RunWorkflow> change(RunId run, Consumer<RunWorkflow> change) {
+    return change(name(run), change);
+  }
+
+  private Optional<RunWorkflow> change(String name, Consumer<RunWorkflow> change) {
+    synchronized (lock(name)) {
+      while (true) {
+        Workflow found = api().withName(name).get();
+        if (found == null) {
+          return Optional.empty();
+        }
+        List<Object> before = ours(found);
+        change.accept(new RunWorkflow(found));
+        try {
+          return Optional.of(
+              new RunWorkflow(before.equals(ours(found)) ? found : api().resource(found).update()));
+        } catch (KubernetesClientException e) {
+          // Argo, or another server, has written it meanwhile.
+          if (e.getCode() != Pods.CONFLICT) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  /** A copy of the parts that we change. */
+  private static List<Object> ours(Workflow workflow) {
+    return List.of(
+        workflow.getSpec().deepCopy(), Map.copyOf(workflow.getMetadata().getAnnotations()));
+  }
+
+  private Object lock(String name) {
+    return locks.get(Math.floorMod(name.hashCode(), LOCKS));
+  }
+
+  private void round() {
+    boolean done = succeeds(this::beginWatch);
+    for (Workflow each : watches.stream().flatMap(all -> all.list().stream()).toList()) {
+      RunWorkflow workflow = new RunWorkflow(each);
+      done &= succeeds(() -> PodSpecs.run(each).ifPresent(run -> reconcile(run, workflow)));
+    }
+    if (!thread.isShutdown()) {
+      var _ =
+          thread.schedule(this::round, done ? ROUND_MS : FAILED_ROUND_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private static boolean succeeds(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (RuntimeException e) {
+      LOG.warn("event=workflow-not-reconciled cause=\"{}\"", e.toString());
+      return false;
+    }
+  }
+
+  private void beginWatch() {
+    if (watches.isEmpty()) {
+      // The second has those that Argo has ended before their runs: mostly none.
+      watches =
+          List.of(
+              watch(COMPLETED + "!=true"), watch(COMPLETED + "=true,!" + RunWorkflow.END_LABEL));
+    }
+  }
+
+  private Store<Workflow> watch(String selector) {
+    SharedIndexInformer<Workflow> informer =
+        api()
+            .withLabelSelector(PodSpecs.CLUSTER_LABEL + "=" + pods.cluster() + "," + selector)
+            .runnableInformer(0)
+            .exceptionHandler((begun, problem) -> !thread.isShutdown());
+    var _ = informer.start();
+    return informer.getStore();
+  }
+
+  private void reconcile(RunId run, RunWorkflow workflow) {
+    boolean isCopy = !workflow.name().equals(name(run));
+    if (isCopy ? !workflow.isShutDown() : workflow.isRetried()) {
+      // A run that has ended stays so: what `argo retry` and `argo resubmit` ask for is a new one.
+      String answer = runs.retry(run, isCopy, workflow.name());
+      change(workflow.name(), found -> found.close(RunState.FAILED, answer));
+    } else if (isCopy || workflow.isClosed()) {
+      return;
+    } else if (workflow.isShutDown()) {
+      stoppedInArgo(run);
+    } else if (workflow.isSuspended() && runs.isStopping(run)) {
+      // Else what cleans up after the run would never begin.
+      change(run, found -> found.suspend(false));
+    } else {
+      runs.end(run).ifPresent(end -> change(run, found -> found.close(end, run + " " + end)));
+    }
+  }
+
+  void stoppedInArgo(RunId run) {
+    runs.cancel(run, STOPPED);
+    change(run, workflow -> workflow.close(RunState.CANCELLED, run + " was stopped in Argo"));
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}

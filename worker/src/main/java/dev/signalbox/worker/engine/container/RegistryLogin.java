@@ -1,0 +1,44 @@
+package dev.signalbox.worker.engine.container;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.Optional;
+
+/** Who pulls a task's image. */
+public record RegistryLogin(String registry, String user, String password) {
+  private static final String DOCKER_HUB = "https://index.docker.io/v1/";
+
+  /** Empty if the task has no {@code credentials}. */
+  public static Optional<RegistryLogin> of(TaskSpec task) throws CannotRunException {
+    String secret = task.env().get(Container.LOGIN_VARIABLE);
+    if (secret == null) {
+      return Optional.empty();
+    }
+    String[] login = secret.strip().split(":", 2);
+    if (login.length < 2) {
+      throw new CannotRunException(
+          "SB-CONTAINER-400: the secret that credentials names must hold USER:PASSWORD");
+    }
+    String[] name = task.container().image().split("/", 2);
+    boolean hasHost =
+        name.length > 1 && name[0].matches("localhost|.*[.:].*") && !name[0].equals("docker.io");
+    return Optional.of(new RegistryLogin(hasHost ? name[0] : DOCKER_HUB, login[0], login[1]));
+  }
+
+  /** As Docker and Kubernetes take it. */
+  public ObjectNode json() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("username", user)
+        .put("password", password)
+        .put("serveraddress", registry);
+  }
+
+  /** Without the password. */
+  @Override
+  public String toString() {
+    return user + " at " + registry;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.signalbox.worker.engine.container;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.sql.SqlEngine;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Makes of a SQL program what every container engine can run: a command and a secret file.
+ *
+ * @param memoryBytesMax what a program's engine may take
+ * @param outputBytesMax what is kept of its output
+ */
+public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long outputBytesMax) {
+  /** Of workers without a server, which get no SQL. */
+  public static final SqlContainers NONE = new SqlContainers(name -> Map.of(), 0, 0);
+
+  /** The SQL child in the image that the build makes. */
+  private static final Action PROGRAM = new Action.Command(List.of("signalbox-sql"));
+
+  /** Whether the order is one that {@link #asCommand} has made of a SQL program. */
+  public static boolean isSql(AttemptOrder order) {
+    return order.secretFiles().contains(ContainerOrder.VARIABLE);
+  }
+
+  /** Any other order stays as it is. */
+  public AttemptOrder asCommand(AttemptOrder order) throws CannotRunException {
+    TaskSpec task = order.task();
+    if (!(task.action() instanceof Action.Sql sql)) {
+      return order;
+    }
+    // Nobody has checked a run that a schedule began on its queue's default engine.
+    Optional<String> problem = Engines.problem(task);
+    if (problem.isPresent()) {
+      throw new CannotRunException("SB-SPEC-400: " + problem.get());
+    }
+    long asked = task.limits().memoryBytes();
+    long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);
+    try {
+      Map<String, String> connection = sources.connection(sql.datasource());
+      byte[] file =
+          new ContainerOrder(sql, order.params(), connection, memoryBytes, outputBytesMax)
+              .toBytes();
+      return order
+          .withTask(task.withAction(PROGRAM).withLimits(task.limits().withoutMemory()))
+          .withSecretFile(ContainerOrder.VARIABLE, file);
+    } catch (IOException e) {
+      throw new CannotRunException(String.valueOf(e.getMessage()));
+    }
+  }
+}

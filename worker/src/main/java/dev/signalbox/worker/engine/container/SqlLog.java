@@ -1,0 +1,75 @@
+package dev.signalbox.worker.engine.container;
+
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.sql.FrameLine;
+import dev.signalbox.worker.keeper.OutputWriter;
+import java.util.Optional;
+
+/** Reads the log of a SQL program in a container, from its beginning: results, and words. */
+public final class SqlLog extends LineSink {
+  private final OutputWriter writer;
+  private long offset;
+  private boolean spooled;
+  private boolean ended;
+  private boolean gap;
+
+  public SqlLog(OutputWriter writer) {
+    super(writer);
+    this.writer = writer;
+  }
+
+  /** Reads the spool file, where the lines go on that this one has read. */
+  public SqlLog rest() {
+    SqlLog rest = new SqlLog(writer);
+    rest.offset = offset;
+    rest.gap = gap;
+    return rest;
+  }
+
+  @Override
+  protected void line(byte[] bytes) throws InterruptedException {
+    if (spooled) {
+      return;
+    }
+    Optional<FrameLine> decoded = FrameLine.decode(bytes);
+    if (decoded.isEmpty()) {
+      writer.write(StreamKind.STDERR, bytes, 0, bytes.length);
+      return;
+    }
+    FrameLine line = decoded.get();
+    gap |= line.offset() != offset;
+    spooled = line.kind() == FrameLine.Kind.SPOOL;
+    ended = line.kind() == FrameLine.Kind.END;
+    if (!gap) {
+      writer.writeResults(line.bytes());
+      offset += line.bytes().length;
+    }
+  }
+
+  /** Whether the rest is in the spool file. */
+  @Override
+  public boolean isDone() {
+    return spooled;
+  }
+
+  /** Whether the program has written its last line. */
+  public boolean hasEnded() {
+    return ended;
+  }
+
+  /** Whether all its results are in the output. */
+  public boolean isWhole() {
+    return ended && !gap && !writer.lostResults();
+  }
+
+  /** A program whose results are not whole has not succeeded, whatever its exit code. */
+  public static Outcome checked(Outcome outcome, boolean whole) {
+    return whole || outcome.state() != AttemptState.SUCCEEDED
+        ? outcome
+        : Outcome.lost(
+            "SB-CONTAINER-206: its statements have run, but their results are not whole: the"
+                + " container's log is gone, or they are beyond sql.output-max");
+  }
+}

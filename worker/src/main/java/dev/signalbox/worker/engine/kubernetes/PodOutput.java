@@ -1,0 +1,233 @@
+package dev.signalbox.worker.engine.kubernetes;
+
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.sql.FrameLine;
+import dev.signalbox.worker.engine.container.AttemptNotes.Note;
+import dev.signalbox.worker.engine.container.AttemptNotes.Progress;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.SqlLog;
+import dev.signalbox.worker.engine.kubernetes.PodState.Phase;
+import dev.signalbox.worker.keeper.LogSink;
+import dev.signalbox.worker.keeper.OutputWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings what the pods of an attempt write into its output, once. Belongs to one thread. */
+final class PodOutput implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(PodOutput.class);
+  private static final String GAP =
+      "SB-CONTAINER-206: Kubernetes has rotated the log before all of it was read:"
+          + " lines may be missing";
+
+  /** So often a log that should be there is asked for. */
+  private static final int LOG_TRIES = 5;
+
+  private final PodAttempt.Tools tools;
+  private final AttemptKey key;
+  private final Workload workload;
+  private final PodNote note;
+  private OutputWriter writer;
+  private PodLog log;
+
+  /** Whether its SQL program may have a spool file: after a restart that is not known. */
+  private boolean mayWait = true;
+
+  /** One for all reads: a line may be cut between two of them. */
+  private final LogSink commandLines;
+
+  PodOutput(PodAttempt.Tools tools, AttemptKey key, Workload workload, PodNote note)
+      throws IOException {
+    this.tools = tools;
+    this.key = key;
+    this.workload = workload;
+    this.note = note;
+    log = new PodLog(note.get().progress().logBegins(), this::logBegins);
+    writer = open(0);
+    commandLines = workload.filter(writer);
+  }
+
+  private OutputWriter open(long offset) throws IOException {
+    Note now = note.get();
+    long bytesMax =
+        now.sql() ? tools.config().sql().outputBytesMax() : tools.config().outputBytesMax();
+    return new OutputWriter(now.output(), bytesMax, tools.secrets(key), offset);
+  }
+
+  private void logBegins(String time) {
+    try {
+      note.change(now -> now.with(now.progress().beginning(time)));
+    } catch (IOException e) {
+      LOG.warn("attempt={} action=note cause=\"{}\"", key, e.toString());
+    }
+  }
+
+  boolean isEmpty() {
+    return writer.length() == 0;
+  }
+
+  /** A line of ours, where whoever waits for the attempt looks. */
+  void say(String what) throws InterruptedException {
+    if (note.get().progress().offset() >= 0) {
+      // Whoever reads the log of this SQL program again would count it as the program's.
+      return;
+    }
+    byte[] line = ("signalbox: " + what + "\n").getBytes(StandardCharsets.UTF_8);
+    writer.goOn(StreamKind.STDERR);
+    writer.write(StreamKind.STDERR, line, 0, line.length);
+    writer.flush();
+    grown(writer.length());
+  }
+
+  private void grown(long bytes) {
+    tools.listener().output(key, bytes);
+  }
+
+  /** Reads all that a pod writes, until it is over. */
+  void read(WatchedPod pod) throws CannotRunException, IOException, InterruptedException {
+    boolean followed = false;
+    int tries = 0;
+    for (PodState now = pod.state(); now.phase() != Phase.GONE; now = pod.await(Phase.ENDED)) {
+      try {
+        if (note.get().sql()) {
+          readSql(pod.name(), !now.isOver());
+        } else {
+          readCommand(pod.name(), !now.isOver());
+        }
+        if (now.isOver()) {
+          break;
+        }
+        followed = true;
+      } catch (PodLog.ShortenedException e) {
+        shortened();
+      } catch (IOException e) {
+        LOG.debug("attempt={} action=read cause=\"{}\"", key, e.toString());
+        if (followed && now.deleted()) {
+          // Its log goes with it, and was followed to its end.
+          break;
+        }
+        if (now.isOver() && isForGood(pod, ++tries)) {
+          say("SB-CONTAINER-206: the end of its log cannot be read: " + e.getMessage());
+          break;
+        }
+      }
+    }
+    if (log.hasGap()) {
+      say(GAP);
+    }
+  }
+
+  /** Asks the API server, so that the time in which that is away is not counted. */
+  private boolean isForGood(WatchedPod pod, int tries) throws InterruptedException {
+    if (tools.pods().state(pod.name()).phase() == Phase.GONE || tries == LOG_TRIES) {
+      return true;
+    }
+    Thread.sleep(tries * 1_000L);
+    return false;
+  }
+
+  private void readCommand(String pod, boolean follow) throws IOException, InterruptedException {
+    try (InputStream lines = tools.pods().log(pod, log.since(), follow)) {
+      log.copy(lines, commandLines, this::grown);
+    }
+  }
+
+  private void shortened() throws IOException, InterruptedException {
+    writer.goOn(StreamKind.STDOUT);
+    log = PodLog.after(Files.getLastModifiedTime(note.get().output()).toInstant());
+    say(
+        "SB-CONTAINER-206: Kubernetes has dropped the oldest part of the log while nobody read it:"
+            + " lines may be missing here");
+  }
+
+  /** Each time from its beginning: the writer leaves out what it has. */
+  private void readSql(String pod, boolean follow)
+      throws CannotRunException, IOException, InterruptedException {
+    Progress progress = note.get().progress();
+    if (progress.whole()) {
+      release(pod, follow);
+      return;
+    }
+    long offset = progress.offset() < 0 ? writer.finish() : progress.offset();
+    note.change(now -> now.with(now.progress().at(offset, false)));
+    OutputWriter again = open(offset);
+    writer.close();
+    writer = again;
+    SqlLog sql = new SqlLog(writer);
+    try (InputStream lines = tools.pods().log(pod, "", follow)) {
+      new PodLog(progress.logBegins(), this::logBegins)
+          .copy(lines, workload.filter(sql), this::grown);
+    } catch (PodLog.ShortenedException e) {
+      throw new CannotRunException(
+          "SB-CONTAINER-206: its results are not whole: while no server read them, its pod was made"
+              + " again, or its log rotated");
+    }
+    boolean spooled = sql.isDone() && follow;
+    if (spooled) {
+      sql = sql.rest();
+      readSpool(pod, sql);
+    }
+    if (sql.isWhole()) {
+      grown(writer.finish());
+      note.change(now -> now.with(now.progress().at(offset, true)));
+    }
+    mayWait = spooled;
+    release(pod, follow);
+  }
+
+  private void readSpool(String pod, SqlLog to)
+      throws CannotRunException, IOException, InterruptedException {
+    byte[] bytes = new byte[FrameCodec.LOG_BYTES_MAX];
+    try (InputStream in = tools.pods().exec(pod, "tail", "-c", "+1", "-f", FrameLine.SPOOL_FILE)) {
+      while (!to.hasEnded()) {
+        int count = in.read(bytes);
+        if (count < 0) {
+          throw new IOException("the spool file was not read to its end");
+        }
+        to.write(StreamKind.STDOUT, bytes, 0, count);
+        to.flush();
+        grown(to.length());
+      }
+    }
+  }
+
+  /** Lets a program end that waits for its results to be safe. */
+  private void release(String pod, boolean runs) throws IOException, CannotRunException {
+    if (runs && mayWait) {
+      try (InputStream in = tools.pods().exec(pod, "rm", "-f", FrameLine.SPOOL_FILE)) {
+        in.readAllBytes();
+      }
+      mayWait = false;
+    }
+  }
+
+  /** How a pod has ended, with what its log says of that. */
+  Outcome explain(Outcome outcome) {
+    if (note.get().sql()) {
+      boolean failed =
+          outcome.state() == AttemptState.FAILED && writer.lastError().startsWith("SB-");
+      return failed
+          ? outcome.because(writer.lastError())
+          : SqlLog.checked(outcome, note.get().progress().whole());
+    }
+    // The line in its output may be beyond the limit.
+    return log.hasGap() && outcome.message().isEmpty() ? outcome.because(GAP) : outcome;
+  }
+
+  /** Nothing more will come; gives its length. */
+  long finish() throws InterruptedException {
+    return writer.finish();
+  }
+
+  @Override
+  public void close() {
+    writer.close();
+  }
+}

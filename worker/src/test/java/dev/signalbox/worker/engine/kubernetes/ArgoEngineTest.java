@@ -1,0 +1,122 @@
+package dev.signalbox.worker.engine.kubernetes;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.argo.Runs;
+import dev.signalbox.worker.engine.argo.Workflows;
+import dev.signalbox.worker.engine.container.SqlContainers;
+import dev.signalbox.worker.engine.tck.ProgramContract;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+
+/** The contract of engines, with attempts that are steps on a real Argo. */
+@Tag("slow")
+final class ArgoEngineTest extends ProgramContract implements Runs {
+  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+
+  private final String owner = "t" + System.nanoTime();
+  private volatile boolean runHasEnded;
+
+  @BeforeAll
+  static void startCluster() {
+    CLUSTER.beginWithArgo();
+  }
+
+  @AfterAll
+  static void endCluster() {
+    CLUSTER.close();
+  }
+
+  @Override
+  protected Engine open(AttemptListener listener) {
+    var place =
+        new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), "default", Optional.empty());
+    Pods pods = new Pods(place, owner);
+    return new KubernetesEngine(
+        new KubernetesEngine.Config(
+            place, "w1", directory, 4 << 20, SqlContainers.NONE, run -> runHasEnded),
+        pods,
+        new Workflows(new Workflows.Config(KubernetesCluster.IMAGE, Optional.empty()), pods, this),
+        listener);
+  }
+
+  @Override
+  protected AttemptOrder order(AttemptKey key, Action action) {
+    AttemptOrder order = super.order(key, action);
+    return order.withTask(order.task().withRunsOn(Engines.ARGO));
+  }
+
+  @Override
+  protected Action writes(String out, String err, int exitCode) {
+    return new Action.Script("printf '%s'; printf '%s' >&2; exit %d".formatted(out, err, exitCode));
+  }
+
+  @Override
+  protected Action hangs() {
+    return new Action.Script("echo alive; exec sleep 1000");
+  }
+
+  @Override
+  protected boolean partsStreams() {
+    return false;
+  }
+
+  /** A step that nobody wants is ended with its run: until then another server may adopt it. */
+  @Override
+  protected boolean isGone(AttemptKey key) {
+    runHasEnded = true;
+    return CLUSTER
+        .kubectl(
+            "get",
+            "pods",
+            "-oname",
+            "--field-selector=status.phase=Running",
+            "-l",
+            PodSpecs.CLUSTER_LABEL + "=" + owner)
+        .isEmpty();
+  }
+
+  @Override
+  public List<String> before(AttemptKey key) {
+    return List.of();
+  }
+
+  @Override
+  public List<Integer> steps(AttemptKey key) {
+    return List.of();
+  }
+
+  @Override
+  public Optional<RunState> end(RunId run) {
+    return runHasEnded ? Optional.of(RunState.CANCELLED) : Optional.empty();
+  }
+
+  @Override
+  public void cancel(RunId run, String why) {
+    throw new AssertionError("nobody has stopped it in Argo");
+  }
+
+  @Override
+  public String retry(RunId run, boolean whole, String workflow) {
+    throw new AssertionError("nobody has retried it in Argo");
+  }
+
+  @Override
+  public boolean isStopping(RunId run) {
+    return false;
+  }
+
+  @Override
+  public boolean hasWorkflow(RunId run) {
+    return false;
+  }
+}
