@@ -4,6 +4,7 @@ import com.google.protobuf.Duration;
 import dev.signalbox.api.v1.Command;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RunRequest;
@@ -38,6 +39,12 @@ final class Client {
             .build();
     return RunRequest.newBuilder()
         .setSpec(JobSpec.newBuilder().setName(name).addTasks(task))
+        .build();
+  }
+
+  static RunRequest document(String text) {
+    return RunRequest.newBuilder()
+        .setDocument(JobDocument.newBuilder().setText(text).setName("job"))
         .build();
   }
 
@@ -87,6 +94,19 @@ final class Client {
 
   /** A whole fetch. */
   record Fetched(FetchResponse last, List<Response> responses) {
+    /** The first column of all rows, which are whole numbers. */
+    List<Long> numbers() {
+      return responses.stream()
+          .filter(Response::hasRow)
+          .map(response -> response.getRow().getValues(0).getInt())
+          .toList();
+    }
+
+    /** Its state, and why if there is a reason. */
+    String end() {
+      return (last.getJobStatus().getCode() + " " + last.getJobStatus().getMessage()).strip();
+    }
+
     List<String> lines() {
       List<String> lines = new ArrayList<>();
       responses.stream()

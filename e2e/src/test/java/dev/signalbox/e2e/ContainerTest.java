@@ -3,9 +3,7 @@ package dev.signalbox.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.Job;
-import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobStatus;
-import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
@@ -49,7 +47,7 @@ class ContainerTest {
             .formatted(DockerDaemon.IMAGE, seen, LINES);
     try (ServerProcess server =
         ServerProcess.start(temp.resolve("data"), "--docker.host", DAEMON.host())) {
-      Job run = server.api().run(request(job));
+      Job run = server.api().run(Client.document(job));
       Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
       server.killKeeper();
@@ -63,12 +61,6 @@ class ContainerTest {
           .isEqualTo(IntStream.rangeClosed(1, LINES).mapToObj(i -> "line " + i).toList());
       Await.until("nothing is left", () -> DAEMON.docker("ps", "-aq").isEmpty());
     }
-  }
-
-  private static RunRequest request(String document) {
-    return RunRequest.newBuilder()
-        .setDocument(JobDocument.newBuilder().setText(document).setName("contained"))
-        .build();
   }
 
   @Test
@@ -85,7 +77,7 @@ class ContainerTest {
         ServerProcess.start(temp.resolve("data"), "--docker.host", DAEMON.host())) {
       SecretServiceGrpc.newBlockingStub(server.api().getChannel())
           .set(SetValueRequest.newBuilder().setName("key").setValue("0123456789").build());
-      Job run = server.api().run(request(job));
+      Job run = server.api().run(Client.document(job));
       assertThat(Client.fetchAll(server, run.getToken()).lines())
           .containsExactly("a.txt", "*** has 10");
       Await.until("nothing is left", () -> DAEMON.docker("ps", "-aq").isEmpty());

@@ -3,9 +3,9 @@ package dev.signalbox.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.Job;
-import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobStatus;
-import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import java.nio.file.Files;
@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks in pods of a real Kubernetes. */
@@ -82,7 +83,7 @@ class KubernetesTest {
                 "--kubernetes.namespace",
                 "default",
                 "--kubernetes.config",
-                CLUSTER.kubeconfig().toString()),
+                CLUSTER.serversKubeconfig().toString()),
             Stream.of(more))
         .toArray(String[]::new);
   }
@@ -100,7 +101,7 @@ class KubernetesTest {
         """
             .formatted(KubernetesCluster.IMAGE, seen, LINES);
     try (ServerProcess server = server()) {
-      Job run = server.api().run(request(job));
+      Job run = server.api().run(Client.document(job));
       Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
       server.restart();
@@ -129,7 +130,7 @@ class KubernetesTest {
             .formatted(KubernetesCluster.IMAGE, seen);
     try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--lease", "8s")) {
       String[] arguments = withKubernetes("--join", server.address());
-      Job run = server.api().run(request(job));
+      Job run = server.api().run(Client.document(job));
       try (var _ = WorkerProcess.start(temp.resolve("first"), arguments)) {
         Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       }
@@ -166,7 +167,8 @@ class KubernetesTest {
         for (String place : places) {
           EXAMPLES
               .keySet()
-              .forEach(job -> runs.put(place + job, server.api().run(request(place + job))));
+              .forEach(
+                  job -> runs.put(place + job, server.api().run(Client.document(place + job))));
         }
         for (var run : runs.entrySet()) {
           Client.Fetched all = Client.fetchAll(server, run.getValue().getToken());
@@ -198,7 +200,7 @@ class KubernetesTest {
         """
             .formatted(KubernetesCluster.IMAGE);
     try (ServerProcess server = server()) {
-      Job run = server.api().run(request(job));
+      Job run = server.api().run(Client.document(job));
       Await.until(
           "it says why",
           () ->
@@ -220,9 +222,87 @@ class KubernetesTest {
     }
   }
 
-  private static RunRequest request(String document) {
-    return RunRequest.newBuilder()
-        .setDocument(JobDocument.newBuilder().setText(document).setName("pods"))
-        .build();
+  /** More rows than a pod's log takes, a parameter, an asset, a value, and a failure. */
+  @Test
+  @Timeout(300)
+  void sqlComesToTheSameAsAProcessOnDockerAndOnTheDefaultEngineOfAQueue() throws Exception {
+    String job =
+        """
+    queue: %1$s
+    params: {n: "200000"}
+    assets: {a.csv: "7"}
+    defaults: {datasource: "duckdb::memory:"}
+    tasks:
+      rows:
+        %2$s
+        sql: |
+          select i, md5(i::text) from range(getvariable('n')::int) r(i) order by i;
+          select #1 as "values.v" from read_csv(getvariable('SIGNALBOX_ASSETS') || '/a.csv');
+      bad:
+        %2$s
+        needs: rows
+        sql: select getvariable('tasks.rows.v')::int + 1; select nope
+    """;
+    String container = "container: {image: '%s', user: '1000'}".formatted(SqlImage.NAME);
+    CLUSTER.load(SqlImage.file());
+    try (DockerDaemon daemon = new DockerDaemon()) {
+      daemon.begin();
+      daemon.docker("load", "-i", SqlImage.file().toString());
+      try (ServerProcess server =
+          server(
+              "--docker.host",
+              daemon.host(),
+              "--queues.pods.concurrency",
+              "9",
+              "--queues.pods.runs-on",
+              "kubernetes")) {
+        Client.Fetched process = run(server, job.formatted("default", ""));
+        assertThat(process.numbers()).hasSize(200_002).endsWith(199_999L, 7L, 8L);
+        for (String queue : List.of("default", "pods")) {
+          Client.Fetched other = run(server, job.formatted(queue, container));
+          assertThat(other.end()).contains("SB-SQL-422: statement 2").isEqualTo(process.end());
+          assertThat(other.numbers()).isEqualTo(process.numbers());
+          assertThat(other.lines()).isEqualTo(process.lines());
+        }
+        assertThat(CLUSTER.kubectl("get", "events"))
+            .contains("-r3-rows-1")
+            .doesNotContain("-r2-rows-1");
+        Await.until("nothing is left", () -> pods().isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void aPrivateImageIsPulledWithTheCredentialsOfASecret() throws Exception {
+    try (DockerDaemon daemon = new DockerDaemon()) {
+      daemon.begin();
+      try (var _ = new PrivateRegistry(temp, daemon);
+          ServerProcess server = server("--docker.host", daemon.host())) {
+        SecretServiceGrpc.newBlockingStub(server.api().getChannel())
+            .set(
+                SetValueRequest.newBuilder()
+                    .setName("login")
+                    .setValue(PrivateRegistry.LOGIN)
+                    .build());
+        String job =
+            """
+    container: {image: "%s", pull: always %s}
+    runs-on: %s
+    script: echo "in $SIGNALBOX_REGISTRY_LOGIN"
+    """;
+        assertThat(run(server, job.formatted(PrivateRegistry.IMAGE, "", "docker")).end())
+            .contains("SB-CONTAINER-404", "auth");
+        for (String engine : List.of("docker", "kubernetes")) {
+          Client.Fetched all =
+              run(server, job.formatted(PrivateRegistry.IMAGE, ", credentials: login", engine));
+          assertThat(all.lines()).as(all.end()).endsWith("in ");
+        }
+        Await.until("nothing is left", () -> pods().isEmpty());
+      }
+    }
+  }
+
+  private static Client.Fetched run(ServerProcess server, String job) throws Exception {
+    return Client.fetchAll(server, server.api().run(Client.document(job)).getToken());
   }
 }

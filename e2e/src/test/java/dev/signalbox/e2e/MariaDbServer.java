@@ -18,6 +18,7 @@ final class MariaDbServer {
   static MariaDbServer start() throws ManagedProcessException {
     DBConfigurationBuilder config = DBConfigurationBuilder.newBuilder();
     config.setPort(0);
+    config.addArg("--skip-name-resolve");
     // Without this nobody is asked for a password.
     config.setSecurityDisabled(false);
     if (System.getProperty("user.name").equals("root")) {

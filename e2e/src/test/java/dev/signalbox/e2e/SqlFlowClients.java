@@ -70,7 +70,12 @@ final class SqlFlowClients {
           in.write(JsonFormat.printer().print(text) + "\n");
         }
       }
-      process.inputReader(StandardCharsets.UTF_8).lines().forEach(line -> answers.add(read(line)));
+      // The clients print the log of a program there, too.
+      process
+          .inputReader(StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("{"))
+          .forEach(line -> answers.add(read(line)));
       if (!process.waitFor(20, TimeUnit.SECONDS) || answers.size() != programs.length) {
         throw new IOException(Files.readString(errors));
       }

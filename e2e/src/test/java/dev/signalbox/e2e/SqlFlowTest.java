@@ -38,7 +38,17 @@ class SqlFlowTest {
     return SqlFlowClients.ALL.stream();
   }
 
-  private ServerProcess server() throws Exception {
+  /** Of programs that could run on any DuckDB. */
+  String source() {
+    return "";
+  }
+
+  /** This machine, as programs reach it. */
+  String host() {
+    return "127.0.0.1";
+  }
+
+  ServerProcess server() throws Exception {
     return ServerProcess.start(temp.resolve("data"));
   }
 
@@ -50,7 +60,7 @@ class SqlFlowTest {
           SqlFlowClients.run(
               client,
               server,
-              "",
+              source(),
               """
               create table t (i integer, s varchar); -- a comment; with a semicolon
               insert into t values (1, 'a;b'), (2, null);
@@ -126,7 +136,7 @@ class SqlFlowTest {
           SqlFlowClients.run(
               client,
               server,
-              maria.sqlFlowUrl(),
+              maria.sqlFlowUrl().replace("127.0.0.1", host()),
               """
               create table t (id int primary key, name varchar(20), at datetime, price decimal(8,2),
                 big bigint unsigned, on_sale boolean);
@@ -174,7 +184,7 @@ class SqlFlowTest {
           SqlFlowClients.run(
               client,
               server,
-              "",
+              source(),
               "select 1 as a;\nselect nope\nfrom range(3);\nselect 2",
               " ",
               "select * from iris\nTO TRAIN DNNClassifier LABEL class INTO my_model;");
@@ -242,7 +252,8 @@ class SqlFlowTest {
         assertThat(System.nanoTime()).as(runs(server).toString()).isLessThan(end);
         TimeUnit.SECONDS.sleep(1);
       }
-      assertThat(SqlFlowClients.run("sqlflow", server, "", "select 1 as a").getFirst().results())
+      assertThat(
+              SqlFlowClients.run("sqlflow", server, source(), "select 1 as a").getFirst().results())
           .hasSize(1);
     }
     // As long as there is a server, some wait for more programs.
@@ -262,8 +273,9 @@ class SqlFlowTest {
     }
   }
 
-  private static Shell.Result command(String client, String... arguments) throws Exception {
-    return Shell.run("exec \"$0\" \"$@\"", concat(client, arguments));
+  private Shell.Result command(String client, String... arguments) throws Exception {
+    return Shell.run(
+        "SQLFLOW_DATASOURCE=" + source() + " exec \"$0\" \"$@\"", concat(client, arguments));
   }
 
   private static String[] concat(String client, String... arguments) {

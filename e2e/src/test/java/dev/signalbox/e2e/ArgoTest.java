@@ -1,0 +1,407 @@
+package dev.signalbox.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.api.v1.FetchRequest;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs as workflows of a real Argo, on a database that their pods reach. */
+@Tag("slow")
+@Timeout(300)
+class ArgoTest {
+  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+  private static final AtomicReference<String> DATABASE = new AtomicReference<>("");
+  private static final String HOSTILE = "`a` \"b\" $(HOME) $$ \\n {{workflow.name}} {{=1}} é";
+
+  @TempDir Path temp;
+  private ServerProcess server;
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    CLUSTER.beginWithArgo();
+    CLUSTER.load(SqlImage.file());
+    DATABASE.set(MariaDbServer.start().sqlFlowUrl().replace("127.0.0.1", KubernetesCluster.HOST));
+  }
+
+  @AfterAll
+  static void endCluster() {
+    CLUSTER.close();
+  }
+
+  static String[] settings(KubernetesCluster cluster, String... more) {
+    return Stream.concat(
+            Stream.of(
+                "--kubernetes.namespace=default",
+                "--kubernetes.config=" + cluster.serversKubeconfig(),
+                "--argo.image=" + SqlImage.NAME,
+                "--runs-on=argo"),
+            Stream.of(more))
+        .toArray(String[]::new);
+  }
+
+  @BeforeEach
+  void startServer() throws Exception {
+    server =
+        ServerProcess.start(
+            temp.resolve("data"),
+            settings(CLUSTER, "--argo.url=https://argo.example/", "--worker.slots=64"));
+  }
+
+  @AfterEach
+  void endServer() {
+    server.close();
+    CLUSTER.kubectl("delete", "workflows", "--all", "--wait=false");
+  }
+
+  private Job sql(String program) {
+    return server.api().run(Client.sql("program", program, String.valueOf(DATABASE.get())));
+  }
+
+  private Client.Fetched fetch(Job run) throws Exception {
+    return Client.fetchAll(server, run.getToken());
+  }
+
+  /** What it gives when it runs on the server itself. */
+  private List<Long> query(String program) throws Exception {
+    RunRequest.Builder request =
+        Client.sql("query", program, String.valueOf(DATABASE.get())).toBuilder();
+    request.getSpecBuilder().getTasksBuilder(0).addRunsOn("server");
+    return fetch(server.api().run(request.build())).numbers();
+  }
+
+  private List<Response> soFar(Job run) {
+    return server
+        .api()
+        .fetch(FetchRequest.newBuilder().setToken(run.getToken()).build())
+        .getResponsesList();
+  }
+
+  /** Its name, from the link that comes first. */
+  private String workflow(Job run) throws Exception {
+    Await.until("there is a link", () -> soFar(run).stream().anyMatch(Response::hasLog));
+    String link =
+        soFar(run).stream().filter(Response::hasLog).findFirst().orElseThrow().getLog().getText();
+    assertThat(link).startsWith("signalbox: https://argo.example/workflows/default/");
+    return link.substring(link.lastIndexOf('/') + 1);
+  }
+
+  private String field(Job run, String path) throws Exception {
+    return CLUSTER.kubectl("get", "workflow", workflow(run), "-ojsonpath={" + path + "}");
+  }
+
+  private static void await(String workflow, String path, String value) {
+    CLUSTER.kubectl(
+        "wait", "workflow/" + workflow, "--timeout=100s", "--for=jsonpath={" + path + "}=" + value);
+  }
+
+  private String signalbox(String command, Job run) throws Exception {
+    Launcher.Result result = Launcher.run(command, "--server", server.address(), run.getId());
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  /** One kill comes within a result that no log holds; another lasts while steps go on. */
+  @Test
+  void killsOfTheServerRunNoStepTwiceAndLoseNoRow() throws Exception {
+    Job run =
+        sql(
+            """
+    create table once (i int);
+    select cast(seq as signed), repeat('x', 200) from seq_1_to_200000;
+    insert into once values (200001) returning i;
+    insert into once values (200002) returning i;
+    select 200001 + count(*) from once
+    """);
+    String workflow = workflow(run);
+    Await.until("rows come", () -> soFar(run).stream().anyMatch(Response::hasRow));
+    server.kill();
+    server.restart();
+    await(workflow, ".status.progress", "2/4");
+    server.kill();
+    CLUSTER.restartArgo();
+    await(workflow, ".status.progress", "5/6");
+    server.restart();
+    await(workflow, ".status.phase", "Succeeded");
+    assertThat(CLUSTER.kubectl("get", "workflows,pods", "-oyaml"))
+        .doesNotContain(MariaDbServer.PASSWORD, "create table");
+    CLUSTER.kubectl("delete", "workflow", workflow, "--cascade=foreground");
+    Client.Fetched all = fetch(run);
+    assertThat(all.end()).isEqualTo("SUCCEEDED");
+    assertThat(all.numbers()).isEqualTo(LongStream.rangeClosed(1, 200_003).boxed().toList());
+    assertThat(all.lines()).hasSize(1);
+  }
+
+  @Test
+  void aPipelineIsOneDagAndItsTextsAreNoTemplates() throws Exception {
+    String job =
+        """
+    params: {text: ""}
+    tasks:
+      1st:
+        env: {TEXT: "${params.text}"}
+        script: 'printf "%s {{x}}\\n" "$TEXT"; echo items=a,b >$SIGNALBOX_VALUES'
+      each:
+        needs: 1st
+        for-each: ${tasks.1st.items}
+        command: [printf, '%s\\n', "${each} ${params.text}"]
+      never: {if: 'params.text == ""', script: echo never}
+      slow: {retries: 1, timeout: 12s, script: 'test $SIGNALBOX_ATTEMPT_NUMBER = 2 || sleep 99'}
+      last: {needs: each, datasource: "duckdb::memory:", sql: "select getvariable('text')"}
+    """;
+    Job run = server.api().run(Client.document(job).toBuilder().putParams("text", HOSTILE).build());
+    Client.Fetched all = fetch(run);
+    assertThat(all.end()).isEqualTo("SUCCEEDED");
+    assertThat(all.lines().stream().filter(line -> !line.contains("argo.example")))
+        .containsExactlyInAnyOrder(HOSTILE + " {{x}}", "a " + HOSTILE, "b " + HOSTILE);
+    assertThat(
+            all.responses().stream()
+                .filter(Response::hasRow)
+                .map(row -> row.getRow().getValues(0).getString()))
+        .containsExactly(HOSTILE);
+    assertThat(field(run, "..tasks[?(@.name=='last-1-statement1')].depends"))
+        .contains("each-a", "each-b");
+    assertThat(field(run, "..tasks[?(@.name=='slow-2')].depends")).contains("slow-1");
+    await(workflow(run), ".status.phase", "Succeeded");
+  }
+
+  @Test
+  void stoppingAndDeletingAreSeenOnBothSides() throws Exception {
+    List<Job> runs = new ArrayList<>();
+    for (String retries : List.of("retries: 3\n", "", "")) {
+      runs.add(server.api().run(Client.document(retries + "script: echo alive; sleep 999")));
+    }
+    for (Job run : runs) {
+      Await.until("it runs", () -> soFar(run).toString().contains("alive"));
+    }
+    CLUSTER.argo("stop", workflow(runs.get(0)));
+    CLUSTER.argo("delete", workflow(runs.get(1)));
+    signalbox("cancel", runs.get(2));
+    assertThat(fetch(runs.get(0)).end()).isEqualTo("CANCELLED its workflow was stopped in Argo");
+    assertThat(fetch(runs.get(1)).end()).contains("SB-ARGO-410");
+    assertThat(signalbox("logs", runs.get(1))).contains("alive");
+    assertThat(server.api().get(GetRequest.newBuilder().setRun("r2").build()).toString())
+        .contains("LOST");
+    await(workflow(runs.get(2)), ".status.phase", "Failed");
+    assertThat(CLUSTER.kubectl("get", "secrets", "-oname")).doesNotContain(workflow(runs.get(2)));
+  }
+
+  @Test
+  void suspendingAndRetryingFromTheFailedStepAreSeenOnBothSides() throws Exception {
+    query("create table steps (i int)");
+    Job run = sql("insert into steps values (1); select i from later");
+    String workflow = workflow(run);
+    signalbox("suspend", run);
+    assertThat(field(run, ".spec.suspend")).isEqualTo("true");
+    CLUSTER.argo("resume", workflow);
+    CLUSTER.argo("suspend", workflow);
+    Await.until("it waits", () -> soFar(run).toString().contains("suspended"));
+    assertThat(signalbox("why", run)).contains("signalbox resume");
+    signalbox("resume", run);
+    assertThat(fetch(run).end()).contains("SB-SQL-422: statement 2 failed");
+    await(workflow, ".status.phase", "Failed");
+    query("create table later as select 7 as i");
+    CLUSTER.argo("retry", workflow);
+    Await.until(
+        "there is a new run",
+        () -> server.api().list(ListRequest.getDefaultInstance()).getRunsCount() == 4);
+    assertThat(Client.fetchAll(server, "r4").numbers()).containsExactly(7L);
+    assertThat(query("select count(*) from steps")).containsExactly(1L);
+    assertThat(field(run, ".metadata.annotations")).contains("r2 goes on as r4");
+  }
+
+  /** The rest of what they are tested with is in {@link SqlFlowOnArgoTest}. */
+  @Test
+  void sqlFlowsClientsKeepTheirSessionAndAreRefusedTheServersOwnDatabase() throws Exception {
+    SqlFlowClients.install();
+    for (String client : SqlFlowClients.ALL) {
+      String program = "set @a = 5; create temporary table t as select @a as a; select a from t";
+      assertThat(
+              SqlFlowClients.run(client, server, String.valueOf(DATABASE.get()), program)
+                  .getFirst()
+                  .results()
+                  .getFirst()
+                  .rows())
+          .containsExactly(List.of("int 5"));
+    }
+    assertThatThrownBy(() -> server.api().run(Client.sql("own", "select 1", "")))
+        .hasMessageContainingAll("SB-SPEC-400", "runs-on: server");
+  }
+
+  /** Their files and their database lie in a volume that all pods have. */
+  @Test
+  void theExamplesGiveWhatTheyGiveOnTheServer() throws Exception {
+    Path examples = temp.resolve("examples");
+    Shell.run(
+        "cp -r \"$0\" \"$1\"", Launcher.root().resolve("examples").toString(), examples.toString());
+    Path pod =
+        Files.writeString(
+            temp.resolve("pod.yaml"),
+            """
+    spec:
+      volumes: [{name: work, hostPath: {path: %1$s}}]
+      containers: [{name: main, volumeMounts: [{name: work, mountPath: %1$s}]}]
+    """
+                .formatted(examples));
+    try (ServerProcess both =
+        ServerProcess.start(
+            temp.resolve("both"),
+            settings(
+                CLUSTER,
+                "--kubernetes.pod=" + pod,
+                "--queues.here.concurrency=9",
+                "--queues.here.runs-on=docker"))) {
+      String script =
+          """
+    cd "$1"; export SIGNALBOX_SERVER=$2
+    for job in pipeline hello; do echo "defaults: {datasource: 'duckdb:$job.db'}" >>$job.yaml; done
+    for queue in here default; do
+      "$0" run --queue $queue --datasource duckdb:weather.db weather.sql >$queue.1 &
+      "$0" run --queue $queue -p who=you hello.yaml >$queue.2 &
+      "$0" run --queue $queue pipeline.yaml >$queue.3 || exit
+      wait
+      grep -hv ' s)$' $queue.? | sort >$queue
+    done
+    diff here default && cat default
+    """;
+      Shell.Result result =
+          Shell.run(script, Launcher.path().toString(), examples.toString(), both.address());
+      assertThat(result.exitCode()).as(result.output()).isZero();
+      assertThat(result.output()).contains("4426.0", "hello, you", "Seattle in 2012");
+      assertThat(CLUSTER.kubectl("get", "workflows", "-oname").lines()).hasSize(3);
+    }
+  }
+
+  @Test
+  void fiftyWorkflowsThatWaitCostNoCalls() throws Exception {
+    List<Job> runs = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      runs.add(
+          server
+              .api()
+              .run(Client.document("container: {image: any, memory: 900GiB}\nscript: echo")));
+    }
+    for (Job run : runs) {
+      Await.until("it says why", () -> soFar(run).toString().contains("Unschedulable"));
+    }
+    // Argo's controller goes on asking for a while; one that polled would never let it be quiet.
+    Await.until(
+        "nobody asks for three seconds",
+        () -> {
+          List<String> before = reads();
+          Thread.sleep(3_000);
+          return !before.isEmpty() && before.equals(reads());
+        });
+  }
+
+  /** The API server's counters of calls that read workflows and pods. */
+  private static List<String> reads() {
+    return CLUSTER
+        .kubectl("get", "--raw", "/metrics")
+        .lines()
+        .filter(
+            line ->
+                line.matches(
+                    "apiserver_request_total.*resource=\"(workflows|pods)\".*verb=\"(GET|LIST)\".*"))
+        .toList();
+  }
+
+  @Test
+  void anotherServerAdoptsAProgramAndItsFollowerGetsEachRowOnce() throws Exception {
+    Path program =
+        Files.writeString(
+            temp.resolve("adopted.sql"),
+            """
+    select seq as n from seq_1_to_3000;
+    create table adopted as select sleep(10)
+    """);
+    Path out = temp.resolve("out");
+    try (ThreeServers three = ThreeServers.start(temp, settings(CLUSTER, "--lease=8s"))) {
+      Process follower =
+          Launcher.start(
+              out,
+              temp.resolve("err"),
+              "run",
+              "--server=" + three.addresses(0),
+              "--output=csv",
+              "--datasource=" + DATABASE.get(),
+              program.toString());
+      Await.until("rows have come", () -> Files.readAllLines(out).size() > 3_000);
+      var attempts =
+          three
+              .get(0)
+              .api()
+              .get(GetRequest.newBuilder().setRun("r1").build())
+              .getTasks(0)
+              .getAttemptsList();
+      three.all().stream()
+          .filter(each -> ThreeServers.info(each).getNode().equals(attempts.getLast().getWorker()))
+          .findFirst()
+          .orElseThrow()
+          .kill();
+      assertThat(follower.waitFor()).as(Files.readString(temp.resolve("err"))).isZero();
+      assertThat(temp.resolve("err")).content().contains("adopted;");
+      assertThat(Files.readAllLines(out)).hasSize(3_001).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void whatHappensInArgoWhileTheServerIsDownIsFoundAfterwards() throws Exception {
+    String job =
+        """
+    tasks:
+      a: {script: echo}
+      b: {needs: a, runs-on: server, script: 'echo between; until test -e %s; do sleep 1; done'}
+      c: {needs: b, when: always, script: echo last}
+    """
+            .formatted(temp.resolve("go"));
+    List<Job> runs =
+        Stream.generate(() -> server.api().run(Client.document(job))).limit(3).toList();
+    List<String> workflows = new ArrayList<>();
+    for (Job run : runs) {
+      Await.until("b runs", () -> soFar(run).toString().contains("between"));
+      workflows.add(workflow(run));
+    }
+    Job program = sql("create table ahead (i int); insert into ahead values (1)");
+    String ahead = workflow(program);
+    server.kill();
+    CLUSTER.argo("terminate", workflows.get(0));
+    CLUSTER.argo("delete", workflows.get(1));
+    CLUSTER.argo("suspend", workflows.get(2));
+    await(ahead, ".status.progress", "2/3");
+    CLUSTER.kubectl("delete", "pods", "-l", "workflows.argoproj.io/workflow=" + ahead);
+    server.restart();
+    assertThat(fetch(runs.get(0)).end()).startsWith("CANCELLED");
+    signalbox("cancel", runs.get(2));
+    Files.createFile(temp.resolve("go"));
+    assertThat(fetch(runs.get(1)).end()).contains("SB-ARGO-410");
+    assertThat(fetch(program).end()).contains("has succeeded, but its pod was removed");
+    Job rest =
+        server
+            .api()
+            .run(RunRequest.newBuilder().setRetry(program.getId()).setUnfinished(true).build());
+    assertThat(fetch(rest).end()).isEqualTo("SUCCEEDED");
+    assertThat(query("select count(*) from ahead")).containsExactly(1L);
+    assertThat(fetch(runs.get(2)).lines()).contains("last");
+  }
+}

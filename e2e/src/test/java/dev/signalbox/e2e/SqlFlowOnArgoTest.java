@@ -1,0 +1,41 @@
+package dev.signalbox.e2e;
+
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.tck.Recorder;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** All that SQLFlow's clients are tested with, on a server that runs their programs on Argo. */
+@EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+@Timeout(400)
+class SqlFlowOnArgoTest extends SqlFlowTest {
+  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    CLUSTER.beginWithArgo();
+    CLUSTER.load(SqlImage.file());
+  }
+
+  @AfterAll
+  static void endCluster() {
+    CLUSTER.close();
+  }
+
+  @Override
+  String source() {
+    return "duckdb::memory:";
+  }
+
+  @Override
+  String host() {
+    return KubernetesCluster.HOST;
+  }
+
+  @Override
+  ServerProcess server() throws Exception {
+    return ServerProcess.start(temp.resolve("data"), ArgoTest.settings(CLUSTER));
+  }
+}
