@@ -90,7 +90,7 @@ dist_assemble() {
   [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp"
 }
 
-# A library of Java 5 classes, in a form that an AOT cache can hold; see UpgradeClassVersion.java. In place, because manifests name it;
+# A library of Java 5 classes, in a form that an AOT cache can hold; see UpgradeClassVersion.java. In place, because the class path names it;
 # Maven leaves what is newer than its own copy alone.
 dist_upgrade_classes() { # LIBRARY
   local jar

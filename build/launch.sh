@@ -16,7 +16,7 @@ launch() { # PROGRAM ARGS...
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining
     # What the JVM itself warns of would go to stdout, which belongs to the program.
     -Xlog:disable -Xlog:all=error:stderr
-    # The gRPC library's events for the JDK's flight recorder: to set them up costs a third of a client's first call.
+    # The gRPC library's events for the JDK's flight recorder: to set them up costs a third of a first call.
     -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false
     "-Dsignalbox.launcher=${SIGNALBOX_LAUNCHER:-$root/bin/signalbox}" "-Dsignalbox.home=$root")
   case $program in
@@ -26,6 +26,8 @@ launch() { # PROGRAM ARGS...
       # than the first heap.
       # A library of it would log, and there is nowhere to log to: that is no news for users.
       flags+=(-XX:TieredStopAtLevel=1 -Xms256m -Xmx1g -Dslf4j.internal.verbosity=ERROR)
+      # Moving the cache to a random address, and each pointer in it, would take 20 ms.
+      flags+=(-XX:ArchiveRelocationMode=0)
       ;;
     server)
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}

@@ -9,12 +9,22 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId></dependency>
-    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency>
+      <groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId>
+      <!-- Programs are only read here, and each jar is opened at every start. -->
+      <exclusions>
+        <exclusion><groupId>org.duckdb</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.xerial</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.postgresql</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>org.mariadb.jdbc</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>com.twitter</groupId><artifactId>hpack</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <resources>

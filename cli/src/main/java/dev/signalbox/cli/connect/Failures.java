@@ -5,8 +5,6 @@ import dev.signalbox.cli.terminal.ExitCode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -29,15 +27,8 @@ public final class Failures {
   static boolean isConnection(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String description = description(status);
-    // A server that stops in the middle of a call may reset its stream instead of the connection.
-    boolean reset =
-        status.getCode() == Status.Code.CANCELLED && description.startsWith("RST_STREAM");
-    // What gRPC says when the connection ends at the moment at which a call begins.
-    boolean closed = status.getCause() instanceof ClosedChannelException;
     boolean noAnswer =
-        reset
-            || closed
-            || status.getCode() == Status.Code.UNAVAILABLE
+        status.getCode() == Status.Code.UNAVAILABLE
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     // A refusal in the server's own words is an answer, unless it says to ask again in a moment.
     return noAnswer
@@ -53,7 +44,7 @@ public final class Failures {
     }
     // Who could not even connect has asked for nothing.
     for (Throwable why = failure; why != null; why = why.getCause()) {
-      if (why instanceof ConnectException || why instanceof NoRouteToHostException) {
+      if (why instanceof ConnectException) {
         return false;
       }
     }
