@@ -1,9 +1,7 @@
 package dev.signalbox.cli;
 
 import dev.signalbox.cli.command.Cli;
-import dev.signalbox.cli.command.DataDirGuess;
 import dev.signalbox.cli.command.ProcessContext;
-import dev.signalbox.cli.local.EagerStarter;
 import dev.signalbox.cli.local.LauncherStarter;
 import dev.signalbox.cli.terminal.Terminal;
 import java.io.BufferedOutputStream;
@@ -26,9 +24,6 @@ public final class Main {
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
             new BufferedOutputStream(new FileOutputStream(FileDescriptor.err), BUFFER_BYTES),
             System.getenv());
-    EagerStarter nodes =
-        new EagerStarter(
-            new LauncherStarter(System.getProperty("signalbox.launcher", ""), System.getenv()));
     ProcessContext context =
         new ProcessContext(
             System.getenv(),
@@ -37,9 +32,7 @@ public final class Main {
             terminal,
             Clock.system(ZoneId.systemDefault()),
             List.of(),
-            nodes);
-    List<String> line = List.of(args);
-    DataDirGuess.directory(context, line).ifPresent(nodes::begin);
-    System.exit(Cli.run(context, line));
+            new LauncherStarter(System.getProperty("signalbox.launcher", ""), System.getenv()));
+    System.exit(Cli.run(context, List.of(args)));
   }
 }

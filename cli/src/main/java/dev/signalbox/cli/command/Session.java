@@ -57,7 +57,7 @@ final class Session implements AutoCloseable {
   }
 
   /** The server that is named; nothing means the data directory's own node. */
-  static Optional<String> server(ProcessContext context, TargetOptions options) {
+  private static Optional<String> server(ProcessContext context, TargetOptions options) {
     String given = options.server;
     String server = given != null ? given : context.variable("SIGNALBOX_SERVER", "");
     // Naming a data directory on the command line means its own node, whatever the variable says.
