@@ -8,13 +8,15 @@ import picocli.CommandLine;
 
 /** All commands by name. Only what a command line needs is built: reflection costs start time. */
 final class CommandTree {
+  private static final Map<String, String> ALIASES = Map.of("rerun", "retry");
+
   private CommandTree() {}
 
   /** The tree with the named command alone, or with all when help may be wanted. */
   static CommandLine forArguments(ProcessContext context, List<String> args) {
     var commands = commands();
     String first = args.isEmpty() ? "" : args.getFirst();
-    var one = commands.get(first);
+    var one = commands.get(ALIASES.getOrDefault(first, first));
     if (one == null || first.equals("completion")) {
       return all(context);
     }

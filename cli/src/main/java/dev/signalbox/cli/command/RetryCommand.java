@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  signalbox retry r42",
+      "  signalbox rerun r42 -p day=2026-02-01     rerun is another name for retry",
       "  signalbox retry nightly --failed          what its latest run left undone",
       "  signalbox retry r42 --task load --downstream",
       "  signalbox retry --queue etl --since 6h    all that failed there"

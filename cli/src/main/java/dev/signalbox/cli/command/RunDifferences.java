@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command;
 
+import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.Attempt;
 import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.Limits;
@@ -17,8 +18,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Two runs laid side by side, fact by fact. Pure. */
 final class RunDifferences {
@@ -42,35 +43,54 @@ final class RunDifferences {
   static List<Difference> compare(Run left, Run right) {
     Map<String, String> a = facts(left);
     Map<String, String> b = facts(right);
+    Map<String, Duration> timesA = times(left);
+    Map<String, Duration> timesB = times(right);
     Set<String> paths = new LinkedHashSet<>(a.keySet());
     paths.addAll(b.keySet());
     List<Difference> all = new ArrayList<>();
     for (String path : paths) {
       String one = a.getOrDefault(path, "");
       String other = b.getOrDefault(path, "");
-      boolean equal = one.equals(other) || (path.endsWith("took") && alike(one, other));
+      boolean equal = one.equals(other) || alike(timesA.get(path), timesB.get(path));
       all.add(new Difference(path, one, other, equal));
     }
     return all;
   }
 
-  private static boolean alike(String left, String right) {
-    Optional<Duration> one = Durations.parse(left.replace(" ", ""));
-    Optional<Duration> other = Durations.parse(right.replace(" ", ""));
-    if (one.isEmpty() || other.isEmpty()) {
+  private static boolean alike(@Nullable Duration one, @Nullable Duration other) {
+    if (one == null || other == null) {
       return false;
     }
-    long apartMs = Math.abs(one.get().toMillis() - other.get().toMillis());
-    long longerMs = Math.max(one.get().toMillis(), other.get().toMillis());
+    long apartMs = Math.abs(one.toMillis() - other.toMillis());
+    long longerMs = Math.max(one.toMillis(), other.toMillis());
     return apartMs < TOOK_LEAST.toMillis() || apartMs < longerMs * TOOK_PART;
   }
 
+  /** How long the run and the last attempt of each task took, if they have ended; by path. */
+  private static Map<String, Duration> times(Run run) {
+    Map<String, Duration> times = new LinkedHashMap<>();
+    if (run.hasStartTime() && run.hasEndTime()) {
+      times.put("took", between(run.getStartTime(), run.getEndTime()));
+    }
+    for (Task task : run.getTasksList()) {
+      Attempt last =
+          task.getAttemptsCount() == 0
+              ? Attempt.getDefaultInstance()
+              : task.getAttemptsList().getLast();
+      if (last.hasStartTime() && last.hasEndTime()) {
+        times.put(
+            "tasks." + task.getName() + ".took", between(last.getStartTime(), last.getEndTime()));
+      }
+    }
+    return times;
+  }
+
   private static Map<String, String> facts(Run run) {
+    Map<String, Duration> times = times(run);
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("state", run.getState());
     facts.put("message", run.getMessage());
-    facts.put(
-        "took", took(run.hasStartTime() && run.hasEndTime(), run.getStartTime(), run.getEndTime()));
+    facts.put("took", took(times.get("took")));
     facts.put("name", run.getName());
     facts.put("queue", run.getQueue());
     facts.put("priority", Integer.toString(run.getPriority()));
@@ -79,13 +99,13 @@ final class RunDifferences {
         .forEach(
             (name, value) ->
                 facts.put(Parameters.isVariable(name) ? name : "params." + name, value));
-    run.getTasksList().forEach(task -> outcome(facts, task));
+    run.getTasksList().forEach(task -> outcome(facts, task, times));
     spec(facts, run.getSpec());
     facts.values().removeIf(String::isEmpty);
     return facts;
   }
 
-  private static void outcome(Map<String, String> facts, Task task) {
+  private static void outcome(Map<String, String> facts, Task task, Map<String, Duration> times) {
     String path = "tasks." + task.getName() + ".";
     facts.put(path + "state", task.getState());
     facts.put(path + "message", task.getMessage());
@@ -94,9 +114,7 @@ final class RunDifferences {
       Attempt last = task.getAttempts(task.getAttemptsCount() - 1);
       facts.put(path + "exit", last.hasExitCode() ? Integer.toString(last.getExitCode()) : "");
       facts.put(path + "signal", last.getSignal() == 0 ? "" : Integer.toString(last.getSignal()));
-      facts.put(
-          path + "took",
-          took(last.hasStartTime() && last.hasEndTime(), last.getStartTime(), last.getEndTime()));
+      facts.put(path + "took", took(times.get(path + "took")));
       facts.put(path + "worker", last.getWorker());
     }
   }
@@ -150,9 +168,12 @@ final class RunDifferences {
     return new java.util.TreeMap<>(map);
   }
 
-  private static String took(
-      boolean known, com.google.protobuf.Timestamp start, com.google.protobuf.Timestamp end) {
-    return known ? Durations.show(Duration.between(Times.instant(start), Times.instant(end))) : "";
+  private static Duration between(Timestamp start, Timestamp end) {
+    return Duration.between(Times.instant(start), Times.instant(end));
+  }
+
+  private static String took(@Nullable Duration time) {
+    return time == null ? "" : Durations.show(time);
   }
 
   private static String duration(boolean set, com.google.protobuf.Duration duration) {

@@ -8,6 +8,9 @@ import java.util.List;
  * frame is erased first and drawn again after.
  */
 public final class Screen {
+  private static final String WRAP_OFF = "\u001b[?7l";
+  private static final String WRAP_ON = "\u001b[?7h";
+
   private final Terminal terminal;
   private final boolean live;
   private List<String> frame = List.of();
@@ -121,7 +124,8 @@ public final class Screen {
   private void draw() {
     if (!frame.isEmpty()) {
       freshLine(true);
-      terminal.printErr(String.join("\n", frame) + "\n");
+      // The window may have become narrower, and a line that wraps would not be erased.
+      terminal.printErr(WRAP_OFF + String.join("\n", frame) + WRAP_ON + "\n");
       drawnLines = frame.size();
       terminal.flush();
     }

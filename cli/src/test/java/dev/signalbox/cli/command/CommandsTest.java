@@ -191,6 +191,20 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
+  void millisecondsAreNoDifference() {
+    server.run(run("r1", "SUCCEEDED").setEndTime(at(1).toBuilder().setNanos(20_000_000)).build());
+    server.run(run("r2", "SUCCEEDED").setEndTime(at(1).toBuilder().setNanos(90_000_000)).build());
+    server.run(run("r3", "SUCCEEDED").build());
+    assertThat(sessions.run("diff", "r1", "r2").out()).isEqualTo("r1 and r2 do not differ\n");
+    assertThat(sessions.run("diff", "r1", "r3").out()).contains("took  0.02 s  3.0 s");
+  }
+
+  @Test
+  void rerunIsRetry() {
+    assertThat(sessions.run("rerun", "--help")).isEqualTo(sessions.run("retry", "--help"));
+  }
+
+  @Test
   void logsKeepTheStreamsApartAndTheBytesExact() {
     server.chunk(
         LogChunk.newBuilder()
