@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -28,6 +29,7 @@ final class RunInvariants {
   private final World world;
   private final Places places;
   private final Map<RunId, Run> seen = new HashMap<>();
+  private final Map<RunId, Long> messageChars = new HashMap<>();
   private final Map<Long, AttemptKey> fences = new HashMap<>();
   private final Map<RunId, Long> fetchedLedNs = new HashMap<>();
   private final Map<AttemptKey, Long> assignedNs = new HashMap<>();
@@ -50,9 +52,20 @@ final class RunInvariants {
     if (before == null) {
       fetchedLedNs.put(run.id(), ledNs());
     } else {
-      grown(before, run);
+      storyGrown(before, run);
     }
+    boolean sameJob = before != null && Objects.equals(before.spec(), run.spec());
     for (int task = 0; task < run.tasks().size(); task++) {
+      // What held of an unchanged task still does: what it needed had ended, and stays so (I4).
+      if (sameJob && Objects.equals(before.task(task), run.task(task))) {
+        continue;
+      }
+      long moreChars = messageChars(run.task(task));
+      if (before != null && task < before.tasks().size()) {
+        taskGrown(before, run, task);
+        moreChars -= messageChars(before.task(task));
+      }
+      messageChars.merge(run.id(), moreChars, Long::sum);
       task(before, run, task, workerLost);
     }
     bounded(run);
@@ -62,15 +75,15 @@ final class RunInvariants {
     }
   }
 
+  private static long messageChars(Task task) {
+    return task.attempts().stream().mapToLong(attempt -> attempt.message().length()).sum();
+  }
+
   /** However often it fails, and with whatever words. */
-  private static void bounded(Run run) {
+  private void bounded(Run run) {
     int attempts = run.attemptsTotal();
     if (attempts > Bounds.WHOLE_MESSAGES_MAX) {
-      long chars =
-          run.tasks().stream()
-              .flatMap(task -> task.attempts().stream())
-              .mapToLong(attempt -> attempt.message().length())
-              .sum();
+      long chars = messageChars.getOrDefault(run.id(), 0L);
       long most = (long) Bounds.WHOLE_MESSAGES_MAX * Bounds.MESSAGE_CHARS_MAX;
       Violation.unless(
           chars <= most + (long) attempts * Bounds.BRIEF_CHARS_MAX,
@@ -84,24 +97,34 @@ final class RunInvariants {
 
   /** The story of a run only grows. */
   static void grown(Run before, Run after) {
+    storyGrown(before, after);
+    for (int task = 0; task < before.tasks().size(); task++) {
+      taskGrown(before, after, task);
+    }
+  }
+
+  private static void storyGrown(Run before, Run after) {
     List<Change> old = before.changes();
-    Violation.unless(
-        after.changes().size() >= old.size() && after.changes().subList(0, old.size()).equals(old),
-        "I11",
-        after.id(),
-        " has another story than before");
+    boolean kept =
+        after.changes().size() >= old.size() && after.tasks().size() >= before.tasks().size();
+    // Versions share their changes, which Objects.equals sees at once and List.equals does not.
+    for (int i = 0; kept && i < old.size(); i++) {
+      kept = Objects.equals(old.get(i), after.changes().get(i));
+    }
+    Violation.unless(kept, "I11", after.id(), " has another story than before");
     Violation.unless(
         !before.state().terminal() || before.equals(after), "I4", after.id(), " had ended");
-    for (int task = 0; task < before.tasks().size(); task++) {
-      Task was = before.task(task);
-      Violation.unless(
-          !was.state().terminal() || was.equals(after.task(task)),
-          "I4",
-          after.id(),
-          "/",
-          task,
-          " had ended");
-    }
+  }
+
+  private static void taskGrown(Run before, Run after, int task) {
+    Task was = before.task(task);
+    Violation.unless(
+        !was.state().terminal() || was.equals(after.task(task)),
+        "I4",
+        after.id(),
+        "/",
+        task,
+        " had ended");
   }
 
   private void task(Run before, Run run, int index, boolean workerLost) {
