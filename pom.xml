@@ -48,6 +48,8 @@
     <archunit.version>1.5.0</archunit.version>
     <!-- The flags every JVM of ours gets, tests included. -->
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- Most tests end before the optimizing compiler has repaid the core that it takes. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
     <!-- JUnit tags that are not run. -->
     <tests.excluded/>
     <!-- How often a failed test is tried again: never, but where real processes and disks may be slow for once. The summary names such tests. -->
@@ -184,7 +186,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
-            <argLine>${jvm.flags} -Xmx1g</argLine>
+            <argLine>${jvm.flags} ${tests.compiler} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Empty by default; `./dev check` leaves out what is tagged slow. -->
             <excludedGroups>${tests.excluded}</excludedGroups>

@@ -1,4 +1,4 @@
-# test, check, sim, bench: sourced by dev.
+# test, check, lint, sim, bench: sourced by dev.
 
 # Quiet (-q) would hide the warnings for which a compile fails.
 maven_warnings() { maven -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dmaven.test.redirectTestOutputToFile=true "$@"; }
@@ -43,13 +43,10 @@ do_test() { # [MODULE [TEST [MAVEN ARGS...]]]
 }
 
 do_check() {
-  local script broken failed beside began=$SECONDS
-  for script in dev mvnw bin/signalbox checks/run .ci/run build/*.sh; do
-    bash -n "$script"
-  done
+  local broken failed beside began=$SECONDS
   mkdir -p target
   # Beside the tests, which leave a core idle half of the time.
-  check_beside >target/check-beside.log 2>&1 &
+  do_lint >target/check-beside.log 2>&1 &
   beside=$!
   run_tests test -Dtests.excluded=slow
   wait "$beside" || broken=$((broken + 1))
@@ -59,7 +56,11 @@ do_check() {
   [[ $failed -eq 0 ]]
 }
 
-check_beside() {
+do_lint() {
+  local script
+  for script in dev mvnw bin/signalbox checks/run .ci/run build/*.sh; do
+    bash -n "$script"
+  done
   maven_warnings spotless:check || { echo "Format: ./dev fmt repairs it." && return 1; }
   checks/run
 }

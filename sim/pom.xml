@@ -4,6 +4,10 @@
   <parent><groupId>dev.signalbox</groupId><artifactId>signalbox</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>signalbox-sim</artifactId>
   <name>Signalbox sim: the deterministic simulator and its checkers</name>
+  <properties>
+    <!-- These compute for long enough. -->
+    <tests.compiler>-XX:TieredStopAtLevel=4</tests.compiler>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId></dependency>

@@ -55,6 +55,7 @@ class SimulationTest {
   }
 
   @ParameterizedTest
+  @Tag("slow")
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void everyDeliberateBugIsCaught(Bug bug) throws IOException {
     long seed = 0;
@@ -84,6 +85,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void aWorldHasEverythingInIt() throws IOException {
     String all = "";
     for (long seed = 0; seed < 10; seed++) {
