@@ -68,7 +68,8 @@ final class RunCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ResultShape shape = output.shape(target.json);
-    try (Session session = Session.open(context, target)) {
+    try (Session session =
+        quiet ? Session.openQuietly(context, target) : Session.open(context, target)) {
       JobSource source = new JobSource(context, job);
       RunRequest request =
           input

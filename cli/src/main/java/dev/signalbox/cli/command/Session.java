@@ -7,7 +7,6 @@ import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
-import dev.signalbox.cli.connect.Endpoint;
 import dev.signalbox.cli.connect.Failures;
 import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.connect.RemoteEndpoint;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One command's link to the server that its options name. */
@@ -44,16 +44,26 @@ final class Session implements AutoCloseable {
   }
 
   static Session open(ProcessContext context, TargetOptions options) {
+    return open(context, options, text -> say(context, text));
+  }
+
+  /** Without a word of a slow start or a lost connection, of which cron would make a mail. */
+  static Session openQuietly(ProcessContext context, TargetOptions options) {
+    return open(context, options, _ -> {});
+  }
+
+  private static Session open(
+      ProcessContext context, TargetOptions options, Consumer<String> notices) {
     Optional<String> server = server(context, options);
     if (server.isPresent()) {
       RemoteEndpoint remote = RemoteEndpoint.parse(server.get());
       String named = options.server == null ? "" : "--server " + remote.describe() + " ";
-      return new Session(link(context, remote), false, Optional.of(remote), named);
+      return new Session(new Link(remote, notices), false, Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
-    LocalNode node = new LocalNode(dataDir, context.nodes(), text -> say(context, text));
+    LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
     String named = options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
-    return new Session(link(context, node), true, Optional.empty(), named);
+    return new Session(new Link(node, notices), true, Optional.empty(), named);
   }
 
   /** The server that is named; nothing means the data directory's own node. */
@@ -63,10 +73,6 @@ final class Session implements AutoCloseable {
     // Naming a data directory on the command line means its own node, whatever the variable says.
     boolean local = server.isEmpty() || (given == null && options.dataDir != null);
     return local ? Optional.empty() : Optional.of(server);
-  }
-
-  private static Link link(ProcessContext context, Endpoint endpoint) {
-    return new Link(endpoint, text -> say(context, text));
   }
 
   private static void say(ProcessContext context, String text) {

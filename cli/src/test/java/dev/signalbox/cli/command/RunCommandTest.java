@@ -318,6 +318,18 @@ class RunCommandTest extends ServerFixture {
 
   @Test
   void aRestartedServerIsFollowedOn() throws Exception {
+    var ended = acrossARestart("run", "--", "echo");
+    assertThat(ended.code()).as(ended.err()).isZero();
+    assertThat(ended.out().lines()).hasSize(200).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aQuietRunSaysNothingOfARestart() throws Exception {
+    assertThat(acrossARestart("run", "--quiet", "--", "echo"))
+        .isEqualTo(new Sessions.Ended(0, "", ""));
+  }
+
+  private Sessions.Ended acrossARestart(String... line) throws InterruptedException {
     for (int i = 0; i < 200; i++) {
       server.page(RUNNING, out("echo", "line " + i));
     }
@@ -335,9 +347,8 @@ class RunCommandTest extends ServerFixture {
                     throw new IllegalStateException(e);
                   }
                 });
-    var ended = sessions.run("run", "--", "echo");
+    var ended = sessions.run(line);
     restarting.join();
-    assertThat(ended.code()).as(ended.err()).isZero();
-    assertThat(ended.out().lines()).hasSize(200).doesNotHaveDuplicates();
+    return ended;
   }
 }
