@@ -65,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
 
   /**
    * The command, when its line is of the plainest form; else the option parser must read it.
-   * Scripts poll with this command, and the parser would add a quarter to its time.
+   * Scripts poll with this command, and the parser would add a sixth to its time.
    */
   static Optional<StatusCommand> plain(ProcessContext context, List<String> args) {
     if (args.isEmpty() || !args.getFirst().equals("status")) {

@@ -5,6 +5,8 @@ import dev.signalbox.cli.terminal.ExitCode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,15 @@ public final class Failures {
   static boolean isConnection(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String description = description(status);
+    // A server that stops in the middle of a call may reset its stream instead of the connection.
+    boolean reset =
+        status.getCode() == Status.Code.CANCELLED && description.startsWith("RST_STREAM");
+    // What gRPC says when the connection ends at the moment at which a call begins.
+    boolean closed = status.getCause() instanceof ClosedChannelException;
     boolean noAnswer =
-        status.getCode() == Status.Code.UNAVAILABLE
+        reset
+            || closed
+            || status.getCode() == Status.Code.UNAVAILABLE
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     // A refusal in the server's own words is an answer, unless it says to ask again in a moment.
     return noAnswer
@@ -44,7 +53,7 @@ public final class Failures {
     }
     // Who could not even connect has asked for nothing.
     for (Throwable why = failure; why != null; why = why.getCause()) {
-      if (why instanceof ConnectException) {
+      if (why instanceof ConnectException || why instanceof NoRouteToHostException) {
         return false;
       }
     }

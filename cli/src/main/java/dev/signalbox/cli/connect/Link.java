@@ -2,9 +2,9 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
-import dev.signalbox.cli.http2.BlockingChannel;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 public final class Link implements AutoCloseable {
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
   private static final Duration CHECK_TIME = Duration.ofSeconds(4);
-  private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
   private static final long BACKOFF_FIRST_MS = 50;
   private static final long BACKOFF_MAX_MS = 1_000;
 
   private final Endpoint endpoint;
+  private final Channels channels = new Channels();
   private final Consumer<String> notices;
   private final StaleNotice stale;
   private final LongSupplier nanoTime;
-  private @Nullable BlockingChannel channel;
+  private @Nullable ManagedChannel channel;
   private boolean answered;
 
   /**
@@ -99,7 +99,7 @@ public final class Link implements AutoCloseable {
   }
 
   private <T> T once(Duration deadline, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
-    BlockingChannel used = connected();
+    ManagedChannel used = connected();
     try {
       T answer =
           call.apply(
@@ -120,8 +120,8 @@ public final class Link implements AutoCloseable {
     return endpoint.describe();
   }
 
-  private synchronized BlockingChannel connected() {
-    BlockingChannel current = channel;
+  private synchronized ManagedChannel connected() {
+    ManagedChannel current = channel;
     if (current == null) {
       current = connect();
       channel = current;
@@ -129,7 +129,7 @@ public final class Link implements AutoCloseable {
     return current;
   }
 
-  private BlockingChannel connect() {
+  private ManagedChannel connect() {
     InetSocketAddress address = endpoint.address();
     if (address.isUnresolved()) {
       throw new CliException(
@@ -138,19 +138,19 @@ public final class Link implements AutoCloseable {
               + endpoint.describe()
               + " is not known; check --server or SIGNALBOX_SERVER");
     }
-    BlockingChannel fresh = new BlockingChannel(address, KEEP_ALIVE);
+    ManagedChannel fresh = channels.open(address);
     if (endpoint.mustBeChecked()) {
       try {
         check(fresh);
       } catch (StatusRuntimeException e) {
-        fresh.close();
+        fresh.shutdownNow();
         throw e;
       }
     }
     return fresh;
   }
 
-  private void check(BlockingChannel fresh) {
+  private void check(ManagedChannel fresh) {
     var info =
         SignalboxGrpc.newBlockingStub(fresh)
             .withDeadlineAfter(CHECK_TIME.toMillis(), TimeUnit.MILLISECONDS)
@@ -163,8 +163,8 @@ public final class Link implements AutoCloseable {
   }
 
   /** Another call may have connected again in the meantime, which is left alone. */
-  private synchronized void disconnect(BlockingChannel lost) {
-    lost.close();
+  private synchronized void disconnect(ManagedChannel lost) {
+    lost.shutdownNow();
     if (lost.equals(channel)) {
       channel = null;
     }
@@ -190,7 +190,8 @@ public final class Link implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (channel != null) {
-      channel.close();
+      channel.shutdownNow();
     }
+    channels.close();
   }
 }

@@ -7,6 +7,7 @@ import dev.signalbox.cli.terminal.CliException;
 import io.grpc.Status;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -53,9 +54,11 @@ class LinkTest {
   }
 
   @Test
-  void onlyALostConnectionIsMadeAgain() {
-    assertThat(call(Duration.ZERO, Status.UNAVAILABLE)).isEqualTo("answer");
-    assertThatThrownBy(() -> call(Duration.ZERO, Status.UNKNOWN))
+  void aConnectionThatEndsAsACallBeginsIsMadeAgain() {
+    Status closed = Status.UNKNOWN.withDescription("channel closed");
+    assertThat(call(Duration.ZERO, closed.withCause(new ClosedChannelException())))
+        .isEqualTo("answer");
+    assertThatThrownBy(() -> call(Duration.ZERO, closed))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("SB-CLI-502");
   }
