@@ -26,8 +26,6 @@ launch() { # PROGRAM ARGS...
       # than the first heap.
       # A library of it would log, and there is nowhere to log to: that is no news for users.
       flags+=(-XX:TieredStopAtLevel=1 -Xms256m -Xmx1g -Dslf4j.internal.verbosity=ERROR)
-      # Moving the cache to a random address, and each pointer in it, would take 20 ms.
-      flags+=(-XX:ArchiveRelocationMode=0)
       ;;
     server)
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}

@@ -13,6 +13,7 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.core.text.FileDifference;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Parameters;
       "  signalbox diff r41 r42 --json | jq '.differences[].path'"
     })
 final class DiffCommand implements Callable<Integer> {
+  private static final int CONTEXT_CHARS = 12;
   private static final int VALUE_CHARS_MAX = 60;
   private final ProcessContext context;
 
@@ -128,7 +130,12 @@ final class DiffCommand implements Callable<Integer> {
             : difference.path().endsWith("state")
                 ? text -> style.state(value, text)
                 : UnaryOperator.identity();
-    String line = Cells.printable(value.isEmpty() ? "-" : value);
+    // Of long values, the part where they differ.
+    int at = Arrays.mismatch(difference.left().toCharArray(), difference.right().toCharArray());
+    boolean late = at > VALUE_CHARS_MAX / 2;
+    String part =
+        late ? "…" + value.substring(value.offsetByCodePoints(at, -CONTEXT_CHARS)) : value;
+    String line = Cells.printable(part.isEmpty() ? "-" : part);
     String cut =
         line.length() <= VALUE_CHARS_MAX ? line : line.substring(0, VALUE_CHARS_MAX - 1) + "…";
     return Cell.left(cut).with(colour);

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.Task;
-import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.Follower;
@@ -19,9 +18,7 @@ import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -115,7 +112,7 @@ final class FetchCommand implements Callable<Integer> {
       return ExitCode.SUCCEEDED;
     }
     Screen screen = Screen.plain(context.terminal());
-    try (FollowView view = textView(session, screen, shape::ofPage)) {
+    try (FollowView view = textView(session, screen, shape)) {
       view.page(page);
     }
     screen.errLine(Outcomes.summary("status:", page.getJobStatus(), ""));
@@ -130,8 +127,7 @@ final class FetchCommand implements Callable<Integer> {
     Screen screen =
         target.json ? Screen.plain(context.terminal()) : Screen.live(context.terminal());
     JobStatus status;
-    try (FollowView view =
-        target.json ? new JsonView(screen) : textView(session, screen, shape::of)) {
+    try (FollowView view = target.json ? new JsonView(screen) : textView(session, screen, shape)) {
       status = new Follower(session.link(), view, namespace.run(context, token)).follow();
     }
     if (!target.json) {
@@ -141,8 +137,7 @@ final class FetchCommand implements Callable<Integer> {
     return Outcomes.exitCode(status);
   }
 
-  private FollowView textView(
-      Session session, Screen screen, Function<List<TaskSpec>, ResultShape> shape) {
+  private FollowView textView(Session session, Screen screen, ResultShape shape) {
     GetRequest request = GetRequest.newBuilder().setRun(namespace.run(context, token)).build();
     Run run = session.link().call(RetryPeriod.FOLLOW, stub -> stub.get(request));
     return new TextView(
@@ -150,6 +145,6 @@ final class FetchCommand implements Callable<Integer> {
         context.clock(),
         run.getId() + " " + run.getName(),
         run.getTasksList().stream().map(Task::getName).toList(),
-        shape.apply(run.getSpec().getTasksList()));
+        shape.of(run.getSpec().getTasksList()));
   }
 }

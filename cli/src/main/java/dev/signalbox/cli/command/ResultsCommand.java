@@ -56,7 +56,7 @@ final class ResultsCommand implements Callable<Integer> {
     try (Session session = Session.open(context, target)) {
       GetRequest request = GetRequest.newBuilder().setRun(namespace.run(context, run)).build();
       Run found = session.call(stub -> stub.get(request));
-      ResultView rows = ResultView.ofRows(screen, shape.of(found.getSpec().getTasksList()));
+      ResultView rows = ResultView.ofRows(screen, shape, found.getSpec().getTasksList());
       JobStatus status;
       try (FollowView view = target.json ? new JsonView(screen) : rows) {
         status = new Follower(session.link(), view, found.getId()).follow();
@@ -64,6 +64,9 @@ final class ResultsCommand implements Callable<Integer> {
       if (!target.json && !rows.any()) {
         String id = session.options() + found.getId();
         screen.errLine(found.getId() + " has no results; see: signalbox logs " + id);
+      }
+      if (!target.json && status.getCode() != JobStatus.Code.SUCCEEDED) {
+        screen.errLine(Outcomes.summary(found.getId(), status, ""));
       }
       return Outcomes.exitCode(status);
     }

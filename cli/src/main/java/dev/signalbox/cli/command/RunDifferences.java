@@ -94,6 +94,7 @@ final class RunDifferences {
     facts.put("name", run.getName());
     facts.put("queue", run.getQueue());
     facts.put("priority", Integer.toString(run.getPriority()));
+    facts.put("version", run.getJobVersion() == 0 ? "" : Integer.toString(run.getJobVersion()));
     facts.put("cause", run.getCause());
     sorted(run.getParamsMap())
         .forEach(
@@ -127,6 +128,7 @@ final class RunDifferences {
       facts.put(path + "needs", String.join(", ", task.getNeedsList()));
       action(facts, path, task);
       sorted(task.getEnvMap()).forEach((name, value) -> facts.put(path + "env." + name, value));
+      facts.put(path + "runs-on", String.join(", ", task.getRunsOnList()));
       facts.put(path + "workdir", task.getWorkdir());
       facts.put(path + "timeout", duration(task.hasTimeout(), task.getTimeout()));
       facts.put(path + "grace", duration(task.hasGrace(), task.getGrace()));

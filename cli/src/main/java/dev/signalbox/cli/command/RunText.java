@@ -20,9 +20,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Runs as text for people. */
 final class RunText {
+  private static final Pattern BEFORE_ERROR =
+      Pattern.compile(
+          "^((task \\S+|SB-\\w+-\\d+|exit code \\d+|statement \\d+ failed[^:]*|\\w+ Error): )+");
+
   private final Clock clock;
   private final Style style;
   private final int width;
@@ -104,7 +109,10 @@ final class RunText {
       if (queues) {
         cells.add(Cell.left(run.getQueue()));
       }
-      cells.add(Cell.left(Cells.printable(run.getMessage())));
+      // A terminal has room for the error's own words only.
+      String message =
+          width > 0 ? BEFORE_ERROR.matcher(run.getMessage()).replaceFirst("") : run.getMessage();
+      cells.add(Cell.left(Cells.printable(message)));
       table.add(cells);
     }
     StringBuilder text = new StringBuilder();

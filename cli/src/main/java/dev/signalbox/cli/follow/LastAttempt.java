@@ -93,7 +93,7 @@ final class LastAttempt implements Results {
 
   private boolean hold(Response response) {
     int most = attemptsMax.getOrDefault(response.getTask(), 1);
-    if (response.getAttempt() >= most) {
+    if (most == 1 || response.getAttempt() >= most) {
       return false;
     }
     held.computeIfAbsent(response.getTask(), task -> new Held(response.getAttempt())).add(response);

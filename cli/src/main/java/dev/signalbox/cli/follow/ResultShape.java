@@ -42,7 +42,7 @@ public record ResultShape(
     return new ResultShape(format, limit, its, attemptsMax);
   }
 
-  /** The same for a run that is followed to its end. */
+  /** The same for a run of these tasks. */
   public ResultShape of(List<TaskSpec> tasks) {
     Map<String, Integer> attempts = new HashMap<>();
     for (TaskSpec task : tasks) {
@@ -50,21 +50,22 @@ public record ResultShape(
         attempts.put(task.getName(), task.getRetry().getCount() + 1);
       }
     }
-    return new ResultShape(format, limit, ofPage(tasks).typing(), attempts);
-  }
-
-  /** The same for a page of such a run. */
-  public ResultShape ofPage(List<TaskSpec> tasks) {
     // Of several tasks it does not matter: their results cannot be shown for programs.
-    return of(tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource());
+    String datasource = tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource();
+    return new ResultShape(format, limit, of(datasource).typing(), attempts);
   }
 
+  /** People who follow a run see each attempt's, between the lines that tell of the attempts. */
   Results results(Screen screen, boolean prefixed) {
+    return results(screen, prefixed, format.isForPrograms());
+  }
+
+  Results results(Screen screen, boolean prefixed, boolean oneAttempt) {
     StatementEnds ends = new StatementEnds(screen, prefixed);
-    if (!format.isForPrograms()) {
-      return new AdoptedResults(new ResultTables(screen, prefixed, limit, ends));
-    }
-    Results rows = new ResultRows(screen, this, ends);
-    return new AdoptedResults(attemptsMax.isEmpty() ? rows : new LastAttempt(rows, attemptsMax));
+    Results rows =
+        format.isForPrograms()
+            ? new ResultRows(screen, this, ends)
+            : new ResultTables(screen, prefixed, limit, ends);
+    return new AdoptedResults(oneAttempt ? new LastAttempt(rows, attemptsMax) : rows);
   }
 }

@@ -2,8 +2,10 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.Response;
+import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.Cells;
+import java.util.List;
 
 /** Shows what a program of SQL gives, and nothing of how it got there. */
 public final class ResultView implements FollowView {
@@ -14,19 +16,20 @@ public final class ResultView implements FollowView {
   private boolean any;
 
   public ResultView(Screen screen, ResultShape shape) {
-    this(screen, shape, false);
+    this(screen, shape, false, false);
   }
 
-  private ResultView(Screen screen, ResultShape shape, boolean rowsOnly) {
+  private ResultView(Screen screen, ResultShape shape, boolean rowsOnly, boolean prefixed) {
     this.screen = screen;
     this.rowsOnly = rowsOnly;
     logs = new LogLines(screen, false, 0, shape.format().isForPrograms());
-    results = shape.results(screen, false);
+    results = shape.results(screen, prefixed, true);
   }
 
   /** Without what the program has logged. */
-  public static ResultView ofRows(Screen screen, ResultShape shape) {
-    return new ResultView(screen, shape, true);
+  public static ResultView ofRows(Screen screen, ResultShape shape, List<TaskSpec> tasks) {
+    return new ResultView(
+        screen, shape.of(tasks), true, tasks.stream().filter(TaskSpec::hasSql).count() > 1);
   }
 
   /** Whether there was any result. */

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,16 @@ public final class AddressFile {
 
   /** The address of a node that takes connections; a file left by a dead one does not count. */
   public static Optional<InetSocketAddress> alive(Path dataDir) {
-    return read(dataDir).filter(AddressFile::takesConnections);
+    return read(dataDir).filter(address -> takesConnections(address) && mayBeHeld(dataDir));
+  }
+
+  /** False if no server has its lock: what answers is a tunnel then, or the original of a copy. */
+  static boolean mayBeHeld(Path dataDir) {
+    try (FileChannel file = FileChannel.open(dataDir.resolve("server.lock"))) {
+      return file.tryLock(0, Long.MAX_VALUE, true) == null;
+    } catch (IOException | OverlappingFileLockException e) {
+      return true;
+    }
   }
 
   private static boolean takesConnections(InetSocketAddress address) {

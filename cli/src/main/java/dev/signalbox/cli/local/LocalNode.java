@@ -98,7 +98,8 @@ public final class LocalNode implements Endpoint {
 
   /** Whether the process that last held the directory is alive: it is starting, or about to end. */
   private boolean ownerLives() {
-    return owner(dataDir).map(ProcessHandle::isAlive).orElse(false);
+    return owner(dataDir).map(ProcessHandle::isAlive).orElse(false)
+        && AddressFile.mayBeHeld(dataDir);
   }
 
   /** The process that last held a data directory, if it is still there. */

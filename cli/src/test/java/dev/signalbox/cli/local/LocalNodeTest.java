@@ -128,4 +128,11 @@ class LocalNodeTest {
     assertThatThrownBy(() -> node(new LauncherStarter("", Map.of())).address())
         .hasMessageStartingWith("SB-NODE-501");
   }
+
+  @Test
+  void whatAnswersForADirectoryThatNobodyHoldsIsNotItsNode() throws IOException {
+    ready(listening.getLocalPort());
+    Files.createFile(dataDir.resolve("server.lock"));
+    assertThat(AddressFile.alive(dataDir)).isEmpty();
+  }
 }
