@@ -25,6 +25,7 @@ public final class Main {
         --listen HOST:PORT  gRPC (default 127.0.0.1:7070; port 0 takes a free one)
         --http HOST:PORT    REST and SSE (default 127.0.0.1:7080)
         --join HOST:PORT    gRPC address of a server of a cluster: a new directory joins it
+        --trust-network true  allows addresses beyond loopback: nobody is asked who they are
         --config FILE       more settings, see docs/configuration.md
         --local             for one user's commands: free ports, ends by itself when idle
 

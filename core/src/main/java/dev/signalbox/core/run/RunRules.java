@@ -215,16 +215,16 @@ public final class RunRules {
     if (run.tasks().size() == 1 && makers.isEmpty()) {
       return;
     }
-    Deque<Integer> news = new ArrayDeque<>(ended);
-    while (!news.isEmpty() || !makers.isEmpty()) {
-      if (news.isEmpty()) {
-        news.addAll(makeTasks());
+    Deque<Integer> unsettled = new ArrayDeque<>(ended);
+    while (!unsettled.isEmpty() || !makers.isEmpty()) {
+      if (unsettled.isEmpty()) {
+        unsettled.addAll(makeTasks());
         continue;
       }
-      int over = news.remove();
+      int over = unsettled.remove();
       for (int task : Triggers.concerned(run, over)) {
         if (endsBefore(task)) {
-          news.add(task);
+          unsettled.add(task);
         }
       }
       if (makeRoom) {

@@ -62,7 +62,7 @@ final class Bodies {
     return body(
         request,
         bytes -> {
-          parseInTurn(bytes, into);
+          parseWithPermit(bytes, into);
           return into;
         });
   }
@@ -95,7 +95,7 @@ final class Bodies {
     }
   }
 
-  private void parseInTurn(byte[] bytes, Message.Builder into) {
+  private void parseWithPermit(byte[] bytes, Message.Builder into) {
     if (bytes.length <= LARGE_BYTES) {
       parse(text(bytes), into);
       return;

@@ -49,7 +49,7 @@ final class Answer implements PageRule, AutoCloseable {
   private final StringBuilder line = new StringBuilder();
   private final StringBuilder report;
   private @Nullable EndOfExecution end;
-  private String news = "";
+  private String runStatus = "";
   private BitSet unsigned;
   private long rows;
   private long handedOut;
@@ -104,8 +104,8 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   /** What is told of the run itself, unless it has ended; the latest counts. */
-  void news(String text) {
-    news = text;
+  void runStatus(String text) {
+    runStatus = text;
   }
 
   /**
@@ -116,8 +116,8 @@ final class Answer implements PageRule, AutoCloseable {
     if (succeeded) {
       // It was not about a failure.
       report().lines().forEach(text -> add(message(text)));
-    } else if (!ended && !news.isEmpty()) {
-      add(message(news));
+    } else if (!ended && !runStatus.isEmpty()) {
+      add(message(runStatus));
     }
     if (!line.isEmpty()) {
       add(message(line.toString()));
@@ -219,7 +219,7 @@ final class Answer implements PageRule, AutoCloseable {
       endResult(0);
     }
     if (state.terminal() && state != AttemptState.SUCCEEDED) {
-      news = "attempt " + response.getAttempt() + " " + state + ": " + change.getMessage();
+      runStatus = "attempt " + response.getAttempt() + " " + state + ": " + change.getMessage();
     }
     return true;
   }

@@ -146,7 +146,7 @@ public final class SqlFlowService {
       absences.busy(run.id(), answer.rowsToDecode());
     }
     if (!answer.hasContent() && !run.state().terminal()) {
-      answer.news(run.id() + " " + run.state());
+      answer.runStatus(run.id() + " " + run.state());
     }
   }
 

@@ -51,7 +51,7 @@ public final class SqlProgram {
   private final OutputStream frames;
   private final Workdir workdir = new Workdir();
   private final DuckDbs duckDbs = new DuckDbs();
-  private final ReuseCheck fitness = new ReuseCheck();
+  private final ReuseCheck reuse = new ReuseCheck();
 
   SqlProgram(StderrLog terminal, Cancellation cancellation, OutputStream frames) {
     this.terminal = terminal;
@@ -110,7 +110,7 @@ public final class SqlProgram {
       SqlHandover handover = next.get();
       cancellation.begin();
       int code = code(handover, handover.input() ? Optional.of(orders) : Optional.empty());
-      if (handover.last() || !fitness.good() || cancellation.cancelled()) {
+      if (handover.last() || !reuse.good() || cancellation.cancelled()) {
         return code;
       }
       cancellation.end();
@@ -161,7 +161,7 @@ public final class SqlProgram {
       terminal.line("SB-SQL-400: cannot read the order: " + e);
       return 2;
     } catch (IOException e) {
-      fitness.spoiled();
+      reuse.spoiled();
       terminal.line("SB-SQL-500: cannot read the order, or write the output: " + e);
     } catch (InterruptedException e) {
       terminal.line("cancelled before the first statement");
@@ -203,7 +203,7 @@ public final class SqlProgram {
       OrderRunner runner, Source source, boolean reads, Optional<DataInputStream> input)
       throws RefusedException, SQLException, IOException, InterruptedException {
     try (Database database = Database.open(source, reads, duckDbs, terminal)) {
-      fitness.used(database);
+      reuse.used(database);
       return runner.run(database, input);
     }
   }

@@ -57,7 +57,7 @@ public interface Engine extends AutoCloseable {
   }
 
   /**
-   * Ends an attempt: politely, then after the grace period by force, with everything it has
+   * Ends an attempt: with TERM, then after the grace period by force, with everything it has
    * started. Ends as CANCELLED for {@link StopReason#CANCEL} and TIMED_OUT for {@link
    * StopReason#TIMEOUT}, unless it had ended by itself before. Unknown keys are told {@code ended}
    * as CANCELLED/TIMED_OUT at once: nothing of them is alive.

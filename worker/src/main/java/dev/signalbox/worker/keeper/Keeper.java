@@ -94,7 +94,7 @@ public final class Keeper {
                 shared,
                 threads,
                 journal,
-                new Sweeper(arena, timers),
+                new ProcessKiller(arena, timers),
                 Files.readString(Path.of("/proc/sys/kernel/random/uuid")).strip()),
             incarnation,
             attemptsMax());

@@ -33,8 +33,8 @@ final class LastError {
   }
 
   /**
-   * The line that tells most: the last one with an error code of ours, else the last one that is
-   * not blank. Empty if there is none.
+   * The line that tells most: the last one with an error code of ours, else the last one that has
+   * words, and is no quotation of SQL. Empty if there is none.
    */
   String line() {
     String text = new String(Arrays.copyOf(tail, size), StandardCharsets.UTF_8);
@@ -42,7 +42,10 @@ final class LastError {
     String coded = "";
     for (String line : text.split("[\\r\\n]+", -1)) {
       String said = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
-      last = said.isEmpty() ? last : said;
+      last =
+          said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")
+              ? said
+              : last;
       coded = said.startsWith("SB-") ? said : coded;
     }
     String told = coded.isEmpty() ? last : coded;

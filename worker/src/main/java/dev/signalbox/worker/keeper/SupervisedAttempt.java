@@ -6,7 +6,7 @@ import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.keeper.Message.Ended;
-import dev.signalbox.worker.keeper.Sweeper.Family;
+import dev.signalbox.worker.keeper.ProcessKiller.Family;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

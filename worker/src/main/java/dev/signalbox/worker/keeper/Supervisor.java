@@ -8,7 +8,7 @@ import dev.signalbox.worker.keeper.Journal.Entry;
 import dev.signalbox.worker.keeper.Message.Ended;
 import dev.signalbox.worker.keeper.Message.Mode;
 import dev.signalbox.worker.keeper.Message.Order;
-import dev.signalbox.worker.keeper.Sweeper.Family;
+import dev.signalbox.worker.keeper.ProcessKiller.Family;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -28,7 +28,7 @@ final class Supervisor {
       PipeReader.Shared pipes,
       Threads threads,
       Journal journal,
-      Sweeper sweeper,
+      ProcessKiller killer,
       String instance) {}
 
   /** Who starts processes, and who waits for the disk: neither shall wait for the other. */
@@ -114,8 +114,8 @@ final class Supervisor {
         attempt.family.started(past.pid(), past.startTicks());
         attempt.family.strays.putAll(past.strays());
         if (same) {
-          tools.sweeper().add(attempt.family);
-          tools.sweeper().kill(attempt.family);
+          tools.killer().add(attempt.family);
+          tools.killer().kill(attempt.family);
         } else {
           settle(attempt);
         }
@@ -252,7 +252,7 @@ final class Supervisor {
   private void running(SupervisedAttempt attempt, Order order, Spawner.Spawned.Running running) {
     attempt.startedMs = System.currentTimeMillis();
     attempt.family.started(running.pid(), running.startTicks());
-    tools.sweeper().add(attempt.family);
+    tools.killer().add(attempt.family);
     OutputFile file =
         new OutputFile(libc, tools.pipes().buffer(), order.output(), order.outputBytesMax());
     attempt.file = file;
@@ -283,7 +283,7 @@ final class Supervisor {
   }
 
   private void terminate(SupervisedAttempt attempt) {
-    tools.sweeper().terminate(attempt.family);
+    tools.killer().terminate(attempt.family);
     killLater(attempt);
   }
 
@@ -295,7 +295,7 @@ final class Supervisor {
           delayMs,
           () -> {
             if (attempt.ended == null && !attempt.closing) {
-              tools.sweeper().kill(attempt.family);
+              tools.killer().kill(attempt.family);
             }
           });
     }
@@ -310,7 +310,7 @@ final class Supervisor {
     }
     attempt.outcome = attempt.outcomeOf(attempt.answer << 8);
     attempt.endedMs = System.currentTimeMillis();
-    runners.part(attempt, tools.sweeper().hasOthers(attempt.family));
+    runners.part(attempt, tools.killer().hasOthers(attempt.family));
   }
 
   private void exited(SupervisedAttempt attempt) {
@@ -329,7 +329,7 @@ final class Supervisor {
       attempt.outcome = attempt.outcomeOf(attempt.answer < 0 ? status[0] : attempt.answer << 8);
       attempt.endedMs = System.currentTimeMillis();
     }
-    tools.sweeper().look();
+    tools.killer().look();
     advance(attempt);
   }
 
@@ -341,11 +341,11 @@ final class Supervisor {
     if (attempt.outcome == null || attempt.closing) {
       return;
     }
-    if (attempt.process != null || tools.sweeper().holds(attempt.family)) {
+    if (attempt.process != null || tools.killer().holds(attempt.family)) {
       boolean mayEndByItself =
           attempt.stop != null && attempt.stop.killAtNs() - System.nanoTime() > 0;
       if (!mayEndByItself) {
-        tools.sweeper().kill(attempt.family);
+        tools.killer().kill(attempt.family);
       } else if (!attempt.graceLookDue) {
         attempt.graceLookDue = true;
         timers.after(GRACE_LOOK_MS, () -> lookAgain(attempt));
@@ -361,13 +361,13 @@ final class Supervisor {
 
   private void lookAgain(SupervisedAttempt attempt) {
     attempt.graceLookDue = false;
-    tools.sweeper().look();
+    tools.killer().look();
     advance(attempt);
   }
 
   private void drain(SupervisedAttempt attempt) {
     attempt.drainDue = false;
-    if (!attempt.closing && !tools.sweeper().holds(attempt.family)) {
+    if (!attempt.closing && !tools.killer().holds(attempt.family)) {
       attempt.pipes.forEach(PipeReader::finish);
       outputChanged(attempt);
     }
@@ -440,7 +440,7 @@ final class Supervisor {
           attempt.file = null;
           attempt.family.strays.clear();
           live--;
-          tools.sweeper().remove(attempt.family);
+          tools.killer().remove(attempt.family);
           if (attempt.runner != null) {
             runners.keep(attempt.runner);
             attempt.runner = null;

@@ -35,4 +35,9 @@ class LastErrorTest {
     assertThat(after("x".repeat(1_000_000), "\nthe end\n")).isEqualTo("the end");
     assertThat(after("a\n", "é".repeat(5_000))).hasSize(300).endsWith("é…");
   }
+
+  @Test
+  void thePlaceBelowAnErrorIsNotTheError() {
+    assertThat(after("ERROR: no x\nLINE 1: select x\n   ^\n")).isEqualTo("ERROR: no x");
+  }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.keeper.Journal.Entry;
-import dev.signalbox.worker.keeper.Sweeper.Family;
+import dev.signalbox.worker.keeper.ProcessKiller.Family;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,12 +27,12 @@ final class RecoveryTest {
   /** Runs a sweep of what a dead keeper left, as its journal has it. */
   private void sweep(int pid, long startTicks, String marker) {
     Timers timers = new Timers();
-    Sweeper sweeper = new Sweeper(arena, timers);
+    ProcessKiller killer = new ProcessKiller(arena, timers);
     AtomicBoolean clear = new AtomicBoolean();
     Family family = new Family(marker, () -> clear.set(true), (id, ticks) -> {});
     family.started(pid, startTicks);
-    sweeper.add(family);
-    sweeper.kill(family);
+    killer.add(family);
+    killer.kill(family);
     long untilNs = System.nanoTime() + 20_000_000_000L;
     while (!clear.get()) {
       assertThat(System.nanoTime()).isLessThan(untilNs);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * has thrown off all of them, by elimination: it belongs to one of the attempts which ran when it
  * was first seen.
  */
-final class Sweeper {
+final class ProcessKiller {
   /** The processes of one attempt. */
   static final class Family {
     final String marker;
@@ -101,7 +101,7 @@ final class Sweeper {
   private boolean roundDue;
   private boolean lookDue;
 
-  Sweeper(Arena arena, Timers timers) {
+  ProcessKiller(Arena arena, Timers timers) {
     libc = new Libc(arena);
     table = new ProcessTable(arena);
     this.timers = timers;
