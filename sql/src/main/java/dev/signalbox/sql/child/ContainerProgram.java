@@ -71,7 +71,9 @@ public final class ContainerProgram {
         new OrderRunner.Range(
             (int) number(ContainerOrder.FROM_VARIABLE, 1),
             (int) number(ContainerOrder.TO_VARIABLE, Integer.MAX_VALUE));
-    return program.code(() -> program.run(wanted, range, order.connection(), Optional.empty()));
+    return program.code(
+        variable(ContainerOrder.VARIABLE),
+        () -> program.run(wanted, range, order.connection(), Optional.empty()));
   }
 
   private static String variable(String name) {

@@ -137,6 +137,7 @@ public final class SqlProgram {
 
   private int code(SqlHandover handover, Optional<DataInputStream> input) {
     return code(
+        handover.orderFile(),
         () -> {
           SqlOrder order = SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())));
           workdir.change(handover.workdir());
@@ -150,7 +151,7 @@ public final class SqlProgram {
   }
 
   /** The exit code of the work; what it throws is told to people. */
-  int code(Work work) {
+  int code(String orderFile, Work work) {
     try {
       return work.run() ? 0 : 1;
     } catch (RefusedException e) {
@@ -158,7 +159,7 @@ public final class SqlProgram {
     } catch (SQLException e) {
       terminal.line("SB-SQL-500: the database failed outside of a statement: " + e.getMessage());
     } catch (MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read the order: " + e);
+      terminal.line("SB-SQL-400: cannot read the order " + orderFile + ": " + e);
       return 2;
     } catch (IOException e) {
       reuse.spoiled();
