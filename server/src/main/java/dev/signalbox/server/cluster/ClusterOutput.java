@@ -90,7 +90,7 @@ public final class ClusterOutput implements OutputSource {
       return own;
     }
     Optional<Attempt> known =
-        node.find(run).map(found -> found.task(task).attempts().get(attempt - 1));
+        node.find(run).map(found -> attempt(found, task, attempt).orElseThrow(() -> replayed(run)));
     if (known.isEmpty() || known.get().silent() || known.get().worker().value().equals(self)) {
       return own;
     }
@@ -103,6 +103,14 @@ public final class ClusterOutput implements OutputSource {
     } catch (OutputGone e) {
       return own;
     }
+  }
+
+  /**
+   * After a start the log can bring back an early form of a run that its reader had from history.
+   */
+  private static OutputAway replayed(RunId run) {
+    return new OutputAway(
+        "SB-OUTPUT-503: this server is catching up with " + run + "; fetch again");
   }
 
   @Override
