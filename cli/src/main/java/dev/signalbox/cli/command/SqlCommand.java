@@ -137,8 +137,13 @@ final class SqlCommand implements Callable<Integer> {
 
   /** Beside one's own node; inputs may hold secrets, so nobody else may read it. */
   private Optional<Path> history() {
-    Path path = Session.dataDir(context, target).resolve("sql_history");
+    Path directory = Session.dataDir(context, target);
+    Path path = directory.resolve("sql_history");
     try {
+      // At the first use the node that makes it is still starting.
+      Files.createDirectories(
+          directory,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       var owner = PosixFilePermissions.fromString("rw-------");
       Files.createFile(path, PosixFilePermissions.asFileAttribute(owner));
     } catch (FileAlreadyExistsException e) {
