@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs as workflows of a real Argo, on a database that their pods reach. */
 @Tag("slow")
+@Tag("argo")
 @Timeout(300)
 class ArgoTest {
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks in containers of a real Docker daemon. */
 @Tag("slow")
+@Tag("docker")
 class ContainerTest {
   private static final int LINES = 60;
   private static final DockerDaemon DAEMON = new DockerDaemon();

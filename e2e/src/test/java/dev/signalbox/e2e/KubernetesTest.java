@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks in pods of a real Kubernetes. */
 @Tag("slow")
+@Tag("kubernetes")
+@Tag("docker")
 class KubernetesTest {
   private static final int LINES = 60;
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();

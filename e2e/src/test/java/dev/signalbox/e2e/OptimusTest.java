@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A project of Optimus is imported, planned, applied and run on a real Docker. */
 @Tag("slow")
+@Tag("docker")
 @Timeout(300)
 class OptimusTest {
   /** One image for all plugins, whose programs print what Optimus would have given them. */

@@ -4,11 +4,14 @@ import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.tck.Recorder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** All that SQLFlow's clients are tested with, on a server that runs their programs on Argo. */
 @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+@Tag("slow")
+@Tag("argo")
 @Timeout(400)
 class SqlFlowOnArgoTest extends SqlFlowTest {
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();

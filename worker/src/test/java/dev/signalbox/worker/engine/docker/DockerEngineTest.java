@@ -39,6 +39,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** On a real Docker daemon. */
 @Tag("slow")
+@Tag("docker")
 final class DockerEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
   private static final long OUTPUT_BYTES_MAX = 4 << 20;

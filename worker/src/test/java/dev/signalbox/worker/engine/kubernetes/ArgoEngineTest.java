@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract of engines, with attempts that are steps on a real Argo. */
 @Tag("slow")
+@Tag("argo")
 final class ArgoEngineTest extends ProgramContract implements Runs {
   private static final KubernetesCluster CLUSTER = new KubernetesCluster();
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real Kubernetes. */
 @Tag("slow")
+@Tag("kubernetes")
 @Timeout(400)
 final class KubernetesEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
