@@ -81,6 +81,8 @@ dist_assemble() {
     module=${pair%%:*} program=${pair#*:}
     printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
   done
+  # Left by a build of another version.
+  find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1
   dist_upgrade_classes picocli || return 1
   # The order of the jars is part of what is hashed, and so is the file with the flags.
   {
