@@ -51,6 +51,14 @@ public interface Log extends AutoCloseable {
   long snapshotIndex();
 
   /**
+   * Asks for a snapshot of everything applied so far, and then for a purge of the log segments that
+   * it covers completely. Does not block. Called from {@link Applier#apply}, also during replay,
+   * the snapshot includes the entry being applied. A failed snapshot is retried until the log
+   * closes.
+   */
+  default void requestSnapshot() {}
+
+  /**
    * Why entries of clients are refused just now, as a message for users ({@code SB-DISK-507…});
    * empty if they are accepted. Costs no system call most of the time: ask before every submission.
    */
@@ -62,7 +70,11 @@ public interface Log extends AutoCloseable {
    */
   CompletionStage<Throwable> failed();
 
-  /** Stops and lets go of the files. Appends under way fail with OUTCOME_UNKNOWN or CLOSED. */
+  /**
+   * Takes a snapshot if entries were applied since the last one, unless the log has failed or the
+   * disk is full. Then stops and releases the files. Appends under way fail with OUTCOME_UNKNOWN or
+   * CLOSED.
+   */
   @Override
   void close();
 }

@@ -45,14 +45,12 @@ public record RatisConfig(
    * @param bytesMax bytes of entries applied
    * @param segmentsMax log files; each start of a node begins a new one, so this bounds how many
    *     files a node reads that is started often and has little to do
-   * @param atCloseEntriesMin at an orderly stop if at least so many entries would have to be
-   *     replayed
    */
-  public record Snapshots(long entriesMax, long bytesMax, int segmentsMax, long atCloseEntriesMin) {
-    public static final Snapshots DEFAULT = new Snapshots(50_000, 64L << 20, 16, 2_000);
+  public record Snapshots(long entriesMax, long bytesMax, int segmentsMax) {
+    public static final Snapshots DEFAULT = new Snapshots(50_000, 64L << 20, 16);
 
     public Snapshots {
-      if (entriesMax < 1 || bytesMax < 1 || segmentsMax < 2 || atCloseEntriesMin < 1) {
+      if (entriesMax < 1 || bytesMax < 1 || segmentsMax < 2) {
         throw new IllegalArgumentException("snapshot limits must be positive, segments >= 2");
       }
     }

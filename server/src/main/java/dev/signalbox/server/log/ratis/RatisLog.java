@@ -6,17 +6,15 @@ import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
-import dev.signalbox.server.log.SnapshotWriter;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +57,7 @@ public final class RatisLog implements Log {
   private final RatisGroup group;
   private final AtomicLong underWayBytes = new AtomicLong();
   private final AtomicLong underWay = new AtomicLong();
-  private final ScheduledThreadPoolExecutor snapshotThread = RaftThreads.daemon("log-snapshot");
+  private final Snapshotter snapshotter;
 
   /** Looks after waiting entries and broken servers; its thread starts with the first need. */
   private final ScheduledThreadPoolExecutor care = RaftThreads.daemon("log-care");
@@ -78,6 +76,7 @@ public final class RatisLog implements Log {
     this.gate = gate;
     this.format = format;
     this.snapshots = new SnapshotStore(RatisNode.snapshotDir(config));
+    this.snapshotter = new Snapshotter(snapshots, gate);
     this.group = new RatisGroup(config.membership().self(), this::node);
   }
 
@@ -136,7 +135,7 @@ public final class RatisLog implements Log {
             config.snapshots(),
             extent.segments() >= config.snapshots().segmentsMax(),
             System::nanoTime);
-    Opening next = new Opening(trigger);
+    Opening next = new Opening();
     opening = next;
     RatisNode node =
         RatisNode.create(
@@ -245,6 +244,14 @@ public final class RatisLog implements Log {
   @Override
   public long snapshotIndex() {
     return Math.max(0, snapshots.latestIndex());
+  }
+
+  @Override
+  public void requestSnapshot() {
+    RatisNode node = node();
+    if (node != null) {
+      snapshotter.request(node);
+    }
   }
 
   @Override
@@ -385,22 +392,19 @@ public final class RatisLog implements Log {
 
   @Override
   public void close() {
-    Opening current = opening;
-    if (state == State.OPEN && current != null) {
-      current.snapshotBeforeClose();
+    RatisNode node = node();
+    if (state == State.OPEN && node != null) {
+      snapshotter.writeFinal(node);
+      if (!group.alone()) {
+        // The other voters can elect a leader while the snapshot is being written.
+        node.close();
+      }
     }
     state = State.CLOSED;
     care.shutdownNow();
-    snapshotThread.shutdown();
-    try {
-      if (!snapshotThread.awaitTermination(10, TimeUnit.SECONDS)) {
-        LOG.warn("event=snapshot_abandoned");
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    if (current != null) {
-      current.close();
+    snapshotter.close();
+    if (node != null) {
+      node.close();
     }
     leading = false;
     waiting.clear().forEach(proposal -> proposal.fail(Kind.CLOSED, "the log is closed", null));
@@ -413,25 +417,13 @@ public final class RatisLog implements Log {
 
   /** One opening of the log, from the side of its events. */
   private final class Opening implements StateMachineBridge.Events {
-    private final SnapshotTrigger trigger;
     private volatile @Nullable RatisNode node;
     private volatile boolean hasLed;
-
-    Opening(SnapshotTrigger trigger) {
-      this.trigger = trigger;
-    }
 
     void close() {
       RatisNode open = node;
       if (open != null) {
         open.close();
-      }
-    }
-
-    void snapshotBeforeClose() {
-      RatisNode open = node;
-      if (open != null && trigger.muchSince()) {
-        open.bridge().snapshot();
       }
     }
 
@@ -451,38 +443,8 @@ public final class RatisLog implements Log {
     }
 
     @Override
-    public void snapshotDue(TermIndex at, SnapshotWriter writer) {
-      try {
-        snapshotThread.execute(() -> write(at, writer));
-      } catch (RejectedExecutionException closing) {
-        trigger.failed();
-      }
-    }
-
-    private void write(TermIndex at, SnapshotWriter writer) {
-      // The next is about as large as the last; a disk filled by it would stop the log.
-      if (!gate.fits(snapshots.latestBytes() * 3 / 2)) {
-        LOG.warn("event=snapshot_put_off index={} reason=disk_space", at.getIndex());
-        trigger.failed();
-        return;
-      }
-      try {
-        long startNs = System.nanoTime();
-        long needless = snapshots.write(at, writer);
-        trigger.written(at.getIndex());
-        LOG.info(
-            "event=snapshot_written index={} ms={} purge_to={}",
-            at.getIndex(),
-            (System.nanoTime() - startNs) / 1_000_000,
-            needless);
-        RatisNode open = node;
-        if (needless > 0 && open != null) {
-          open.purge(needless);
-        }
-      } catch (IOException | RuntimeException e) {
-        LOG.warn("event=snapshot_failed index={} retrying=later", at.getIndex(), e);
-        trigger.failed();
-      }
+    public void snapshotDue(StateMachineBridge.StateCopy copy) {
+      snapshotter.writeLater(Objects.requireNonNull(node), copy);
     }
 
     @Override

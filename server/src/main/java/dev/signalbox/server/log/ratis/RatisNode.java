@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -54,6 +55,7 @@ final class RatisNode {
   private final RaftThreads threads;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private final AtomicBoolean closed = new AtomicBoolean();
   private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
 
   private RatisNode(RaftServer server, StateMachineBridge bridge, RaftThreads threads)
@@ -261,6 +263,9 @@ final class RatisNode {
    * @param index the last of them
    */
   void purge(long index) {
+    if (index <= 0 || closed.get()) {
+      return;
+    }
     var _ =
         division
             .getRaftLog()
@@ -277,8 +282,10 @@ final class RatisNode {
   void close() {
     bridge.detach();
     try {
-      threads.hurryLogWorker(this::logIsOpen);
-      server.close();
+      if (!closed.getAndSet(true)) {
+        threads.hurryLogWorker(this::logIsOpen);
+        server.close();
+      }
     } catch (IOException | RuntimeException e) {
       LOG.warn("event=raft_close_failed", e);
     }

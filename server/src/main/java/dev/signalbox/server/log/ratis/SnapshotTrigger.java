@@ -6,7 +6,6 @@ final class SnapshotTrigger {
   private final boolean manySegments;
   private final SnapshotTrigger.Clock clock;
 
-  private long snapshotIndex;
   private long entries;
   private long bytes;
   private boolean writing;
@@ -18,10 +17,7 @@ final class SnapshotTrigger {
     long nanoTime();
   }
 
-  /** A usual one; those that change thousands of jobs have a thousand times as many. */
-  private static final long ENTRY_BYTES = 500;
-
-  private static final long RETRY_AFTER_NS = 10_000_000_000L;
+  static final long RETRY_AFTER_NS = 10_000_000_000L;
 
   SnapshotTrigger(RatisConfig.Snapshots limits, boolean manySegments, Clock clock) {
     this.limits = limits;
@@ -30,14 +26,13 @@ final class SnapshotTrigger {
     this.notBeforeNs = clock.nanoTime();
   }
 
-  synchronized void restored(long index) {
-    snapshotIndex = index;
+  synchronized void restored() {
     entries = 0;
     bytes = 0;
   }
 
   /** Counts an entry; true if a snapshot is due. */
-  synchronized boolean applied(long index, long entryBytes) {
+  synchronized boolean applied(long entryBytes) {
     entries++;
     bytes += entryBytes;
     boolean due =
@@ -47,21 +42,16 @@ final class SnapshotTrigger {
     return due && !writing && clock.nanoTime() - notBeforeNs >= 0;
   }
 
-  /** Claims the right to take a snapshot of an index. */
-  synchronized boolean begin(long index) {
-    if (writing || index <= snapshotIndex) {
-      return false;
-    }
+  /** The state has been copied for a snapshot. */
+  synchronized void begin() {
     writing = true;
     entries = 0;
     bytes = 0;
-    return true;
   }
 
-  synchronized void written(long index) {
+  synchronized void written() {
     writing = false;
     segmentsDone = true;
-    snapshotIndex = Math.max(snapshotIndex, index);
   }
 
   /** The next try is not before a while, and then with the next entry. */
@@ -69,15 +59,5 @@ final class SnapshotTrigger {
     writing = false;
     entries = limits.entriesMax();
     notBeforeNs = clock.nanoTime() + RETRY_AFTER_NS;
-  }
-
-  synchronized long snapshotIndex() {
-    return snapshotIndex;
-  }
-
-  /** Whether a restart would have so much to replay that a snapshot at the end is worth it. */
-  synchronized boolean muchSince() {
-    return entries >= limits.atCloseEntriesMin()
-        || bytes >= limits.atCloseEntriesMin() * ENTRY_BYTES;
   }
 }

@@ -4,6 +4,7 @@ import dev.signalbox.server.log.Applier;
 import dev.signalbox.server.log.SnapshotWriter;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -31,7 +32,7 @@ final class StateMachineBridge extends BaseStateMachine {
     void leading(boolean leads);
 
     /** Takes a snapshot's writer to where it may take its time. */
-    void snapshotDue(TermIndex at, SnapshotWriter writer);
+    void snapshotDue(StateCopy copy);
 
     /** This opening of the log is over, but for its pieces. */
     void broken(Throwable cause);
@@ -47,6 +48,9 @@ final class StateMachineBridge extends BaseStateMachine {
    */
   record Opened(long logFirst, SnapshotTrigger trigger) {}
 
+  /** The state after a log entry, ready to be written as a snapshot. */
+  record StateCopy(TermIndex at, SnapshotWriter writer) {}
+
   private final Followers followers = new Followers();
 
   private final Applier applier;
@@ -55,6 +59,9 @@ final class StateMachineBridge extends BaseStateMachine {
   private final Events events;
   private final SnapshotTrigger trigger;
   private final long logFirst;
+
+  /** The last entry that the applier received. Raft's own entries do not change the state. */
+  private long lastCommandIndex = -1;
 
   private volatile boolean detached;
   private volatile long configurationTerm;
@@ -85,7 +92,7 @@ final class StateMachineBridge extends BaseStateMachine {
               .formatted(logFirst, at.getIndex()));
     }
     setLastAppliedTermIndex(at);
-    trigger.restored(Math.max(0, at.getIndex()));
+    trigger.restored();
     events.applied(Math.max(0, at.getIndex()));
   }
 
@@ -99,6 +106,10 @@ final class StateMachineBridge extends BaseStateMachine {
   @Override
   public void reinitialize() throws IOException {
     getLifeCycle().startAndTransition(this::restore, IOException.class);
+  }
+
+  SnapshotTrigger trigger() {
+    return trigger;
   }
 
   Followers followers() {
@@ -160,25 +171,37 @@ final class StateMachineBridge extends BaseStateMachine {
       events.applierFailed(bug);
       return false;
     }
+    lastCommandIndex = index;
     updateLastAppliedTermIndex(at);
     events.applied(index);
     followers.applied(index);
-    if (trigger.applied(index, bytes.length)) {
-      snapshot();
+    if (trigger.applied(bytes.length)) {
+      copyState().ifPresent(events::snapshotDue);
     }
     return true;
   }
 
-  /** Takes a snapshot now, unless there is one of this index or one is being written. */
-  synchronized void snapshot() {
-    if (detached) {
-      return;
+  /** Empty if the newest snapshot is up to date, or if the applier has failed or is detached. */
+  synchronized Optional<StateCopy> copyState() {
+    if (detached || lastCommandIndex <= snapshots.latestIndex()) {
+      return Optional.empty();
     }
     TermIndex at = getLastAppliedTermIndex();
-    if (at.getIndex() > 0 && trigger.begin(at.getIndex())) {
-      SnapshotWriter writer = applier.snapshot(at.getIndex());
-      events.snapshotDue(at, writer);
+    trigger.begin();
+    return Optional.of(new StateCopy(at, applier.snapshot(at.getIndex())));
+  }
+
+  /** Copies the state and detaches atomically, so that no entry is applied after the copy. */
+  synchronized Optional<StateCopy> copyFinalState() {
+    try {
+      return copyState();
+    } finally {
+      detached = true;
     }
+  }
+
+  boolean detached() {
+    return detached;
   }
 
   @Override

@@ -15,8 +15,7 @@ final class AppendForever {
     PrintStream out = new PrintStream(System.out, true, StandardCharsets.US_ASCII);
     SumApplier applier = new SumApplier();
     RatisConfig config =
-        LogFixture.config(
-            Path.of(args[0]), new RatisConfig.Snapshots(5_000, 64 << 20, 16, 1_000_000));
+        LogFixture.config(Path.of(args[0]), new RatisConfig.Snapshots(5_000, 64 << 20, 16));
     RatisLog log = LogFixture.open(config, applier);
     Semaphore window = new Semaphore(32);
     for (long number = applier.count() + 1; ; number++) {

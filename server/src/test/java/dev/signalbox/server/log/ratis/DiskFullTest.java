@@ -93,6 +93,22 @@ final class DiskFullTest {
   }
 
   @Test
+  void shutdownOnAFullDiskSkipsTheSnapshotAndLosesNothing() throws Exception {
+    Disk disk = new Disk();
+    RatisConfig config = RatisConfig.single(dir.resolve("raft"));
+    try (RatisLog log = RatisLog.open(config, new SumApplier(), disk)) {
+      await(log::leading);
+      append(log, 1, 3);
+      disk.usable = 0;
+      await(() -> log.refusal().isPresent());
+    }
+    assertThat(LogFixture.snapshots(config)).isEmpty();
+    SumApplier applier = new SumApplier();
+    LogFixture.open(config, applier).close();
+    assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(3));
+  }
+
+  @Test
   void tooManyWaitingEntriesAreRefused() throws Exception {
     Disk disk = new Disk();
     try (RatisLog log =
@@ -110,7 +126,7 @@ final class DiskFullTest {
   @Test
   void realFullDiskThatTheGateMissedHealsWithoutARestart() throws Exception {
     try (Tmpfs disk = Tmpfs.mount(dir.resolve("disk"), 24)) {
-      SumApplier applier = new SumApplier();
+      SumApplier applier = SumApplier.withoutSnapshots();
       RatisConfig config = RatisConfig.single(disk.path.resolve("raft"));
       try (RatisLog log = RatisLog.open(config, applier, new Disk())) {
         await(log::leading);

@@ -146,7 +146,7 @@ final class GroupTest {
 
   @Test
   void aMemberThatIsFarBehindGetsASnapshot() throws Exception {
-    Snapshots often = new Snapshots(50, 1 << 20, 2, 1);
+    Snapshots often = new Snapshots(50, 1 << 20, 2);
     RatisLog first = open("n1", true, often);
     await(first::leading);
     long count = 0;

@@ -28,7 +28,7 @@ final class RatisLogTest {
   @Test
   void restartReplaysExactly() throws Exception {
     for (int round = 0; round < 3; round++) {
-      SumApplier applier = new SumApplier();
+      SumApplier applier = SumApplier.withoutSnapshots();
       try (RatisLog log = open(config(), applier)) {
         assertThat(applier.count()).isEqualTo(round * 100L);
         assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(round * 100L));
@@ -42,7 +42,7 @@ final class RatisLogTest {
   @Test
   void appendedEntryIsAppliedWithItsLocalObjectAndReplayedWithout() throws Exception {
     Object local = new Object();
-    SumApplier first = new SumApplier();
+    SumApplier first = SumApplier.withoutSnapshots();
     try (RatisLog log = open(config(), first)) {
       log.append(SumApplier.entry(1), Origin.INTERNAL, local)
           .toCompletableFuture()
@@ -74,7 +74,7 @@ final class RatisLogTest {
 
   @Test
   void largestEntryPassesAndALargerOneIsRefusedAtOnce() throws Exception {
-    SumApplier applier = new SumApplier();
+    SumApplier applier = SumApplier.withoutSnapshots();
     try (RatisLog log = open(config(), applier)) {
       append(log, 1, 5, Log.ENTRY_BYTES_MAX);
       assertThat(applier.count()).isEqualTo(5);
@@ -109,7 +109,9 @@ final class RatisLogTest {
           .isInstanceOf(ExecutionException.class);
       assertThat(applier.count()).isEqualTo(10);
       assertKind(log.append(SumApplier.entry(11), Origin.CLIENT, null), LogException.Kind.CLOSED);
+      log.requestSnapshot();
     }
+    assertThat(LogFixture.snapshots(config())).isEmpty();
   }
 
   @Test
@@ -142,7 +144,7 @@ final class RatisLogTest {
 
   @Test
   void missingRaftMetadataDoesNotClearTheLog() throws Exception {
-    try (RatisLog log = open(config(), new SumApplier())) {
+    try (RatisLog log = open(config(), SumApplier.withoutSnapshots())) {
       append(log, 1, 10);
     }
     Path meta = LogFixture.current(config()).resolve("raft-meta");

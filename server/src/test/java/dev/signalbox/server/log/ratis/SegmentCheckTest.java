@@ -33,7 +33,7 @@ final class SegmentCheckTest {
   @BeforeEach
   void write() throws Exception {
     config = RatisConfig.single(dir.resolve("raft"));
-    try (RatisLog log = open(config, new SumApplier())) {
+    try (RatisLog log = open(config, SumApplier.withoutSnapshots())) {
       for (int i = 1; i <= 20; i++) {
         append(log, i, i);
       }
@@ -63,7 +63,7 @@ final class SegmentCheckTest {
   }
 
   private void assertOpensWith(long entries) throws Exception {
-    SumApplier applier = new SumApplier();
+    SumApplier applier = SumApplier.withoutSnapshots();
     try (RatisLog log = open(config, applier)) {
       assertThat(applier.count()).isEqualTo(entries);
       assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(entries));
@@ -126,7 +126,7 @@ final class SegmentCheckTest {
           .hasMessageContaining("lost entry " + record);
       assertThat(Files.readAllBytes(segment)).isEqualTo(file);
     }
-    assertThatThrownBy(() -> RatisLog.open(config, new SumApplier()))
+    assertThatThrownBy(() -> RatisLog.open(config, SumApplier.withoutSnapshots()))
         .isInstanceOf(LogDamagedException.class);
   }
 
@@ -139,7 +139,7 @@ final class SegmentCheckTest {
 
   @Test
   void recordsOfOneSyncMayBeTornInAnyOrder() throws Exception {
-    SumApplier applier = new SumApplier();
+    SumApplier applier = SumApplier.withoutSnapshots();
     List<CompletableFuture<Void>> late = new ArrayList<>();
     try (RatisLog log = open(config, applier)) {
       applier.blockAt(21);
@@ -159,28 +159,28 @@ final class SegmentCheckTest {
 
   @Test
   void finishedSegmentMustBeWhole() throws Exception {
-    open(config, new SumApplier()).close();
+    open(config, SumApplier.withoutSnapshots()).close();
     Path finished = LogFixture.current(config).resolve("log_0-20");
     assertThat(finished).exists();
     Files.write(finished, Arrays.copyOf(whole, whole.length - 3));
-    assertThatThrownBy(() -> RatisLog.open(config, new SumApplier()))
+    assertThatThrownBy(() -> RatisLog.open(config, SumApplier.withoutSnapshots()))
         .isInstanceOf(LogDamagedException.class)
         .hasMessageContaining("has no valid entry 20");
   }
 
   @Test
   void missingSegmentIsRefused() throws Exception {
-    open(config, new SumApplier()).close();
-    open(config, new SumApplier()).close();
+    open(config, SumApplier.withoutSnapshots()).close();
+    open(config, SumApplier.withoutSnapshots()).close();
     Files.delete(LogFixture.current(config).resolve("log_21-21"));
-    assertThatThrownBy(() -> RatisLog.open(config, new SumApplier()))
+    assertThatThrownBy(() -> RatisLog.open(config, SumApplier.withoutSnapshots()))
         .isInstanceOf(LogDamagedException.class)
         .hasMessageContaining("begins at entry 22, expected was 21");
   }
 
   @Test
   void segmentThatWasJustBeingCreatedIsNoDamage() throws Exception {
-    open(config, new SumApplier()).close();
+    open(config, SumApplier.withoutSnapshots()).close();
     Path open = LogFixture.current(config).resolve("log_inprogress_21");
     for (int length = 0; length <= SegmentRecord.FILE_HEADER_BYTES; length++) {
       Files.write(open, Arrays.copyOf(Arrays.copyOf(whole, length), length % 2 * 4096 + length));
@@ -193,7 +193,7 @@ final class SegmentCheckTest {
         break;
       }
       Files.write(current, Arrays.copyOf(whole, length));
-      SumApplier applier = new SumApplier();
+      SumApplier applier = SumApplier.withoutSnapshots();
       try (RatisLog log = open(config, applier)) {
         assertThat(log.leading()).isTrue();
         assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(20));

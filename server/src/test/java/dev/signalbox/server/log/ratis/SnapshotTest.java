@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,8 +21,7 @@ final class SnapshotTest {
   @TempDir Path dir;
 
   private RatisConfig everyEntries(long entries) {
-    return LogFixture.config(
-        dir.resolve("raft"), new RatisConfig.Snapshots(entries, NEVER, 1000, NEVER));
+    return LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(entries, NEVER, 1000));
   }
 
   /** Appends in rounds and waits for the snapshot which each round makes due. */
@@ -37,8 +37,10 @@ final class SnapshotTest {
   @Test
   void snapshotAndTailEqualFullReplay() throws Exception {
     RatisConfig config = everyEntries(100);
-    try (RatisLog log = open(config, new SumApplier())) {
+    SumApplier first = new SumApplier();
+    try (RatisLog log = open(config, first)) {
       appendWithSnapshots(log, 3, 100, 200);
+      first.failSnapshots();
       append(log, 301, 350);
     }
     SumApplier applier = new SumApplier();
@@ -46,7 +48,7 @@ final class SnapshotTest {
       assertThat(applier.count()).isEqualTo(350);
       assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(350));
       assertThat(applier.events().getFirst()).isEqualTo("restore " + log.snapshotIndex());
-      assertThat(log.snapshotIndex()).isGreaterThanOrEqualTo(300);
+      assertThat(log.snapshotIndex()).isBetween(300L, 349L);
     }
   }
 
@@ -130,7 +132,7 @@ final class SnapshotTest {
   @Test
   void manyStartsWithLittleToDoAreBoundedByASnapshot() throws Exception {
     RatisConfig config =
-        LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(NEVER, NEVER, 4, NEVER));
+        LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(NEVER, NEVER, 4));
     for (int start = 0; start < 12; start++) {
       try (RatisLog log = open(config, new SumApplier())) {
         append(log, start + 1, start + 1);
@@ -145,21 +147,81 @@ final class SnapshotTest {
   }
 
   @Test
-  void orderlyStopTakesASnapshotIfMuchWouldBeReplayed() throws Exception {
+  void manySegmentsTriggerASnapshotWithoutAShutdown() throws Exception {
     RatisConfig config =
-        LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(NEVER, NEVER, 99, 50));
+        LogFixture.config(dir.resolve("raft"), new RatisConfig.Snapshots(NEVER, NEVER, 2));
+    open(config, new SumApplier()).close();
+    open(config, new SumApplier()).close();
     try (RatisLog log = open(config, new SumApplier())) {
-      append(log, 1, 49);
+      append(log, 1, 1);
+      await(() -> log.snapshotIndex() == log.appliedIndex());
     }
-    assertThat(snapshotIndexes(config)).isEmpty();
+  }
+
+  @Test
+  void cleanShutdownTakesASnapshotOnlyIfAnEntryWasApplied() throws Exception {
+    RatisConfig config = everyEntries(NEVER);
     try (RatisLog log = open(config, new SumApplier())) {
-      append(log, 50, 60);
+      append(log, 1, 1);
     }
-    assertThat(snapshotIndexes(config)).hasSize(1);
+    assertThat(snapshotIndexes(config)).containsExactly(1L);
     SumApplier applier = new SumApplier();
-    try (RatisLog log = open(config, applier)) {
-      assertThat(log.leading()).isTrue();
-      assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(60));
+    open(config, applier).close();
+    assertThat(applier.hash()).isEqualTo(SumApplier.hashOf(1));
+    assertThat(snapshotIndexes(config)).containsExactly(1L);
+  }
+
+  @Test
+  void shutdownDuringASnapshotTakesAnotherOfTheFinalState() throws Exception {
+    RatisConfig config = everyEntries(10);
+    SumApplier applier = new SumApplier();
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    applier.holdSnapshots(gate);
+    RatisLog log = open(config, applier);
+    append(log, 1, 12);
+    Thread closing = Thread.ofPlatform().start(log::close);
+    await(() -> closing.getState() == Thread.State.TIMED_WAITING);
+    gate.complete(true);
+    closing.join();
+    assertThat(snapshotIndexes(config)).containsExactly(10L, 12L);
+  }
+
+  @Test
+  void snapshotRequestedDuringReplayIncludesTheEntryAndPurgesTheLog() throws Exception {
+    RatisConfig config = everyEntries(NEVER);
+    for (int number = 1; number <= 2; number++) {
+      try (RatisLog log = open(config, SumApplier.withoutSnapshots())) {
+        append(log, number, number);
+      }
+    }
+    SumApplier applier = new SumApplier();
+    try (RatisLog log = RatisLog.prepare(config, applier)) {
+      applier.onApply(
+          number -> {
+            if (number == 2) {
+              log.requestSnapshot();
+            }
+          });
+      log.start();
+      await(() -> applier.count() == 2 && firstSegment(config) > applier.lastIndex());
+      assertThat(log.snapshotIndex()).isGreaterThanOrEqualTo(applier.lastIndex());
+    }
+    SumApplier restored = new SumApplier();
+    open(config, restored).close();
+    assertThat(restored.hash()).isEqualTo(SumApplier.hashOf(2));
+  }
+
+  @Test
+  void snapshotRequestedDuringAnotherNeedsNoFurtherEntry() throws Exception {
+    SumApplier applier = new SumApplier();
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    applier.holdSnapshots(gate);
+    try (RatisLog log = open(everyEntries(10), applier)) {
+      append(log, 1, 10);
+      applier.onApply(number -> log.requestSnapshot());
+      append(log, 11, 11);
+      gate.complete(true);
+      await(() -> log.snapshotIndex() == 11);
     }
   }
 

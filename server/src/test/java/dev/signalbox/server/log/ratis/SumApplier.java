@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A state machine whose state shows every missing, doubled or reordered entry: count and hash. */
@@ -20,6 +22,8 @@ final class SumApplier implements Applier {
   private long count;
   private long hash = 1;
   private long lastIndex;
+  private volatile LongConsumer onApply = number -> {};
+  private volatile CompletableFuture<?> snapshotGate = CompletableFuture.completedFuture(true);
   private volatile boolean failSnapshots;
   private final AtomicInteger snapshotsFailed = new AtomicInteger();
   private @Nullable Object lastLocal;
@@ -53,6 +57,23 @@ final class SumApplier implements Applier {
 
   void release() {
     released.countDown();
+  }
+
+  /** An applier whose snapshots fail, so that the next start replays the log as after a crash. */
+  static SumApplier withoutSnapshots() {
+    SumApplier applier = new SumApplier();
+    applier.failSnapshots();
+    return applier;
+  }
+
+  /** Calls the listener inside each apply, with the entry's number, before the state changes. */
+  void onApply(LongConsumer listener) {
+    onApply = listener;
+  }
+
+  /** Snapshot writers wait until the gate completes. */
+  void holdSnapshots(CompletableFuture<?> gate) {
+    snapshotGate = gate;
   }
 
   void failSnapshots() {
@@ -111,6 +132,7 @@ final class SumApplier implements Applier {
         Thread.currentThread().interrupt();
       }
     }
+    onApply.accept(ByteBuffer.wrap(entry).getLong());
     add(index, entry, local);
   }
 
@@ -132,6 +154,7 @@ final class SumApplier implements Applier {
   public synchronized SnapshotWriter snapshot(long index) {
     String state = count + " " + hash + " ";
     return dir -> {
+      snapshotGate.join();
       Files.createDirectories(dir.resolve("state"));
       Files.writeString(dir.resolve("state/sum"), state);
       if (failSnapshots) {

@@ -24,7 +24,7 @@ final class VoteFileTest {
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(whole, left < 0 ? whole.length + left : left));
       }
-      SumApplier applier = new SumApplier();
+      SumApplier applier = SumApplier.withoutSnapshots();
       try (RatisLog log = open(config, applier)) {
         assertThat(applier.count()).isEqualTo(entries);
         append(log, entries + 1, entries + 3);
