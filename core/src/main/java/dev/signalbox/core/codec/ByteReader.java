@@ -160,6 +160,13 @@ public final class ByteReader {
     return map;
   }
 
+  /** Skips the next two bytes if they are these. */
+  boolean skipIf(int first, int second) {
+    boolean found = remaining() >= 2 && bytes[at] == (byte) first && bytes[at + 1] == (byte) second;
+    at += found ? 2 : 0;
+    return found;
+  }
+
   /** Passes over the next {@code count} bytes. */
   public void skip(int count) {
     require(count);

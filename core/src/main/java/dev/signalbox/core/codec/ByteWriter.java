@@ -1,13 +1,17 @@
 package dev.signalbox.core.codec;
 
+import dev.signalbox.core.level.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Appends numbers and strings to a growing array. Not for many threads. */
 public final class ByteWriter {
   private byte[] bytes;
   private int size;
+  private @Nullable Feature newest;
 
   public ByteWriter(int sizeGuess) {
     bytes = new byte[Math.max(16, sizeGuess)];
@@ -26,8 +30,22 @@ public final class ByteWriter {
     return bytes;
   }
 
+  /** Notes that a reader of these bytes needs the feature. */
+  public ByteWriter uses(Feature feature) {
+    if (newest == null || !newest.since().has(feature)) {
+      newest = feature;
+    }
+    return this;
+  }
+
+  /** The feature with the highest level among those that the bytes use. */
+  public Optional<Feature> newestFeature() {
+    return Optional.ofNullable(newest);
+  }
+
   public void clear() {
     size = 0;
+    newest = null;
   }
 
   /** Takes back what was written after a size that it had before. */

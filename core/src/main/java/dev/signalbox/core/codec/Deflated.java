@@ -14,6 +14,7 @@ public final class Deflated {
 
   /** Writes all that another writer has. */
   public static void write(ByteWriter from, ByteWriter out) {
+    from.newestFeature().ifPresent(out::uses);
     if (from.size() <= PLAIN_BYTES_MAX) {
       out.varint(0).varint(from.size()).raw(from.array(), 0, from.size());
       return;

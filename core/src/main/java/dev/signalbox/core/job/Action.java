@@ -44,10 +44,25 @@ public sealed interface Action {
    * @param text the program
    * @param datasource its data source's name or URL; {@code default} unless told otherwise
    * @param setup statements that run before it, and are no part of it
+   * @param parallel accepted for compatibility; statements always run in order
+   * @param retryStatement the task's retries repeat a failed read-only statement, never the program
    */
-  record Sql(String text, String datasource, String setup) implements Action {
+  record Sql(String text, String datasource, String setup, boolean parallel, boolean retryStatement)
+      implements Action {
+    public Sql(String text, String datasource, String setup) {
+      this(text, datasource, setup, false, false);
+    }
+
     public Sql(String text, String datasource) {
       this(text, datasource, "");
+    }
+
+    public Sql withDatasource(String other) {
+      return new Sql(text, other, setup, parallel, retryStatement);
+    }
+
+    public boolean hasOptions() {
+      return parallel || retryStatement;
     }
 
     @Override

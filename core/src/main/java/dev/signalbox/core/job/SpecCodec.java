@@ -3,11 +3,15 @@ package dev.signalbox.core.job;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes of a job's spec. What a task leaves at its default takes one bit. */
+/**
+ * The bytes of a job's spec. What a task leaves at its default takes one bit. This layout is
+ * frozen: new fields are {@link dev.signalbox.core.codec.Extensions}.
+ */
 public final class SpecCodec {
   private static final int COMMAND = 1;
   private static final int SCRIPT = 2;
@@ -228,12 +232,7 @@ public final class SpecCodec {
     switch (task.action()) {
       case Action.Command(List<String> argv) -> out.u8(COMMAND).strings(argv, argv.size());
       case Action.Script(String text) -> out.u8(SCRIPT).string(text);
-      case Action.Sql(String text, String datasource, String setup) -> {
-        out.u8(setup.isEmpty() ? SQL : SQL_WITH_SETUP).string(text).string(datasource);
-        if (!setup.isEmpty()) {
-          out.string(setup).u8(0).u8(0);
-        }
-      }
+      case Action.Sql sql -> writeSql(sql, out);
       case Action.Fake(String script) -> out.u8(FAKE).string(script);
       case Action.SubJob(String name, Map<String, String> params, int version, Assets assets) -> {
         out.u8(assets.isNone() ? SUB_JOB : SUB_JOB_WITH_ASSETS).string(name).map(params);
@@ -247,18 +246,24 @@ public final class SpecCodec {
     }
   }
 
+  private static void writeSql(Action.Sql sql, ByteWriter out) {
+    boolean plain = sql.setup().isEmpty() && !sql.hasOptions();
+    out.u8(plain ? SQL : SQL_WITH_SETUP).string(sql.text()).string(sql.datasource());
+    if (!plain) {
+      out.string(sql.setup()).bool(sql.parallel()).bool(sql.retryStatement());
+    }
+    if (sql.hasOptions()) {
+      out.uses(Feature.SQL_OPTIONS);
+    }
+  }
+
   private static Action readAction(int kind, ByteReader in) {
     return switch (kind) {
       case COMMAND -> new Action.Command(in.strings());
       case SCRIPT -> new Action.Script(in.string());
       case SQL -> new Action.Sql(in.string(), in.string());
-      case SQL_WITH_SETUP -> {
-        Action.Sql sql = new Action.Sql(in.string(), in.string(), in.string());
-        // Two options that earlier versions had.
-        in.u8();
-        in.u8();
-        yield sql;
-      }
+      case SQL_WITH_SETUP ->
+          new Action.Sql(in.string(), in.string(), in.string(), in.bool(), in.bool());
       case FAKE -> new Action.Fake(in.string());
       case SUB_JOB ->
           new Action.SubJob(in.word(), in.map(), in.count(Integer.MAX_VALUE), Assets.NONE);

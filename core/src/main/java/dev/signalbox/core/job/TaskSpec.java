@@ -94,7 +94,8 @@ public record TaskSpec(
 
   /** How often it is started at most. */
   public int attemptsMax() {
-    return retry.count() + 1;
+    // A second attempt would repeat the statements that the first one committed.
+    return action instanceof Action.Sql sql && sql.retryStatement() ? 1 : retry.count() + 1;
   }
 
   public TaskSpec withName(String other) {

@@ -1,5 +1,8 @@
 package dev.signalbox.core.job;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,14 @@ public record Variables(Map<String, String> values, String problem) {
   /** Databases have their names in quotes, some after a word of ours. */
   private static final Pattern IN_SQL = Pattern.compile("['\"`.]vars\\." + NAME + "['\"`]");
 
+  /** How DuckDB, PostgreSQL and MySQL read a variable. */
+  private static final Pattern READ_IN_SQL =
+      Pattern.compile(
+          "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`])vars\\." + NAME + "['\"`]");
+
+  /** SQLite reads variables from this table, by any query. */
+  private static final String SQLITE_TABLE = "signalbox_params";
+
   private static final Pattern OF_TEMPLATE = Pattern.compile("(?s)\\{[{%].*?[%}]\\}");
   private static final Pattern IN_TEMPLATE =
       Pattern.compile("(?<![A-Za-z0-9_.])vars(?:\\.|\\[['\"])" + NAME);
@@ -46,17 +57,21 @@ public record Variables(Map<String, String> values, String problem) {
    * @param kept gives a variable by its full name
    */
   public static Variables of(
-      JobSpec job, Map<String, String> params, Function<String, Optional<String>> kept) {
+      JobSpec job,
+      Map<String, String> params,
+      Function<String, Optional<String>> kept,
+      FeatureLevel level) {
     Set<String> names = named(job);
-    if (names.isEmpty()) {
+    if (names.isEmpty() || !level.has(Feature.REFERENCES)) {
       return NONE;
     }
     Map<String, String> values = new TreeMap<>();
+    Set<String> required = namedByTasks(job, level.has(Feature.EXACT_SQL_VARIABLES));
     int bytes = 0;
     for (String name : names) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
       Optional<String> value = kept.apply(fullName);
-      if (value.isEmpty() && !namedByTasks(job).contains(name)) {
+      if (value.isEmpty() && !required.contains(name)) {
         // A file may have a default for it, and a template that has none says so.
         continue;
       }
@@ -90,17 +105,24 @@ public record Variables(Map<String, String> values, String problem) {
 
   /** The names of all that the job's tasks and files refer to, without the namespace. */
   public static Set<String> named(JobSpec job) {
-    Set<String> names = namedByTasks(job);
+    Set<String> names = namedByTasks(job, false);
     names.addAll(job.assets().variables());
     return names;
   }
 
-  private static Set<String> namedByTasks(JobSpec job) {
+  /** Like {@link #named}, without SQL strings such as 'vars.csv' that may be something else. */
+  public static Set<String> expected(JobSpec job) {
+    Set<String> names = namedByTasks(job, true);
+    names.addAll(job.assets().variables());
+    return names;
+  }
+
+  private static Set<String> namedByTasks(JobSpec job, boolean exact) {
     Set<String> names = new TreeSet<>();
     for (TaskSpec task : job.tasks()) {
       // A job within this one has had its own.
       if (task.parent().isEmpty()) {
-        named(task, names);
+        named(task, exact, names);
       }
     }
     return names;
@@ -117,7 +139,7 @@ public record Variables(Map<String, String> values, String problem) {
     }
   }
 
-  private static void named(TaskSpec task, Set<String> names) {
+  private static void named(TaskSpec task, boolean exact, Set<String> names) {
     for (String name : Parameters.references(task)) {
       if (Parameters.isVariable(name)) {
         names.add(Parameters.nameOfVariable(name));
@@ -126,8 +148,9 @@ public record Variables(Map<String, String> values, String problem) {
     if (task.action() instanceof Action.Script script) {
       find(ENVIRONMENT, IN_SCRIPT, script.text(), names);
     } else if (task.action() instanceof Action.Sql sql) {
-      find("vars.", IN_SQL, sql.text(), names);
-      find("vars.", IN_SQL, sql.setup(), names);
+      for (String text : List.of(sql.text(), sql.setup())) {
+        find("vars.", exact && !text.contains(SQLITE_TABLE) ? READ_IN_SQL : IN_SQL, text, names);
+      }
     }
   }
 

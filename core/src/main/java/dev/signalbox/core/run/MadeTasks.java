@@ -6,7 +6,6 @@ import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.JobVersion;
 import dev.signalbox.core.job.KeptJob;
-import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.SpecCheck;
 import dev.signalbox.core.job.SpecCheck.Problem;
@@ -19,10 +18,8 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /**
  * What becomes of a run's job when others are made of some of its tasks: one for each of several
@@ -43,16 +40,14 @@ final class MadeTasks {
   private static final Action NOTHING = new Action.Command(List.of("true"));
 
   private final Run run;
-  private final KeptJobs jobs;
-  private final Function<String, Optional<String>> variables;
+  private final RunContext context;
   private final List<TaskSpec> tasks;
   private final Set<String> names = new LinkedHashSet<>();
   private final Map<Integer, String> refused = new TreeMap<>();
 
-  MadeTasks(Run run, KeptJobs jobs, Function<String, Optional<String>> variables) {
+  MadeTasks(Run run, RunContext context) {
     this.run = run;
-    this.jobs = jobs;
-    this.variables = variables;
+    this.context = context;
     this.tasks = new ArrayList<>(run.spec().tasks());
     tasks.forEach(task -> names.add(task.name()));
   }
@@ -139,7 +134,9 @@ final class MadeTasks {
       throw new IllegalStateException(one.name() + " runs no job");
     }
     KeptJob kept =
-        jobs.get(call.name())
+        context
+            .jobs()
+            .get(call.name())
             .orElseThrow(
                 () ->
                     new Impossible(
@@ -186,7 +183,7 @@ final class MadeTasks {
       if (!problem.isEmpty()) {
         throw new Impossible("job " + job.name() + " cannot run with these params: " + problem);
       }
-      Variables found = Variables.of(job, alone.effectiveParams(), variables);
+      Variables found = context.variablesOf(alone);
       if (!found.problem().isEmpty()) {
         throw new Impossible("job " + job.name() + " cannot run: " + found.problem());
       }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The bytes of a run, as snapshots and history keep them. Each begins with a version; fields are
- * added at the end.
+ * The bytes of a run, as snapshots and history keep them. Each begins with a version. This layout
+ * is frozen: new fields are {@link dev.signalbox.core.codec.Extensions}.
  */
 public final class RunCodec {
   private static final int VERSION = 1;

@@ -3,14 +3,13 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.Spans;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -20,8 +19,7 @@ import java.util.function.Function;
 public final class RunRules {
   private final long nowMs;
   private final Function<RunEvent, Run> happen;
-  private final KeptJobs jobs;
-  private final Function<String, Optional<String>> variables;
+  private final RunContext context;
 
   /** Tasks of which others are to be made now. */
   private final List<Integer> makers = new ArrayList<>(0);
@@ -30,20 +28,12 @@ public final class RunRules {
 
   /**
    * @param nowMs what the wall clock says
-   * @param jobs those that tasks may run
-   * @param variables gives one by its full name
    * @param happen makes an event happen, and gives the run after it
    */
-  public RunRules(
-      Run run,
-      long nowMs,
-      KeptJobs jobs,
-      Function<String, Optional<String>> variables,
-      Function<RunEvent, Run> happen) {
+  public RunRules(Run run, long nowMs, RunContext context, Function<RunEvent, Run> happen) {
     this.run = run;
     this.nowMs = nowMs;
-    this.jobs = jobs;
-    this.variables = variables;
+    this.context = context;
     this.happen = happen;
   }
 
@@ -127,7 +117,9 @@ public final class RunRules {
    */
   public void attemptEnded(int task, Outcome reported, double random) {
     Outcome outcome = bounded(reported);
-    boolean whole = run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX;
+    boolean whole =
+        run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX
+            || !context.level().has(Feature.BRIEF_MESSAGES);
     emit(new RunEvent.AttemptEnded(run.id(), task, whole ? outcome : outcome.brief(), nowMs));
     if (outcome.state() == AttemptState.SUCCEEDED) {
       end(task, TaskState.SUCCEEDED, "");
@@ -138,11 +130,23 @@ public final class RunRules {
       retry(task, random);
     } else {
       end(task, TaskState.FAILED, describe(task, outcome));
+      if (!context.level().has(Feature.TRIGGER_RULES)) {
+        skipDownstream();
+      }
     }
     if (run.task(task).state().terminal()) {
       settle(List.of(task));
       finishIfDone();
     }
+  }
+
+  /** Level 1 skips in rounds. The order matters, because tokens point into a run's changes. */
+  private void skipDownstream() {
+    int changes;
+    do {
+      changes = run.changes().size();
+      Triggers.blocked(run).forEach((task, need) -> end(task, TaskState.SKIPPED, "needs " + need));
+    } while (run.changes().size() > changes);
   }
 
   private boolean hasRetries(int task) {
@@ -273,7 +277,7 @@ public final class RunRules {
   private List<Integer> makeTasks() {
     List<Integer> due = List.copyOf(makers);
     makers.clear();
-    MadeTasks made = new MadeTasks(run, jobs, variables);
+    MadeTasks made = new MadeTasks(run, context);
     int before = run.tasks().size();
     JobSpec more = made.of(due);
     if (made.refused().size() < due.size()) {

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Whether a task of a run may start, by its rule and by what it needs. */
@@ -131,6 +133,22 @@ final class Triggers {
       }
     }
     return Optional.empty();
+  }
+
+  /** Each waiting task with its first dependency that has ended without success. */
+  static SortedMap<Integer, String> blocked(Run run) {
+    SortedMap<Integer, String> blocked = new TreeMap<>();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      for (String need : run.taskSpec(task).needs()) {
+        TaskState needed = state(run, need);
+        if (run.task(task).state() == TaskState.WAITING
+            && needed.terminal()
+            && needed != TaskState.SUCCEEDED) {
+          blocked.putIfAbsent(task, need);
+        }
+      }
+    }
+    return blocked;
   }
 
   private static TaskState state(Run run, String name) {

@@ -112,7 +112,7 @@ final class BackfillCommands {
 
   private static boolean beginNext(Step step, long number) {
     State state = step.state;
-    Optional<Backfill> found = state.backfills().get(number).filter(state::mayGoOn);
+    Optional<Backfill> found = state.backfills().get(number).filter(each -> mayGoOn(state, each));
     if (found.isEmpty() || state.liveRuns() >= State.LIVE_RUNS_MAX) {
       return false;
     }
@@ -140,5 +140,15 @@ final class BackfillCommands {
 
   private static String queueOf(BackfillOrder order, KeptJob job) {
     return order.queue().isEmpty() ? job.spec().queue() : order.queue();
+  }
+
+  /** Whether the backfill itself allows its next run to start. */
+  static boolean mayGoOn(State state, Backfill backfill) {
+    String job = backfill.job();
+    return !state.jobs().isPaused(job)
+        && backfill
+            .next()
+            .filter(t -> !state.backfills().awaits(t, state.jobs().needs(job), backfill.beganMs()))
+            .isPresent();
   }
 }

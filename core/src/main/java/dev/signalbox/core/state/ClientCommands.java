@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunState;
@@ -19,7 +20,9 @@ final class ClientCommands {
 
   static Decision submit(Step step, Submission submitted) {
     State state = step.state;
-    Submission submission = submitted.withFormOf(state.jobs().withAssets(submitted.spec()));
+    Submission submission =
+        FirstRelease.asReadAt(
+            state.level(), submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
     Requests requests = state.requests();
     if (!submission.requestId().isEmpty()) {
       var known = requests.find(submission.requestId(), state.timeMs());
@@ -29,7 +32,7 @@ final class ClientCommands {
             ? new Decision.Existing(known.get().run())
             : Step.rejected(Reason.REQUEST_CONFLICT, submission.requestId());
       }
-      if (requests.full(submission.requestId(), state.timeMs())) {
+      if (requests.full(submission.requestId(), state.timeMs(), state.level())) {
         return Step.rejected(Reason.TOO_MANY_REQUESTS, Integer.toString(Requests.COUNT_MAX));
       }
     }

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobChange;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.run.AttemptKey;
@@ -215,4 +216,7 @@ public sealed interface Command {
       FullName.require("queue", name);
     }
   }
+
+  /** Every server and worker supports this level: it applies from the next command on. */
+  record RaiseLevel(FeatureLevel level) implements Command {}
 }

@@ -71,6 +71,8 @@ public sealed interface Decision {
     JOB_FULL,
     TOO_MANY_NAMESPACES,
     /** It cannot run on the default engine of its queue; the detail says why. */
-    WRONG_ENGINE
+    WRONG_ENGINE,
+    /** The command needs a higher feature level; the detail says which. */
+    FEATURE_LEVEL
   }
 }

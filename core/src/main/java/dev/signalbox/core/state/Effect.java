@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -35,6 +36,15 @@ public sealed interface Effect {
       }
       default -> Optional.empty();
     };
+  }
+
+  /** The effects that are due for all live attempts. */
+  static List<Effect> due(State state) {
+    List<Effect> effects = new ArrayList<>();
+    for (WorkerSlots worker : state.workers()) {
+      worker.held().forEach(ref -> effects.addAll(due(state.run(ref), ref.task())));
+    }
+    return effects;
   }
 
   /** What is due for a live attempt, whatever was told before. */

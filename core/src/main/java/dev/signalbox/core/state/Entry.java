@@ -7,6 +7,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -19,6 +20,7 @@ import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.schedule.TickCodec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -59,6 +61,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int WAITING = 30;
   private static final int LOSE_AND_HAND_OVER = 31;
   private static final int ENGINES = 32;
+  private static final int RAISE_LEVEL = 33;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -91,6 +94,24 @@ public record Entry(long timeMs, List<Command> commands) {
     out.u8(VERSION).varint(timeMs).varint(commands.size());
     commands.forEach(command -> out.raw(command, 0, command.length));
     return out.toByteArray();
+  }
+
+  /**
+   * The rejection of a command that servers of this level could not read. Such a command must not
+   * reach the log. The codecs mark what is new with {@link ByteWriter#uses}.
+   */
+  public static Optional<Decision> rejectionAt(FeatureLevel level, Command command) {
+    ByteWriter out = new ByteWriter(96);
+    write(command, out);
+    return out.newestFeature()
+        .filter(feature -> !level.has(feature))
+        .map(
+            feature ->
+                new Decision.Rejected(
+                    Decision.Reason.FEATURE_LEVEL,
+                    "the cluster is at feature level %d, and level %d is required for %s"
+                        .formatted(
+                            level.number(), feature.since().number(), feature.description())));
   }
 
   /** The time of an entry, without reading the rest. */
@@ -151,6 +172,7 @@ public record Entry(long timeMs, List<Command> commands) {
         RunCodec.writeOutcome(c.outcome(), writeKey(c.key(), out.u8(ENDED)));
         out.varint(c.startedMs()).f64(c.random());
       }
+      case Command.RaiseLevel c -> out.u8(RAISE_LEVEL).varint(c.level().number());
       case Command.PassTime c -> out.u8(PASS_TIME);
       case Command.ChangeJobs c ->
           JobCodec.writeChanges(c.changes(), out.u8(CHANGE_JOBS).string(c.author()));
@@ -216,6 +238,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case STARTED -> new Command.ReportStarted(readKey(in), in.varint());
       case ENDED ->
           new Command.ReportEnded(readKey(in), RunCodec.readOutcome(in), in.varint(), in.f64());
+      case RAISE_LEVEL -> new Command.RaiseLevel(LevelHistory.readLevel(in));
       case PASS_TIME -> new Command.PassTime();
       case CHANGE_JOBS -> readChanges(in);
       case PLAN_TICKS -> readTicks(in, TickCodec::read);

@@ -4,6 +4,7 @@ import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.KeptJob;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
@@ -62,4 +63,6 @@ public sealed interface Event {
 
   /** Request ids that have been remembered for long enough at this time are forgotten. */
   record RequestsForgotten(long nowMs) implements Event {}
+
+  record LevelRaised(FeatureLevel level) implements Event {}
 }

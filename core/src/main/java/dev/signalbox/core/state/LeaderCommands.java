@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
@@ -130,6 +131,13 @@ final class LeaderCommands {
 
   static Decision setClock(Step step, long aheadMs) {
     step.emit(new Event.ClockSet(aheadMs));
+    return step.accepted();
+  }
+
+  static Decision raiseLevel(Step step, FeatureLevel level) {
+    if (step.state.level().isBelow(level)) {
+      step.emit(new Event.LevelRaised(level));
+    }
     return step.accepted();
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The request ids of the last day and what they stand for. An id that a client made up to repeat
- * one call, as the command line tool does for each, is needed for minutes only, and there are many.
+ * The request ids of the last day and what they stand for. The command line makes up an id for each
+ * call and needs it only for minutes, so those ids expire early when there are very many.
  */
 final class Requests {
   /** How long a request id is remembered. */
@@ -43,16 +45,18 @@ final class Requests {
 
   Optional<Entry> find(String requestId, long nowMs) {
     ByteBuffer hash = hash(requestId);
-    return ring(requestId).find(hash.getLong(), hash.getLong(), nowMs);
+    long high = hash.getLong();
+    long low = hash.getLong();
+    return ofTheDay.find(high, low, nowMs).or(() -> ofOneCall.find(high, low, nowMs));
   }
 
-  boolean full(String requestId, long nowMs) {
-    RequestRing ring = ring(requestId);
+  boolean full(String requestId, long nowMs, FeatureLevel level) {
+    RequestRing ring = ring(requestId, level);
     return ring.size() >= COUNT_MAX && !ring.anyOld(nowMs);
   }
 
-  void remember(String requestId, Entry entry) {
-    ring(requestId).add(entry);
+  void remember(String requestId, Entry entry, FeatureLevel level) {
+    ring(requestId, level).add(entry);
   }
 
   boolean anyOld(long nowMs) {
@@ -69,8 +73,12 @@ final class Requests {
     return List.of(ofTheDay, ofOneCall);
   }
 
-  private RequestRing ring(String requestId) {
-    return requestId.startsWith(OF_ONE_CALL) ? ofOneCall : ofTheDay;
+  private RequestRing ring(String requestId, FeatureLevel level) {
+    boolean early =
+        level.has(Feature.FULL_DAY_REQUEST_IDS)
+            ? ofTheDay.size() >= COUNT_MAX / 2
+            : level.has(Feature.SHORT_REQUEST_IDS);
+    return early && requestId.startsWith(OF_ONE_CALL) ? ofOneCall : ofTheDay;
   }
 
   private static ByteBuffer hash(String requestId) {

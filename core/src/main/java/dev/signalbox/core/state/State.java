@@ -6,6 +6,7 @@ import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Lines;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.QueueLine;
@@ -61,6 +62,7 @@ public final class State {
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
   private volatile Alerts alerts = Alerts.NONE;
+  private volatile LevelHistory levels;
   private long index;
   private long timeMs;
   private long aheadMs;
@@ -68,12 +70,19 @@ public final class State {
   private long nextFence = 1;
 
   public State() {
+    this(FeatureLevel.CURRENT);
+  }
+
+  /** The empty state of a log that starts at this level. */
+  public State(FeatureLevel first) {
+    levels = LevelHistory.startingAt(first);
     lines.configure(JobSpec.QUEUE_DEFAULT, DEFAULT_CONCURRENCY, false);
   }
 
   /** A state with nothing in it, not even the default queue: to be filled from a snapshot. */
-  static State blank() {
+  static State blank(LevelHistory levels) {
     State state = new State();
+    state.levels = levels;
     state.lines.configure(JobSpec.QUEUE_DEFAULT, 0, false);
     return state;
   }
@@ -92,14 +101,19 @@ public final class State {
 
   /** What the world must be told now, all of it: for a leader that has just begun. */
   public List<Effect> effectsDue() {
-    List<Effect> effects = new ArrayList<>();
-    for (WorkerSlots worker : lines.workers()) {
-      worker.held().forEach(ref -> effects.addAll(Effect.due(run(ref), ref.task())));
-    }
-    return effects;
+    return Effect.due(this);
   }
 
   // ---- views ---------------------------------------------------------------------------------
+
+  /** The active feature level. May be read by any thread, like {@link #levels}. */
+  public FeatureLevel level() {
+    return levels.active();
+  }
+
+  public LevelHistory levels() {
+    return levels;
+  }
 
   public Optional<Run> run(RunId id) {
     return Optional.ofNullable(runs.all().get(id.value()));
@@ -133,16 +147,6 @@ public final class State {
   /** What people are told. May be read by any thread. */
   public Alerts alerts() {
     return alerts;
-  }
-
-  /** Whether the next run of a backfill may begin, as far as it is about the backfill. */
-  boolean mayGoOn(Backfill backfill) {
-    String job = backfill.job();
-    return !jobs.isPaused(job)
-        && backfill
-            .next()
-            .filter(t -> !backfills.awaits(t, jobs.needs(job), backfill.beganMs()))
-            .isPresent();
   }
 
   public int liveRuns() {
@@ -217,7 +221,7 @@ public final class State {
 
   /** When the next thing is due, by the time of entries. */
   public OptionalLong nextDueMs() {
-    if (backfills.live().stream().anyMatch(this::mayGoOn)) {
+    if (backfills.live().stream().anyMatch(each -> BackfillCommands.mayGoOn(this, each))) {
       return OptionalLong.of(timeMs);
     }
     long first =
@@ -259,6 +263,7 @@ public final class State {
       case Event.WorkerRegistered(WorkerId worker, int slots, List<String> labels) ->
           lines.register(worker, slots, labels);
       case Event.WorkerLost(WorkerId worker) -> lines.remove(worker);
+      case Event.LevelRaised(FeatureLevel level) -> levels = levels.raised(level, nextRun);
       case Event.ClockSet(long ahead) -> setClock(ahead);
       case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());
       case Event.EnginesConfigured e -> lines.configure(e.engines());
@@ -305,7 +310,7 @@ public final class State {
     String requestId = run.submission().requestId();
     if (!requestId.isEmpty()) {
       long hash = RunCodec.bodyHash(run.submission());
-      requests.remember(requestId, Requests.Entry.of(requestId, run.id(), hash, timeMs));
+      requests.remember(requestId, Requests.Entry.of(requestId, run.id(), hash, timeMs), level());
     }
     enlist(run);
   }

@@ -9,13 +9,17 @@ import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -49,7 +53,12 @@ import java.util.function.UnaryOperator;
  * compares replicas.
  */
 public final class StateCodec {
-  private static final int VERSION = 7;
+  private static final int VERSION = 8;
+
+  /** Still written at level 2, so that its release can read the snapshot and compare hashes. */
+  private static final int VERSION_WITHOUT_EXTENSIONS = 7;
+
+  private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
 
   /** Its jobs had no files that go with them. */
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -76,6 +85,7 @@ public final class StateCodec {
    * immutable, so it holds them and copies only the list.
    */
   public static final class Copy {
+    private final int version;
     private final byte[] small;
     private final KeptJobs jobs;
     private final List<Plan> plans;
@@ -86,7 +96,8 @@ public final class StateCodec {
     private final List<RequestRing> requests;
 
     private Copy(State state) {
-      small = writeSmall(state);
+      version = state.level() == FeatureLevel.L2 ? VERSION_WITHOUT_EXTENSIONS : VERSION;
+      small = writeSmall(state, version);
       jobs = state.jobs();
       plans = List.copyOf(state.plans().all());
       backfills = state.backfills();
@@ -99,7 +110,7 @@ public final class StateCodec {
     /** Writes it. The caller buffers and closes the stream. */
     public void write(OutputStream stream) throws IOException {
       DataOutputStream out = new DataOutputStream(stream);
-      out.writeInt(VERSION);
+      out.writeInt(version);
       block(small, small.length, out);
       ByteWriter writer = new ByteWriter(1024);
       writeAssets(writer, out);
@@ -194,13 +205,24 @@ public final class StateCodec {
    * @throws IOException if they end too early, or cannot be read
    */
   public static State read(InputStream stream) throws IOException {
+    return read(stream, FeatureLevel.L2);
+  }
+
+  /**
+   * Reads a state.
+   *
+   * @param first the level at which the log starts. Snapshots of levels 1 and 2 do not record it.
+   */
+  public static State read(InputStream stream, FeatureLevel first) throws IOException {
     DataInputStream in = new DataInputStream(stream);
     int version = in.readInt();
     if (version < VERSION_WITH_TEXTS || version > VERSION) {
       throw new MalformedException("a snapshot of version " + version);
     }
-    State state = State.blank();
-    List<Event.QueueConfigured> queues = readSmall(block(in), state);
+    ByteReader small = new ByteReader(block(in));
+    FeatureLevel implied = version == VERSION_WITH_TEXTS ? first : FeatureLevel.L2;
+    State state = State.blank(readLevels(small, implied));
+    List<Event.QueueConfigured> queues = readSmall(small, state);
     UnaryOperator<Assets> known = version > VERSION_WITHOUT_ASSETS ? readAssets(in) : part -> part;
     if (version > VERSION_WITHOUT_JOBS) {
       readJobs(in, state, known);
@@ -210,7 +232,7 @@ public final class StateCodec {
       if (run.state().terminal() || state.run(run.id()).isPresent()) {
         throw new MalformedException("a state with " + run.id() + " in it twice, or ended");
       }
-      state.restore(run);
+      state.restore(version == VERSION_WITH_TEXTS ? FirstRelease.asReadAt(implied, run) : run);
     }
     if (version > VERSION_WITHOUT_JOBS) {
       readPlans(in, state, version);
@@ -228,18 +250,30 @@ public final class StateCodec {
     }
     // After the runs: a queue that is to go stays while there are runs in it.
     queues.forEach(state::evolve);
+    readRequests(in, state, version);
+    return state;
+  }
+
+  private static LevelHistory readLevels(ByteReader in, FeatureLevel implied) {
+    return Extensions.read(in, List.of(LEVELS))
+        .get(LEVELS)
+        .map(LevelHistory::read)
+        .orElse(LevelHistory.startingAt(implied));
+  }
+
+  private static void readRequests(DataInputStream in, State state, int version)
+      throws IOException {
     if (version == VERSION_WITH_TEXTS) {
       for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
-        readRequestOfTexts(new ByteReader(bytes), state.requests());
+        readRequestOfTexts(new ByteReader(bytes), state);
       }
-      return state;
+      return;
     }
     for (RequestRing ring : state.requests().rings()) {
       for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
         ring.add(readRequest(new ByteReader(bytes)));
       }
     }
-    return state;
   }
 
   /** Gives the files that an id stands for. */
@@ -311,11 +345,11 @@ public final class StateCodec {
     return new Requests.Entry(in.i64(), in.i64(), readRun(in), in.i64(), in.varint());
   }
 
-  private static void readRequestOfTexts(ByteReader in, Requests requests) {
+  private static void readRequestOfTexts(ByteReader in, State state) {
     String id = in.string();
     RunId run = readRun(in);
     long bodyHash = ByteBuffer.wrap(Base64.getUrlDecoder().decode(in.string())).getLong();
-    requests.remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()));
+    state.requests().remember(id, Requests.Entry.of(id, run, bodyHash, in.varint()), state.level());
   }
 
   private static RunId readRun(ByteReader in) {
@@ -326,8 +360,11 @@ public final class StateCodec {
     return new RunId(run);
   }
 
-  private static byte[] writeSmall(State state) {
+  private static byte[] writeSmall(State state, int version) {
     ByteWriter out = new ByteWriter(1024);
+    if (version > VERSION_WITHOUT_EXTENSIONS) {
+      new Extensions().put(LEVELS, state.levels()::write).write(out);
+    }
     out.varint(state.index()).varint(state.timeMs());
     out.varint(state.nextRun()).varint(state.nextFence());
     out.varint(state.queues().size());
@@ -356,8 +393,7 @@ public final class StateCodec {
     return out.toByteArray();
   }
 
-  private static List<Event.QueueConfigured> readSmall(byte[] bytes, State state) {
-    ByteReader in = new ByteReader(bytes);
+  private static List<Event.QueueConfigured> readSmall(ByteReader in, State state) {
     state.counters(in.varint(), in.varint(), in.varint(), in.varint());
     List<Event.QueueConfigured> queues = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {

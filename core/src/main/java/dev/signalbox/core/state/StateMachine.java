@@ -19,6 +19,7 @@ final class StateMachine {
       case Command.FillSlots c -> LeaderCommands.fillSlots(step, c.workers());
       case Command.PassTime c -> LeaderCommands.passTime(step);
       case Command.SetClock c -> LeaderCommands.setClock(step, c.aheadMs());
+      case Command.RaiseLevel c -> LeaderCommands.raiseLevel(step, c.level());
       case Command.ChangeJobs c -> JobCommands.change(step, c);
       case Command.PlanTicks c -> ScheduleCommands.plan(step, c);
       case Command.BeginBackfill c -> BackfillCommands.begin(step, c.order());

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.Variables;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
@@ -43,7 +44,11 @@ final class Step {
 
   /** What a run of this finds in its namespace. */
   Variables variables(Submission submission) {
-    return Variables.of(submission.spec(), submission.effectiveParams(), state.values()::variable);
+    return context().variablesOf(submission);
+  }
+
+  private RunContext context() {
+    return new RunContext(state.jobs(), state.values()::variable, state.level());
   }
 
   /** Begins a run. What its tasks' conditions say at once is decided with it. */
@@ -87,8 +92,7 @@ final class Step {
     return new RunRules(
         state.run(run).orElseThrow(),
         state.clockMs(),
-        state.jobs(),
-        state.values()::variable,
+        context(),
         event -> emit(event instanceof RunEvent.TasksMade made ? withEngines(made) : event));
   }
 

@@ -23,6 +23,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.job.Window;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
@@ -289,7 +290,7 @@ class DiskFormatTest {
   }
 
   private static Story withoutJobs() {
-    Story story = Story.withSlots(2);
+    Story story = Story.withSlots(2, FeatureLevel.L2);
     story.accept(new Command.ConfigureQueue("etl", 5));
     RunId id = story.submit(submission());
     story.attempt(id, 0, AttemptState.FAILED);
@@ -300,13 +301,13 @@ class DiskFormatTest {
   }
 
   private static Story labelled() {
-    Story story = Story.withSlots(2);
+    Story story = Story.withSlots(2, FeatureLevel.L2);
     story.accept(new Command.RegisterWorker(new WorkerId("w2"), 3, List.of("gpu")));
     return story;
   }
 
   private static Story limited() {
-    Story story = Story.withSlots(2);
+    Story story = Story.withSlots(2, FeatureLevel.L2);
     story.accept(new Command.SetQueue("etl", 3));
     story.accept(new Command.WeighNamespace("team", 3));
     story.assign(story.submit(Story.task("a")), 0);
@@ -320,7 +321,7 @@ class DiskFormatTest {
   }
 
   private static Story withAssets() {
-    Story story = Story.withSlots(2);
+    Story story = Story.withSlots(2, FeatureLevel.L2);
     story.keep(definitionWithAssets());
     story.submit("j");
     return story;
@@ -338,6 +339,8 @@ class DiskFormatTest {
     all.put("state with labels", StateBytes.of(labelled().state));
     all.put("state with limits", StateBytes.of(limited().state));
     all.put("state with assets", StateBytes.of(withAssets().state));
+    story.accept(new Command.RaiseLevel(FeatureLevel.L3));
+    all.put("state at level 3", StateBytes.of(story.state));
     return all;
   }
 
@@ -410,17 +413,21 @@ class DiskFormatTest {
         .isTrue();
   }
 
-  /** Its {@code 0101}: the two that SQL programs had besides their setup. */
+  /** Its {@code 0101} are the two options. Request ids depend on these exact bytes. */
   @Test
-  void optionsThatAreNoMoreAreRead() {
+  void sqlOptionsKeepTheBytesOfTheFirstRelease() {
     String entry =
         "0180d095ffbc310101016a000764656661756c7400010373716c00050873656c65637420310764656661756c"
             + "74057573652073010100000000904e0000000000";
-    assertThat(Entry.decode(HexFormat.of().parseHex(entry)).commands())
-        .containsExactly(commands().get("SubmitRun with a setup"));
+    TaskSpec task = TaskSpec.of("sql", new Action.Sql("select 1", "default", "use s", true, true));
+    Entry read = Entry.decode(HexFormat.of().parseHex(entry));
+    assertThat(read.commands())
+        .containsExactly(new Command.SubmitRun(Submission.of(JobSpec.of("j", task))));
+    assertThat(HexFormat.of().formatHex(read.encode())).isEqualTo(entry);
   }
 
   private static void addWaitsAndLosses(Map<String, Command> all) {
+    all.put("RaiseLevel", new Command.RaiseLevel(FeatureLevel.L3));
     all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
     all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
     all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));

@@ -3,11 +3,14 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Decision.Reason;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RequestsTest {
   private final Story story = Story.withSlots(1);
@@ -47,7 +50,8 @@ class RequestsTest {
   }
 
   @Test
-  void anIdOfOneCallIsForgottenAfterMinutes() {
+  void atLevel2AnIdOfOneCallIsForgottenAfterMinutes() {
+    Story story = Story.withSlots(1, FeatureLevel.L2);
     Submission call = one.withRequestId("cli-1");
     RunId id = story.submit(call);
     story.nowMs += Requests.OF_ONE_CALL_REMEMBERED_MS - 1;
@@ -82,5 +86,37 @@ class RequestsTest {
     assertThat(story.refuse(new Command.SubmitRun(elsewhere))).isEqualTo(Reason.UNKNOWN_QUEUE);
     story.accept(new Command.ConfigureQueue("later", 1));
     assertThat(story.submit(elsewhere)).isEqualTo(new RunId(1));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"L1", "L3"})
+  void anIdWithTheCommandLinesPrefixLastsADay(FeatureLevel level) {
+    Story story = Story.withSlots(1, level);
+    Submission call = one.withRequestId("cli-1");
+    RunId id = story.submit(call);
+    story.nowMs += Requests.REMEMBERED_MS - 1;
+    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+  }
+
+  @Test
+  void idsOfTheCommandLineLeaveHalfOfTheCapacityToOthers() {
+    RequestRing day = story.state.requests().rings().getFirst();
+    for (long i = 0; i < Requests.COUNT_MAX / 2; i++) {
+      day.add(new Requests.Entry(i, i, new RunId(1), 0, story.nowMs));
+    }
+    Submission call = one.withRequestId("cli-1");
+    RunId id = story.submit(call);
+    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
+    assertThat(day.size()).isEqualTo(Requests.COUNT_MAX / 2);
+  }
+
+  @ParameterizedTest
+  @EnumSource(FeatureLevel.class)
+  void anIdSurvivesARaiseOfTheLevel(FeatureLevel level) {
+    Story story = Story.withSlots(1, level);
+    Submission call = one.withRequestId("cli-1");
+    RunId id = story.submit(call);
+    story.accept(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    assertThat(story.apply(new Command.SubmitRun(call))).isEqualTo(new Decision.Existing(id));
   }
 }

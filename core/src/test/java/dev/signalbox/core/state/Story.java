@@ -6,6 +6,7 @@ import dev.signalbox.core.job.JobDefinition;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -26,14 +27,26 @@ final class Story {
   static final long START_MS = 1_000_000;
   static final WorkerId WORKER = new WorkerId("w1");
 
-  final State state = new State();
+  final State state;
   final Map<RunId, Run> ended = new LinkedHashMap<>();
   long index;
   long nowMs = START_MS;
 
+  Story() {
+    this(FeatureLevel.CURRENT);
+  }
+
+  Story(FeatureLevel level) {
+    state = new State(level);
+  }
+
   /** With one worker of so many slots. */
   static Story withSlots(int slots) {
-    Story story = new Story();
+    return withSlots(slots, FeatureLevel.CURRENT);
+  }
+
+  static Story withSlots(int slots, FeatureLevel level) {
+    Story story = new Story(level);
     story.apply(new Command.RegisterWorker(WORKER, slots));
     return story;
   }

@@ -259,11 +259,19 @@ public final class Refusals {
           refusedBackfill(rejected);
       case UNKNOWN_VALUE, TOO_MANY_VALUES -> ofValue(SharedValue.Kind.SECRET, rejected);
       case WRONG_ENGINE -> ServiceException.of(Kind.INVALID, "SB-SPEC-400: " + rejected.detail());
+      case FEATURE_LEVEL -> notFinalized(rejected.detail());
       case NO_VARIABLE -> ServiceException.of(Kind.NOT_FOUND, rejected.detail());
       // Nothing that a client asks for can be refused for these.
       case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE ->
           internal(new IllegalStateException(rejected.toString()));
     };
+  }
+
+  private static ServiceException notFinalized(String detail) {
+    return new ServiceException(
+        Kind.CONFLICT,
+        "SB-UPGRADE-412",
+        detail + ". Upgrade all servers and workers, then run: signalbox cluster upgrade finalize");
   }
 
   /** A change of secrets or variables that was not made. */

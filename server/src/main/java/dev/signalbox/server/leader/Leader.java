@@ -147,6 +147,7 @@ public final class Leader {
       case Command.RegisterWorker registered -> configured = false;
       case Command.ConfigureQueue configure -> configured = false;
       case Command.ConfigureEngines configure -> configured = false;
+      case Command.RaiseLevel raise -> {}
       case Command.SetQueue set -> {}
       case Command.WeighNamespace weigh -> {}
       case Command.SubmitRun submit -> {}

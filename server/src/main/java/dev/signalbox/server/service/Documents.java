@@ -139,7 +139,7 @@ final class Documents {
               .ifPresent(why -> problems.add(new Problem(path + ".datasource", why)));
           // What goes into the log holds no password that anyone could read.
           String kept = rules.dataSources().kept(sql.datasource());
-          tasks.add(task.withAction(new Action.Sql(sql.text(), kept, sql.setup())));
+          tasks.add(task.withAction(sql.withDatasource(kept)));
         }
         case Action.Fake fake -> {
           if (!rules.limits().fakeTasks()) {

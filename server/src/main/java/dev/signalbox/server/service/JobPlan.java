@@ -100,7 +100,7 @@ final class JobPlan {
     Set<String> variables = new TreeSet<>();
     for (String job : names) {
       afterwards(job).stream()
-          .flatMap(spec -> Variables.named(spec).stream())
+          .flatMap(spec -> Variables.expected(spec).stream())
           .map(name -> FullName.in(FullName.namespace(job), name))
           .filter(name -> values.variable(name).isEmpty())
           .forEach(variables::add);

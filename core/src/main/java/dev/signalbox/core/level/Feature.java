@@ -1,0 +1,37 @@
+package dev.signalbox.core.level;
+
+/** A command, stored field or decision that earlier levels lack, with the level that added it. */
+public enum Feature {
+  /** Before, references to variables, secrets and task outputs were literal text. */
+  REFERENCES(FeatureLevel.L2, "references to variables, secrets and task outputs"),
+  /** Before, a failure skipped everything downstream at once. */
+  TRIGGER_RULES(FeatureLevel.L2, "trigger rules"),
+  BRIEF_MESSAGES(FeatureLevel.L2, "shortened messages in runs with many attempts"),
+  SILENT_ATTEMPTS(FeatureLevel.L2, "attempts that record whether they wrote output"),
+  SHORT_REQUEST_IDS(FeatureLevel.L2, "request ids that expire after ten minutes"),
+
+  /** Level 1 has them too. Level 2 ignores them. */
+  SQL_OPTIONS(FeatureLevel.L3, "the SQL options \"parallel\" and \"retry: statement\""),
+  /** Before, every quoted {@code vars.NAME} in SQL required the variable, even a file name. */
+  EXACT_SQL_VARIABLES(FeatureLevel.L3, "SQL strings that look like variables"),
+  /** Ids with the prefix {@code cli-} expire early only when there are very many ids. */
+  FULL_DAY_REQUEST_IDS(FeatureLevel.L3, "request ids that all last a day"),
+  RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots");
+
+  private final FeatureLevel since;
+  private final String description;
+
+  Feature(FeatureLevel since, String description) {
+    this.since = since;
+    this.description = description;
+  }
+
+  public FeatureLevel since() {
+    return since;
+  }
+
+  /** A noun phrase for error messages. */
+  public String description() {
+    return description;
+  }
+}

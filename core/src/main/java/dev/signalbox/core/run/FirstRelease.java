@@ -1,0 +1,90 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/** Adapts runs that were submitted at feature level 1. */
+public final class FirstRelease {
+  private static final Pattern LATER_REFERENCE =
+      Pattern.compile("\\$(?=\\{(vars|tasks|secrets|secret-files)\\.)");
+  private static final String DOLLAR = "_dollar";
+
+  private FirstRelease() {}
+
+  /** Level 2 read the SQL options of level 1 and dropped them, so its replay must drop them too. */
+  public static Submission asReadAt(FeatureLevel level, Submission submission) {
+    boolean drops =
+        level == FeatureLevel.L2
+            && submission.spec().tasks().stream()
+                .anyMatch(task -> task.action() instanceof Action.Sql sql && sql.hasOptions());
+    return drops ? map(submission, FirstRelease::withoutSqlOptions) : submission;
+  }
+
+  /** The same for a run in a snapshot of level 1. */
+  public static Run asReadAt(FeatureLevel level, Run run) {
+    return with(run, asReadAt(level, run.submission()));
+  }
+
+  private static TaskSpec withoutSqlOptions(TaskSpec task) {
+    return task.action() instanceof Action.Sql sql
+        ? task.withAction(new Action.Sql(sql.text(), sql.datasource(), sql.setup()))
+        : task;
+  }
+
+  /**
+   * The run as a worker must get it. Level 1 replaced only parameters, so {@code ${vars.x}} has to
+   * stay literal text. Its dollar sign becomes a parameter, because replacement is a single pass.
+   */
+  public static Run withLiteralReferences(Run run) {
+    Submission escaped = map(run.submission(), FirstRelease::escape);
+    if (escaped.equals(run.submission())) {
+      return run;
+    }
+    Map<String, String> params = new TreeMap<>(escaped.params());
+    params.put(DOLLAR, "$");
+    return with(run, escaped.withParams(params));
+  }
+
+  private static TaskSpec escape(TaskSpec task) {
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.replaceAll((name, value) -> escape(value));
+    Action action =
+        task.action() instanceof Action.Command(List<String> argv)
+            ? new Action.Command(argv.stream().map(FirstRelease::escape).toList())
+            : task.action();
+    return task.withAction(action).withEnv(env).withWorkdir(escape(task.workdir()));
+  }
+
+  private static String escape(String text) {
+    return LATER_REFERENCE.matcher(text).replaceAll("\\${params." + DOLLAR + "}");
+  }
+
+  private static Submission map(Submission submission, UnaryOperator<TaskSpec> change) {
+    JobSpec spec = submission.spec();
+    return submission.withFormOf(spec.withTasks(spec.tasks().stream().map(change).toList()));
+  }
+
+  /** At level 1 a run's spec is always the submitted one. */
+  private static Run with(Run run, Submission submission) {
+    return new Run(
+        run.id(),
+        submission,
+        submission.spec(),
+        run.index(),
+        run.createdMs(),
+        run.startedMs(),
+        run.endedMs(),
+        run.state(),
+        run.stop(),
+        run.message(),
+        run.tasks(),
+        run.changes());
+  }
+}

@@ -1,0 +1,49 @@
+package dev.signalbox.core.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.core.level.Feature;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ExtensionsTest {
+  private static final Extensions.Field OLD = new Extensions.Field(1, Feature.REFERENCES);
+  private static final Extensions.Field NEW = new Extensions.Field(2, Feature.SQL_OPTIONS);
+  private final ByteWriter out = new ByteWriter(16);
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 127, 128, 16_384, -1})
+  void aRecordWithoutFieldsKeepsItsBytes(long first) {
+    new Extensions().write(out);
+    assertThat(out.size()).isZero();
+    ByteReader in = new ByteReader(out.varint(first).u8(0).toByteArray());
+    assertThat(Extensions.read(in, List.of(OLD)).get(OLD)).isEmpty();
+    assertThat(in.varint()).isEqualTo(first);
+  }
+
+  @Test
+  void fieldsAreWrittenInTagOrderAndNameTheirFeature() {
+    new Extensions().put(NEW, value -> value.string("x")).put(OLD, value -> value.u8(7)).write(out);
+    assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo("80000201010702020178");
+    assertThat(out.newestFeature()).contains(NEW.feature());
+    Extensions read = Extensions.read(new ByteReader(out.toByteArray()), List.of(OLD, NEW));
+    assertThat(read.get(NEW).map(ByteReader::string)).contains("x");
+  }
+
+  @Test
+  void aNewFieldInsideAnOldOneNamesItsFeature() {
+    new Extensions().put(OLD, new Extensions().put(NEW, value -> value.u8(1))::write).write(out);
+    assertThat(out.newestFeature()).contains(NEW.feature());
+  }
+
+  @Test
+  void anUnknownFieldIsNotSkipped() {
+    new Extensions().put(NEW, value -> value.u8(1)).write(out);
+    assertThatThrownBy(() -> Extensions.read(new ByteReader(out.toByteArray()), List.of(OLD)))
+        .hasMessageContaining("tag 2");
+  }
+}
