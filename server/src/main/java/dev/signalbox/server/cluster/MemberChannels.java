@@ -31,8 +31,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Connections to other members, one for each address, made when they are needed. Remembers who did
- * not answer, so that one that is asleep or cut off holds up nothing that others can do.
+ * Connections to other members, two for each address (Raft has its own), made when they are needed.
+ * Remembers who did not answer, so that one that is asleep or cut off holds up nothing that others
+ * can do.
  */
 public final class MemberChannels implements MemberCalls, AutoCloseable {
   /** The log's messages hold an entry, or several small ones, and some fields. */
@@ -43,6 +44,10 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   private static final long KEEP_ALIVE_S = 10;
 
+  /** A smaller message fits into HTTP/2's initial flow-control window, so it is sent whole. */
+  private static final int SENT_AT_ONCE_BYTES = 60_000;
+
+  private final ConcurrentHashMap<String, ManagedChannel> raftChannels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   /** Addresses whose last call ran out of time. */
@@ -70,7 +75,10 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     if (address.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription("its address is not known yet").asRuntimeException();
     }
-    ManagedChannel channel = channels.computeIfAbsent(address, this::connect);
+    return stub(channels.computeIfAbsent(address, this::connect), msMax);
+  }
+
+  private static MembersBlockingStub stub(ManagedChannel channel, long msMax) {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Left alone, gRPC would let a member that is back wait for up to two minutes.
       channel.resetConnectBackoff();
@@ -152,9 +160,20 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   public byte[] call(String address, byte[] request) throws IOException {
     RaftMessage message =
         RaftMessage.newBuilder().setData(UnsafeByteOperations.unsafeWrap(request)).build();
+    if (address.isEmpty()) {
+      throw new IOException("the member's address is not known yet");
+    }
+    ManagedChannel channel = raftChannels.computeIfAbsent(address, this::connect);
     try {
-      return member(address, RAFT_MS_MAX).raft(message).getData().toByteArray();
+      return stub(channel, RAFT_MS_MAX).raft(message).getData().toByteArray();
     } catch (StatusRuntimeException e) {
+      if (request.length > SENT_AT_ONCE_BYTES
+          && channel.getState(false) == ConnectivityState.READY) {
+        // If a server rejects a message before reading all of it, gRPC keeps the unsent part in
+        // direct memory until the connection closes.
+        raftChannels.remove(address, channel);
+        channel.shutdownNow();
+      }
       // Without its causes: the log's own threads print what they get, for each try.
       throw new IOException(address + " does not answer: " + e.getMessage());
     }
@@ -162,6 +181,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   @Override
   public void close() {
+    raftChannels.values().forEach(ManagedChannel::shutdownNow);
     channels.values().forEach(ManagedChannel::shutdownNow);
   }
 }
