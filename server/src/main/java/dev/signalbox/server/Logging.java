@@ -29,13 +29,12 @@ public final class Logging extends ContextAwareBase implements Configurator {
     console.setName("stderr");
     console.setTarget("System.err");
     console.setEncoder(encoder);
+    console.addFilter(new RaftRepeatFilter(System::nanoTime));
     console.start();
     var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.WARN);
     root.addAppender(console);
     context.getLogger("dev.signalbox").setLevel(Level.INFO);
-    // It tells of a member that is away with each try, several times a second.
-    context.getLogger("org.apache.ratis.server.leader.LogAppender").setLevel(Level.ERROR);
     // It would tell of the bean that the log is started without.
     context.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
