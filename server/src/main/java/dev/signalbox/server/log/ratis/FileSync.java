@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Files that survive a power cut, and trees that go. */
@@ -23,6 +24,15 @@ final class FileSync {
   /** Makes the names in a directory durable: on Linux a directory can be opened and synced. */
   static void syncDirectory(Path dir) throws IOException {
     syncFile(dir);
+  }
+
+  /** Syncs a directory and every file and directory below it. */
+  static void syncTree(Path root) throws IOException {
+    try (Stream<Path> paths = Files.walk(root)) {
+      for (Path path : paths.toList()) {
+        syncFile(path);
+      }
+    }
   }
 
   static void deleteTree(Path root) throws IOException {

@@ -1,8 +1,12 @@
 package dev.signalbox.server.log.ratis;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
@@ -11,12 +15,58 @@ import org.apache.ratis.server.leader.LogAppender;
  * that it gives them. So they are told at once when no other entry is on its way.
  */
 final class Followers {
+  /** How long after its last snapshot chunk a follower has to fetch the entries that follow. */
+  private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
+
+  private record Transfer(long snapshotIndex, long lastChunkNs) {}
+
+  private final Map<RaftPeerId, Transfer> transfers = new ConcurrentHashMap<>();
   private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
   /** Each new leadership has new ones; those of an older one are idle. */
   LogAppender add(LogAppender appender) {
     appenders.put(appender.getFollowerId(), appender);
     return appender;
+  }
+
+  void chunkSent(RaftPeerId follower, long snapshotIndex) {
+    transfers.put(follower, new Transfer(snapshotIndex, System.nanoTime()));
+  }
+
+  /**
+   * The last entry that may be purged. A follower needs the log from the snapshot that it is
+   * receiving. Otherwise a slow transfer under load would be followed by another, indefinitely.
+   */
+  long purgeLimit() {
+    transfers.values().removeIf(each -> System.nanoTime() - each.lastChunkNs > CATCH_UP_NS);
+    // The snapshot's own last entry stays too: the next append refers to its term.
+    return transfers.values().stream()
+        .mapToLong(each -> each.snapshotIndex - 1)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Resumes replication to members that Ratis has dropped. When a join times out, Ratis stops
+   * sending not only to the joiner but also to every learner that was added in this term.
+   *
+   * @param silentMsMax members that have not answered for longer are skipped
+   */
+  void restartStopped(RaftServer.Division server, long silentMsMax) {
+    synchronized (server) {
+      if (!server.getInfo().isLeader()) {
+        return;
+      }
+      for (LogAppender appender : List.copyOf(appenders.values())) {
+        RaftPeerId id = appender.getFollowerId();
+        if (!appender.isRunning()
+            && server.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                != null
+            && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() <= silentMsMax) {
+          appender.getLeaderState().restart(appender);
+        }
+      }
+    }
   }
 
   void applied(long index) {

@@ -2,7 +2,9 @@ package dev.signalbox.server.log.ratis;
 
 import dev.signalbox.server.log.MemberCalls;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +40,9 @@ public final class MemberRpc implements RpcType {
   private static final String CALLS = "signalbox.member.calls";
   private static final String FOLLOWERS = "signalbox.followers";
 
+  /** Ratis itself repeats a failed snapshot transfer without any delay. */
+  private static final long SNAPSHOT_RETRY_MS = 250;
+
   private enum Kind {
     VOTE,
     APPEND,
@@ -53,7 +58,8 @@ public final class MemberRpc implements RpcType {
   }
 
   /** Answers what another member's {@link Rpc} has sent. */
-  static byte[] answer(RaftServer server, byte[] request) throws IOException {
+  static byte[] answer(RaftServer server, SnapshotReceiver receiver, byte[] request)
+      throws IOException {
     if (request.length == 0 || request[0] < 0 || request[0] >= Kind.values().length) {
       throw new IOException("no message of Raft");
     }
@@ -69,7 +75,7 @@ public final class MemberRpc implements RpcType {
           }
           case SNAPSHOT -> {
             var snapshot = read(InstallSnapshotRequestProto.parser(), request);
-            yield addressed(server, snapshot.getServerRequest()).installSnapshot(snapshot);
+            yield receiver.receive(addressed(server, snapshot.getServerRequest()), snapshot);
           }
           case ELECTION -> {
             var election = read(StartLeaderElectionRequestProto.parser(), request);
@@ -124,12 +130,13 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new Rpc(type, calls, new ConcurrentHashMap<>());
+      return new Rpc(type, calls, followers, new ConcurrentHashMap<>());
     }
   }
 
   /** The caller's side. */
-  private record Rpc(RpcType type, MemberCalls calls, Map<RaftPeerId, String> addresses)
+  private record Rpc(
+      RpcType type, MemberCalls calls, Followers followers, Map<RaftPeerId, String> addresses)
       implements RaftServerRpc {
     @Override
     public RpcType getRpcType() {
@@ -178,8 +185,40 @@ public final class MemberRpc implements RpcType {
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
         throws IOException {
-      return call(
-          Kind.SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
+      RaftRpcRequestProto to = request.getServerRequest();
+      try {
+        InstallSnapshotReplyProto reply =
+            call(
+                Kind.SNAPSHOT,
+                to,
+                withNormalizedPaths(request),
+                InstallSnapshotReplyProto.parser());
+        followers.chunkSent(
+            RaftPeerId.valueOf(to.getReplyId()),
+            request.getSnapshotChunk().getTermIndex().getIndex());
+        return reply;
+      } catch (IOException e) {
+        try {
+          Thread.sleep(SNAPSHOT_RETRY_MS);
+        } catch (InterruptedException stopped) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("the snapshot transfer was stopped");
+        }
+        throw e;
+      }
+    }
+
+    /**
+     * Ratis names files relative to {@link SnapshotStore#getSnapshotDir}, which gives {@code
+     * sm/../sm/FILE}. Every release sends {@code sm/FILE}.
+     */
+    private static InstallSnapshotRequestProto withNormalizedPaths(
+        InstallSnapshotRequestProto request) {
+      InstallSnapshotRequestProto.Builder normalized = request.toBuilder();
+      for (var file : normalized.getSnapshotChunkBuilder().getFileChunksBuilderList()) {
+        file.setFilename(Path.of(file.getFilename()).normalize().toString());
+      }
+      return normalized.build();
     }
 
     @Override

@@ -177,6 +177,6 @@ final class RatisGroup implements Group {
     if (open == null) {
       throw new IOException("the log is not open");
     }
-    return MemberRpc.answer(open.server(), request);
+    return MemberRpc.answer(open.server(), open.bridge().receiver(), request);
   }
 }

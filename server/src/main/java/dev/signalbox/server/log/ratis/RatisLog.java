@@ -139,7 +139,7 @@ public final class RatisLog implements Log {
     opening = next;
     RatisNode node =
         RatisNode.create(
-            new RatisNode.Wiring(config, applier, next, snapshots),
+            new RatisNode.Wiring(config, applier, next, snapshots, gate),
             new StateMachineBridge.Opened(extent.first(), trigger));
     // Before it starts: a leader may append at once.
     next.node = node;
@@ -340,6 +340,7 @@ public final class RatisLog implements Log {
       heal(watched, new IllegalStateException("no leader, and no progress of the replay"));
       return;
     }
+    Objects.requireNonNull(watched.node).maintain();
     long applied = leading ? -1 : appliedIndex;
     care(() -> watch(watched, applied), WATCH_MS);
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.server.log.ratis;
 
 import dev.signalbox.server.log.Applier;
+import dev.signalbox.server.log.DiskGate;
 import dev.signalbox.server.log.LogException.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +50,8 @@ final class RatisNode {
 
   private static final long HAND_OVER_MS_MAX = 3_000;
 
+  private static final long RESPONSIVE_MS = 2_000;
+
   private final RaftServer server;
   private final RaftServer.Division division;
   private final StateMachineBridge bridge;
@@ -56,6 +59,7 @@ final class RatisNode {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private final AtomicLong pendingChanges = new AtomicLong();
   private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
 
   private RatisNode(RaftServer server, StateMachineBridge bridge, RaftThreads threads)
@@ -68,7 +72,11 @@ final class RatisNode {
 
   /** What an opening needs beside the files. */
   record Wiring(
-      RatisConfig config, Applier applier, StateMachineBridge.Events events, SnapshotStore store) {}
+      RatisConfig config,
+      Applier applier,
+      StateMachineBridge.Events events,
+      SnapshotStore store,
+      DiskGate gate) {}
 
   static Path snapshotDir(RatisConfig config) {
     return config.dir().resolve(GROUP.getUuid().toString()).resolve("sm");
@@ -130,7 +138,7 @@ final class RatisNode {
   static SegmentCheck.Extent check(RatisConfig config) throws IOException {
     Path current = current(config);
     groupFile(config).mend();
-    SegmentCheck.Extent extent = SegmentCheck.check(current);
+    SegmentCheck.Extent extent = SegmentCheck.recover(current, snapshotDir(config));
     long snapshotTerm = SnapshotStore.lastTerm(snapshotDir(config));
     boolean held = extent.segments() > 0 || snapshotTerm >= 0;
     if (held && !VoteFile.exists(current)) {
@@ -192,9 +200,26 @@ final class RatisNode {
   /** Asks this member, as the leader, to change who is in the group. */
   CompletableFuture<RaftClientReply> change(SetConfigurationRequest.Arguments wanted)
       throws IOException {
-    return server.setConfigurationAsync(
-        new SetConfigurationRequest(
-            client, server.getId(), GROUP, calls.incrementAndGet(), wanted));
+    CompletableFuture<RaftClientReply> reply =
+        server.setConfigurationAsync(
+            new SetConfigurationRequest(
+                client, server.getId(), GROUP, calls.incrementAndGet(), wanted));
+    pendingChanges.incrementAndGet();
+    return reply.whenCompleteAsync(
+        (answer, failure) -> {
+          pendingChanges.decrementAndGet();
+          // A silent learner is left to maintain: it would make the next join time out as well.
+          bridge.followers().restartStopped(division, RESPONSIVE_MS);
+        },
+        Thread::startVirtualThread);
+  }
+
+  /** Cleans up after interrupted joins and snapshot transfers. Called every few seconds. */
+  void maintain() {
+    bridge.receiver().removeAbandoned();
+    if (pendingChanges.get() == 0) {
+      bridge.followers().restartStopped(division, Long.MAX_VALUE);
+    }
   }
 
   /** Has another member lead. */
@@ -269,7 +294,7 @@ final class RatisNode {
     var _ =
         division
             .getRaftLog()
-            .purge(index)
+            .purge(Math.min(index, bridge.followers().purgeLimit()))
             .whenComplete(
                 (purged, failure) -> {
                   if (failure != null) {

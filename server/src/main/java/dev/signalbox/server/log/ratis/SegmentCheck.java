@@ -51,6 +51,37 @@ final class SegmentCheck {
   private SegmentCheck() {}
 
   /**
+   * As {@link #check}, and finishes a purge that a crash interrupted. Only segments that an intact
+   * snapshot covers are deleted.
+   */
+  static Extent recover(Path dir, Path snapshotDir) throws IOException {
+    List<Segment> segments = Files.isDirectory(dir) ? segments(dir) : List.of();
+    // Ratis purges the newest segment first, so an interrupted purge leaves a gap.
+    for (int i = segments.size() - 1; i > 0; i--) {
+      long previous = segments.get(i).start - 1;
+      if (segments.get(i - 1).end < previous && SnapshotStore.covers(snapshotDir, previous)) {
+        delete(dir, segments.subList(0, i));
+        break;
+      }
+    }
+    Extent extent = check(dir);
+    // Ratis cannot append to a log that ends before a received snapshot.
+    if (extent.segments > 0 && SnapshotStore.covers(snapshotDir, extent.last + 1)) {
+      delete(dir, segments(dir));
+      return check(dir);
+    }
+    return extent;
+  }
+
+  private static void delete(Path dir, List<Segment> segments) throws IOException {
+    for (Segment segment : segments) {
+      Files.delete(segment.file);
+    }
+    FileSync.syncDirectory(dir);
+    LOG.info("event=purge_completed segments={}", segments.size());
+  }
+
+  /**
    * @param dir the directory of the segments; it may be missing
    * @throws LogDamagedException if an entry that may have been acknowledged is gone
    */

@@ -16,6 +16,9 @@ final class Settings {
   /** Small segments: a purge can only drop whole ones. */
   private static final long SEGMENT_BYTES_MAX = 16 << 20;
 
+  /** Each chunk is one message between members. Ratis's default of 16 MiB exceeds their limit. */
+  private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
+
   /** What Ratis and we put around the caller's bytes. */
   private static final int ENVELOPE_BYTES_MAX = 64 << 10;
 
@@ -61,6 +64,8 @@ final class Settings {
     }
     // Who no longer reaches most of the others says so to clients, instead of letting them wait.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, STEP_DOWN);
+    // A joining member is silent while it syncs a snapshot, or collects garbage while loading it.
+    RaftServerConfigKeys.setStagingTimeout(properties, seconds(10));
     // A group of one becomes one of three in a single change; new members have caught up by then.
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
   }
@@ -84,6 +89,8 @@ final class Settings {
   private static void limits(RaftProperties properties) {
     int entryBytesMax = Log.ENTRY_BYTES_MAX + ENVELOPE_BYTES_MAX;
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, bytes(entryBytesMax));
+    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+        properties, bytes(SNAPSHOT_CHUNK_BYTES));
     RaftServerConfigKeys.Log.setWriteBufferSize(properties, bytes(entryBytesMax + 8));
     // Ours (RatisLog) are reached first and have a name for the caller.
     RaftServerConfigKeys.Write.setElementLimit(properties, 16_384);

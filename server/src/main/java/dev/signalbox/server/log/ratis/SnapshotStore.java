@@ -2,6 +2,7 @@ package dev.signalbox.server.log.ratis;
 
 import dev.signalbox.server.log.Applier;
 import dev.signalbox.server.log.SnapshotWriter;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +60,8 @@ final class SnapshotStore implements StateMachineStorage {
   /** Removes what a crash has left. */
   void open() throws IOException {
     Files.createDirectories(dir);
+    FileSync.deleteTree(getTmpDir().toPath());
+    FileSync.deleteTree(getSnapshotDir().toPath());
     try (DirectoryStream<Path> left = Files.newDirectoryStream(dir, UNFINISHED + "*")) {
       for (Path path : left) {
         FileSync.deleteTree(path);
@@ -71,13 +75,34 @@ final class SnapshotStore implements StateMachineStorage {
     return all.isEmpty() ? -1 : all.getFirst().at.getTerm();
   }
 
+  /** Whether the directory has an intact snapshot that includes the entry at the index. */
+  static boolean covers(Path dir, long index) throws IOException {
+    List<Found> all = Files.isDirectory(dir) ? new SnapshotStore(dir).newestFirst() : List.of();
+    for (Found found : all) {
+      if (found.at.getIndex() >= index) {
+        try {
+          Manifest.verify(found.dir);
+          return true;
+        } catch (IOException damage) {
+          LOG.warn("event=snapshot_unusable dir={}", found.dir, damage);
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Whether {@link #restore} had to skip a snapshot. */
+  boolean fellBack() throws IOException {
+    List<Found> all = newestFirst();
+    return !all.isEmpty() && all.getFirst().at.getIndex() > latestIndex();
+  }
+
   /**
    * Restores the applier from the newest snapshot that can be read, or empty.
    *
    * @return where it stands, empty for the beginning
    */
   Optional<TermIndex> restore(Applier applier) throws IOException {
-    latest = null;
     for (Found found : newestFirst()) {
       try {
         FileListSnapshotInfo info = info(found, Manifest.verify(found.dir));
@@ -89,6 +114,7 @@ final class SnapshotStore implements StateMachineStorage {
         unusable.add(found.dir);
       }
     }
+    latest = null;
     applier.restore(null, 0);
     return Optional.empty();
   }
@@ -99,42 +125,68 @@ final class SnapshotStore implements StateMachineStorage {
    * @return the index up to which the log is no longer needed, or -1
    */
   long write(TermIndex at, SnapshotWriter writer) throws IOException {
-    String name = "snapshot." + at.getTerm() + "_" + at.getIndex();
-    Path unfinished = dir.resolve(UNFINISHED + name);
-    Path done = dir.resolve(name);
+    Path unfinished = dir.resolve(UNFINISHED + name(at));
     try {
       FileSync.deleteTree(unfinished);
       Files.createDirectories(unfinished);
       writer.write(unfinished);
       Manifest.write(unfinished);
-      // Read back at once: the log is about to forget what only this has.
-      List<Path> files =
-          Manifest.verify(unfinished).stream()
-              .map(file -> done.resolve(unfinished.relativize(file)))
-              .toList();
-      if (unusable.remove(done)) {
-        FileSync.deleteTree(done);
-      }
-      Files.move(unfinished, done, StandardCopyOption.ATOMIC_MOVE);
-      FileSync.syncDirectory(dir);
-      latest = info(new Found(done, at), files);
+      publish(unfinished, at);
     } catch (IOException | RuntimeException e) {
       FileSync.deleteTree(unfinished);
       throw e;
     }
-    return dropOld();
+    return dropOld(KEPT);
   }
 
-  private long dropOld() throws IOException {
+  /** Verifies and durably adds the snapshot that another member sent into a transfer directory. */
+  void install(Path transferDir, TermIndex at) throws IOException {
+    Path received = transferDir.resolve(name(at));
+    FileSync.syncTree(received);
+    publish(received, at);
+    FileSync.syncDirectory(Objects.requireNonNull(dir.getParent()));
+  }
+
+  /** Restores the installed snapshot. There is no fallback, because the log before it is purged. */
+  TermIndex restoreInstalled(Applier applier) throws IOException {
+    TermIndex at = Objects.requireNonNull(latest).getTermIndex();
+    applier.restore(dir.resolve(name(at)), at.getIndex());
+    dropOld(1);
+    return at;
+  }
+
+  /** Verifies a synced directory and renames it into place. The log may be purged afterwards. */
+  private synchronized void publish(Path source, TermIndex at) throws IOException {
+    Path done = dir.resolve(name(at));
+    List<Path> files =
+        Manifest.verify(source).stream()
+            .map(file -> done.resolve(source.relativize(file)))
+            .toList();
+    if (unusable.remove(done)) {
+      FileSync.deleteTree(done);
+    }
+    Files.move(source, done, StandardCopyOption.ATOMIC_MOVE);
+    FileSync.syncDirectory(dir);
+    // A newer snapshot may have been received while this one was being written.
+    if (at.getIndex() > latestIndex()) {
+      latest = info(new Found(done, at), files);
+    }
+  }
+
+  private static String name(TermIndex at) {
+    return "snapshot." + at.getTerm() + "_" + at.getIndex();
+  }
+
+  private synchronized long dropOld(int keep) throws IOException {
     for (Path path : Set.copyOf(unusable)) {
       FileSync.deleteTree(path);
       unusable.remove(path);
     }
     List<Found> all = newestFirst();
-    for (Found old : all.subList(Math.min(KEPT, all.size()), all.size())) {
+    for (Found old : all.subList(Math.min(keep, all.size()), all.size())) {
       FileSync.deleteTree(old.dir);
     }
-    return all.size() < KEPT ? -1 : all.get(KEPT - 1).at.getIndex();
+    return all.size() < keep ? -1 : all.get(keep - 1).at.getIndex();
   }
 
   /** The index of the newest snapshot, or -1. */
@@ -176,6 +228,22 @@ final class SnapshotStore implements StateMachineStorage {
         files.stream().map(file -> new FileInfo(file, null)).toList(),
         found.at.getTerm(),
         found.at.getIndex());
+  }
+
+  /** Where Ratis collects the chunks of incoming snapshots, in one directory per transfer. */
+  @Override
+  public File getTmpDir() {
+    return dir.resolveSibling("tmp").toFile();
+  }
+
+  /**
+   * A scratch directory. Ratis replaces this directory with a finished transfer's, neither
+   * atomically nor durably, so it must not be the real one. By then {@link #install} has moved the
+   * snapshot out of the transfer's directory.
+   */
+  @Override
+  public File getSnapshotDir() {
+    return dir.resolveSibling("received").toFile();
   }
 
   @Override

@@ -56,6 +56,7 @@ final class StateMachineBridge extends BaseStateMachine {
   private final Applier applier;
   private final GroupFile group;
   private final SnapshotStore snapshots;
+  private final SnapshotReceiver receiver;
   private final Events events;
   private final SnapshotTrigger trigger;
   private final long logFirst;
@@ -71,6 +72,7 @@ final class StateMachineBridge extends BaseStateMachine {
     this.applier = wiring.applier();
     this.snapshots = wiring.store();
     this.events = wiring.events();
+    this.receiver = new SnapshotReceiver(snapshots, wiring.gate(), events::broken);
     this.group = group;
     this.trigger = opened.trigger();
     this.logFirst = opened.logFirst();
@@ -91,13 +93,39 @@ final class StateMachineBridge extends BaseStateMachine {
           "SB-LOG-500: the log begins at entry %d, but the newest usable snapshot ends at %d. Restore the data directory from a backup, or this node from another one"
               .formatted(logFirst, at.getIndex()));
     }
+    if (logFirst < 0 && snapshots.fellBack()) {
+      throw new LogDamagedException(
+          "SB-LOG-500: the newest snapshot cannot be read, and the log does not have its entries. Restore the data directory from a backup, or this node from another one");
+    }
+    restored(at);
+  }
+
+  private synchronized void restoreInstalled() {
+    if (detached) {
+      return;
+    }
+    try {
+      restored(snapshots.restoreInstalled(applier));
+    } catch (IOException | RuntimeException e) {
+      // Ratis is not told, as in apply. Reopening either reads the snapshot or reports the damage.
+      detached = true;
+      events.broken(e);
+    }
+  }
+
+  private void restored(TermIndex at) {
     setLastAppliedTermIndex(at);
     trigger.restored();
     events.applied(Math.max(0, at.getIndex()));
   }
 
+  /** Ratis has received a whole snapshot. An exception rejects it and leaves the log as it is. */
   @Override
   public void pause() {
+    if (getLifeCycleState() != LifeCycle.State.RUNNING) {
+      throw new IllegalStateException("the previous snapshot is still being loaded");
+    }
+    receiver.publish();
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -105,11 +133,15 @@ final class StateMachineBridge extends BaseStateMachine {
   /** Another member has sent a snapshot. */
   @Override
   public void reinitialize() throws IOException {
-    getLifeCycle().startAndTransition(this::restore, IOException.class);
+    getLifeCycle().startAndTransition(this::restoreInstalled, IOException.class);
   }
 
   SnapshotTrigger trigger() {
     return trigger;
+  }
+
+  SnapshotReceiver receiver() {
+    return receiver;
   }
 
   Followers followers() {

@@ -179,6 +179,16 @@ final class SegmentCheckTest {
   }
 
   @Test
+  void gapLeftByAnInterruptedPurgeIsNoDamage() throws Exception {
+    open(config, SumApplier.withoutSnapshots()).close();
+    // This shutdown takes a snapshot that covers the gap.
+    open(config, new SumApplier()).close();
+    Files.delete(LogFixture.current(config).resolve("log_21-21"));
+    assertOpensWith(20);
+    assertThat(LogFixture.segments(config)).doesNotContain("log_0-20");
+  }
+
+  @Test
   void segmentThatWasJustBeingCreatedIsNoDamage() throws Exception {
     open(config, SumApplier.withoutSnapshots()).close();
     Path open = LogFixture.current(config).resolve("log_inprogress_21");

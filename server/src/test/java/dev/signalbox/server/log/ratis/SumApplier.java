@@ -22,6 +22,7 @@ final class SumApplier implements Applier {
   private long count;
   private long hash = 1;
   private long lastIndex;
+  private volatile int paddingBytes;
   private volatile LongConsumer onApply = number -> {};
   private volatile CompletableFuture<?> snapshotGate = CompletableFuture.completedFuture(true);
   private volatile boolean failSnapshots;
@@ -74,6 +75,10 @@ final class SumApplier implements Applier {
   /** Snapshot writers wait until the gate completes. */
   void holdSnapshots(CompletableFuture<?> gate) {
     snapshotGate = gate;
+  }
+
+  void padSnapshots(int bytes) {
+    paddingBytes = bytes;
   }
 
   void failSnapshots() {
@@ -156,7 +161,7 @@ final class SumApplier implements Applier {
     return dir -> {
       snapshotGate.join();
       Files.createDirectories(dir.resolve("state"));
-      Files.writeString(dir.resolve("state/sum"), state);
+      Files.writeString(dir.resolve("state/sum"), state + "x".repeat(paddingBytes));
       if (failSnapshots) {
         snapshotsFailed.incrementAndGet();
         throw new IOException("No space left on device");
