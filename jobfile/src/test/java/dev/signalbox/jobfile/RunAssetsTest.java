@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Variables;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -152,7 +153,11 @@ class RunAssetsTest {
                 bytes("{{ vars.unset | default('x') }}")));
     JobSpec job = JobSpec.of("j", TaskSpec.of("t", new Action.Script("true"))).withAssets(assets);
     Variables found =
-        Variables.of(job, Map.of(), name -> Optional.of(name).filter(n -> !n.equals("unset")));
+        Variables.of(
+            job,
+            Map.of(),
+            name -> Optional.of(name).filter(n -> !n.equals("unset")),
+            FeatureLevel.CURRENT);
     assertThat(found.values()).containsOnlyKeys("vars.a", "vars.b");
   }
 }
