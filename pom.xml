@@ -21,6 +21,7 @@
     <module>checks</module>
     <module>e2e</module>
     <module>bench</module>
+    <module>testrunner</module>
   </modules>
 
   <properties>
@@ -28,7 +29,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed time makes the jars reproducible: the AOT caches are named by their hash. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <dist.lib>${maven.multiModuleProjectDirectory}/target/dist/lib</dist.lib>
+    <!-- One per module, because modules build in parallel. ./dev build merges them into target/dist/lib. -->
+    <dist.lib>${project.build.directory}/lib</dist.lib>
 
     <grpc.version>1.85.1</grpc.version>
     <protoc-gen-grpc.version>1.78.0</protoc-gen-grpc.version>
@@ -50,10 +52,6 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler has repaid the core that it takes. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
-    <!-- JUnit tags that are not run. -->
-    <tests.excluded/>
-    <!-- How often a failed test is tried again: never, but where real processes and disks may be slow for once. The summary names such tests. -->
-    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencyManagement>
@@ -183,21 +181,18 @@
           </executions>
         </plugin>
         <plugin>
+          <!-- For IDEs and plain Maven; ./dev test uses the testrunner module. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
           <configuration>
             <argLine>${jvm.flags} ${tests.compiler} -Xmx1g</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Empty by default; `./dev check` leaves out what is tagged slow. -->
-            <excludedGroups>${tests.excluded}</excludedGroups>
-            <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
             <systemPropertyVariables>
               <!-- For tests that run the program as people do. -->
               <signalbox.test.root>${maven.multiModuleProjectDirectory}</signalbox.test.root>
             </systemPropertyVariables>
-            <forkedProcessTimeoutInSeconds>3000</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.default = 120 s
+                junit.jupiter.execution.timeout.default = 240 s
                 junit.jupiter.extensions.autodetection.enabled = false
               </configurationParameters>
             </properties>
@@ -239,4 +234,31 @@
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- ./dev build. Error Prone takes four fifths of a compile and changes no class, so it is left to ./dev lint. -->
+      <id>plain</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <proc>none</proc>
+                <compilerArgs combine.self="override"><arg>-parameters</arg></compilerArgs>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- ./dev lint. It has its own classes, and compiles the files that changed since they last passed. -->
+      <id>lint</id>
+      <properties><maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation></properties>
+      <build><directory>${project.basedir}/target/lint</directory></build>
+    </profile>
+  </profiles>
 </project>

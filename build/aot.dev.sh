@@ -39,7 +39,7 @@ aot_train() { # WORK
   aot_launcher "$work"
   trap 'aot_end "$work" KILL; exit 1' INT TERM
   "$work/signalbox" server --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
-  for _ in $(seq 300); do
+  for _ in $(seq 1200); do
     [[ -s $data/server.address ]] && break
     kill -0 $! 2>/dev/null || break
     sleep 0.1
@@ -74,7 +74,7 @@ aot_end() { # WORK SIGNAL; the keeper last: it has the server as its client
       [[ -f $pid ]] || continue
       pid=${pid##*-} pid=${pid%.pid}
       kill -"$2" "$pid" 2>/dev/null || continue
-      for _ in $(seq 300); do
+      for _ in $(seq 1200); do
         kill -0 "$pid" 2>/dev/null || break
         sleep 0.1
       done

@@ -30,7 +30,7 @@ do_build() { # [--first-use]
 
 # Only what runs, without the tests: for somebody who waits.
 build_programs() {
-  find_jdk && maven package -Dmaven.test.skip=true -pl cli,server,sql -am && dist_assemble || return 1
+  find_jdk && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,sql -am && dist_assemble || return 1
   echo '[INFO] Building Signalbox start-up caches: so that the next command starts in a third of a second'
   aot_is_made || do_aot || true
 }
@@ -46,9 +46,23 @@ build_progress() { # LOG
 
 build_all() {
   # Chained by hand: bash ignores `set -e` in whatever is called as a condition, as this is.
-  find_jdk && maven_warnings package -DskipTests && dist_assemble || return 1
+  rm -f target/built && touch target/building || return 1
+  find_jdk && build_with_tests package && dist_assemble || return 1
   aot_is_made || do_aot || true
+  mv target/building target/built
 }
+
+# Also writes each module's class path for the test runner.
+build_with_tests() { # PHASE [MAVEN ARGS...]
+  maven_warnings -T1C -Pplain -DskipTests "$@" dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+}
+
+# target/built has the time at which the last complete build started. Deleting a source file changes the time of its directory.
+build_is_current() {
+  [[ -f target/built && -f $dist/stamp && -z $(find pom.xml ./*/pom.xml ./*/src .mvn build -newer target/built -print -quit) ]]
+}
+
+project_version() { sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml; }
 
 # One build at a time in a clone; the second waits and then finds the work done.
 build_lock() {
@@ -72,13 +86,14 @@ build_lock() {
   trap 'rm -rf "$root/target/build.lock"' EXIT
 }
 
-# What Maven leaves in target/dist/lib becomes startable: a class path for each program, and the stamp, which is written last.
+# What Maven leaves in */target/lib becomes startable: a class path for each program, and the stamp, which is written last.
 dist_assemble() {
   local version pair module program
-  version=$(sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml)
-  mkdir -p "$dist/cp" || return 1
+  version=$(project_version)
+  mkdir -p "$dist/cp" "$dist/lib" || return 1
   for pair in cli:cli server:server worker:keeper sql:sql-program; do
     module=${pair%%:*} program=${pair#*:}
+    cp -pu "$module"/target/lib/* "$dist/lib" || return 1
     printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
   done
   # Left by a build of another version.
@@ -93,7 +108,7 @@ dist_assemble() {
 }
 
 # A library of Java 5 classes, in a form that an AOT cache can hold; see UpgradeClassVersion.java. In place, because the class path names it;
-# Maven leaves what is newer than its own copy alone.
+# dist_assemble does not overwrite a newer file.
 dist_upgrade_classes() { # LIBRARY
   local jar
   for jar in "$dist/lib/$1"-[0-9]*.jar; do

@@ -5,7 +5,6 @@
   <artifactId>signalbox-e2e</artifactId>
   <name>Signalbox end to end: the built program, killed and starved on purpose</name>
   <properties>
-    <tests.reruns>1</tests.reruns>
     <!-- For Arrow's reader. -->
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.nio=ALL-UNNAMED</jvm.flags>
   </properties>

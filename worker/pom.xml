@@ -4,7 +4,6 @@
   <parent><groupId>dev.signalbox</groupId><artifactId>signalbox</artifactId><version>0.3.0-SNAPSHOT</version></parent>
   <artifactId>signalbox-worker</artifactId>
   <name>Signalbox worker: takes attempts, runs them with an engine, reports what became of them</name>
-  <properties><tests.reruns>1</tests.reruns></properties>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -1,0 +1,66 @@
+package dev.signalbox.testrunner;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** {@code ./dev test}, after the build. Exits with 1 if a test failed and 2 for bad arguments. */
+public final class Main {
+  private Main() {}
+
+  public static void main(String[] arguments) throws Exception {
+    boolean strict = "1".equals(System.getenv("SIGNALBOX_TEST_STRICT"));
+    try {
+      System.exit(
+          run(Path.of("").toAbsolutePath(), List.of(arguments), strict, System.out) ? 0 : 1);
+    } catch (IllegalArgumentException e) {
+      System.err.println("test: " + e.getMessage());
+      System.exit(2);
+    }
+  }
+
+  static boolean run(Path root, List<String> arguments, boolean strict, PrintStream out)
+      throws Exception {
+    Path reports = Files.createDirectories(root.resolve("target/test-reports"));
+    List<TestCase> leftToAll = new ArrayList<>();
+    if (!arguments.contains("--summary")) {
+      Options options = Options.parse(arguments);
+      Map<TestModule, List<TestCase>> selected = new LinkedHashMap<>();
+      for (TestModule module : TestModule.below(root).stream().filter(options::includes).toList()) {
+        List<TestCase> tests = module.discover();
+        selected.put(module, options.select(tests));
+        tests.stream().filter(options::leavesToAll).forEach(leftToAll::add);
+      }
+      if (selected.values().stream().allMatch(List::isEmpty)) {
+        throw new IllegalArgumentException("no test matches; check the module and the suites");
+      }
+      reports = reports.resolve(options.reportName());
+      delete(reports);
+      Scheduler scheduler = new Scheduler(reports, options, strict, out);
+      for (var each : selected.entrySet()) {
+        scheduler.add(each.getKey(), each.getValue());
+      }
+      scheduler.run();
+    }
+    Summary summary = new Summary(Result.readAll(reports), leftToAll);
+    summary.print(out);
+    return summary.succeeded();
+  }
+
+  private static void delete(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+}

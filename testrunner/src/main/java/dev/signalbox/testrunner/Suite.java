@@ -1,0 +1,53 @@
+package dev.signalbox.testrunner;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Each test belongs to exactly one suite: the first of these that it has as a JUnit tag. */
+enum Suite {
+  ARGO("needs root, Kubernetes and the programs of a real Argo"),
+  KUBERNETES("needs root and the programs of Kubernetes"),
+  DOCKER("needs root and Docker"),
+  UPGRADE("builds an earlier release from git history"),
+  AIRFLOW("installs Airflow"),
+  PYTHON("needs Python and installs packages"),
+  ROOT("needs root, to mount disks and trace processes"),
+  LONG("takes long"),
+  DEFAULT("needs only a JDK");
+
+  private final String description;
+
+  Suite(String description) {
+    this.description = description;
+  }
+
+  static Suite of(List<String> tags) {
+    return Stream.of(values())
+        .filter(suite -> tags.contains(suite.tag()))
+        .findFirst()
+        .orElse(DEFAULT);
+  }
+
+  static Suite named(String tag) {
+    Suite suite = of(List.of(tag));
+    if (!suite.tag().equals(tag)) {
+      throw new IllegalArgumentException(
+          "no suite \"" + tag + "\"; there are " + Stream.of(values()).map(Suite::tag).toList());
+    }
+    return suite;
+  }
+
+  String tag() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  String description() {
+    return description;
+  }
+
+  /** These run in one JVM at a time, because a machine can have only one test cluster. */
+  boolean usesContainers() {
+    return this == ARGO || this == KUBERNETES || this == DOCKER;
+  }
+}

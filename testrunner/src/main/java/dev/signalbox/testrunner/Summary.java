@@ -1,0 +1,80 @@
+package dev.signalbox.testrunner;
+
+import java.io.PrintStream;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The report at the end of a run. Its last line is "N passed, N failed". */
+record Summary(List<Result> results, List<TestCase> leftToAll) {
+  private static final int SLOWEST = 15;
+  private static final int FAILURE_LINES_MAX = 40;
+
+  boolean succeeded() {
+    return of(Result.Kind.FAILED).isEmpty() && !results.isEmpty();
+  }
+
+  void print(PrintStream out) {
+    section(
+        out,
+        "Slowest classes:",
+        of(Result.Kind.CLASS_TIME).stream()
+            .sorted(Comparator.comparingLong(Result::elapsedMs).reversed())
+            .limit(SLOWEST)
+            .map(
+                time ->
+                    "%4d s  %s (%s)"
+                        .formatted(time.elapsedMs() / 1000, time.name(), time.detail())));
+    section(
+        out,
+        "Left to ./dev test --all:",
+        leftToAll.stream().map(TestCase::suite).distinct().sorted().map(this::describe));
+    section(
+        out,
+        "DID NOT RUN:",
+        of(Result.Kind.SKIPPED).stream()
+            .map(
+                skip ->
+                    "%s suite, %s: %s"
+                        .formatted(skip.suite().tag(), skip.name(), skip.detail().strip()))
+            .distinct());
+    for (Result failure : of(Result.Kind.FAILED)) {
+      section(
+          out,
+          "FAILED: ./dev test " + failure.name(),
+          failure
+              .detail()
+              .lines()
+              .filter(
+                  line ->
+                      !line.matches(
+                          "\\s+at (org\\.junit|java\\.base|dev\\.signalbox\\.testrunner).*"))
+              .limit(FAILURE_LINES_MAX));
+    }
+    out.println("\nFull output: target/test-reports");
+    out.printf(
+        "%d passed, %d failed%n", of(Result.Kind.PASSED).size(), of(Result.Kind.FAILED).size());
+  }
+
+  private String describe(Suite suite) {
+    String classes =
+        leftToAll.stream()
+            .filter(test -> test.suite() == suite)
+            .map(TestCase::simpleName)
+            .distinct()
+            .collect(Collectors.joining(", "));
+    return "%s (%s): %s".formatted(suite.tag(), suite.description(), classes);
+  }
+
+  private List<Result> of(Result.Kind kind) {
+    return results.stream().filter(result -> result.kind() == kind).toList();
+  }
+
+  private static void section(PrintStream out, String heading, Stream<String> lines) {
+    String body = lines.collect(Collectors.joining("\n"));
+    if (!body.isEmpty()) {
+      out.print("\n" + heading + "\n" + body.indent(2));
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.signalbox.testrunner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the runner on a small module of sample tests. */
+@Tag("slow")
+final class MainTest {
+  @TempDir Path root;
+  private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+  private void sample(String name, String body) throws IOException {
+    Path source =
+        Files.createDirectories(root.resolve("e2e/src/test/java")).resolve(name + ".java");
+    Path classes = Files.createDirectories(root.resolve("e2e/target/test-classes"));
+    Files.writeString(
+        classes.resolveSibling("test-class-path"), System.getProperty("java.class.path"));
+    Files.writeString(
+        source, "import org.junit.jupiter.api.*; class %s { %s }".formatted(name, body));
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-d", classes.toString(), source.toString()))
+        .isZero();
+  }
+
+  private boolean run(boolean strict, String... arguments) throws Exception {
+    output.reset();
+    List<String> all = Stream.concat(Stream.of("--forks", "1"), Stream.of(arguments)).toList();
+    return Main.run(root, all, strict, new PrintStream(output, true, StandardCharsets.UTF_8));
+  }
+
+  private String printed() {
+    return output.toString(StandardCharsets.UTF_8);
+  }
+
+  @Test
+  void eachTestRunsInExactlyOneSuite() throws Exception {
+    sample("ATest", "@Test void a() {} @Test @Tag(\"docker\") @Tag(\"long\") void b() {}");
+    sample(
+        "BTest",
+        "@Nested class N { @RepeatedTest(2) void a() {} } @Test @Tag(\"long\") void b() {}");
+    assertThat(run(false, "--forks", "2")).isTrue();
+    assertThat(printed())
+        .contains("docker (needs root and Docker): ATest")
+        .endsWith("\n3 passed, 0 failed\n");
+    assertThat(run(false, "--only", "docker")).isTrue();
+    assertThat(run(false, "--except", "default,docker")).isTrue();
+    assertThat(run(false, "--summary")).isTrue();
+    assertThat(printed()).endsWith("\n5 passed, 0 failed\n");
+  }
+
+  @Test
+  void failuresOfTestsAndFixturesAreCounted() throws Exception {
+    sample("ATest", "@Test void a() { assert false : \"one\\ntwo\"; }");
+    sample("BTest", "@Test void a() {} @AfterAll static void end() { throw new Error(); }");
+    assertThat(run(false)).isFalse();
+    assertThat(printed())
+        .contains("FAILED: ./dev test e2e ATest#a", "one\n  two")
+        .endsWith("\n1 passed, 2 failed\n");
+  }
+
+  @Test
+  void aJvmThatExitsEarlyFailsTheRunEvenWithCodeZero() throws Exception {
+    sample("ATest", "@Test void a() {}");
+    sample("BTest", "@Test void a() { System.exit(0); }");
+    assertThat(run(false)).isFalse();
+    assertThat(printed()).containsPattern("did not finish: .*BTest");
+  }
+
+  @Test
+  void strictModeAllowsOnlyArgoToBeMissing() throws Exception {
+    sample(
+        "ATest",
+        "@Test @Tag(\"argo\") void a() { Assumptions.abort(\"no Argo\"); }"
+            + " @Test @Tag(\"docker\") void b() { Assumptions.abort(\"no Docker\"); }");
+    assertThat(run(false, "e2e", "ATest#b")).isTrue();
+    assertThat(printed()).contains("DID NOT RUN:\n  docker suite, e2e ATest#b: no Docker");
+    assertThat(run(true, "--all")).isFalse();
+    assertThat(printed())
+        .contains("argo suite, e2e ATest#a: no Argo")
+        .endsWith("\n0 passed, 1 failed\n");
+  }
+
+  @Test
+  void aMistypedSelectionIsAnError() throws Exception {
+    sample("ATest", "@Test void a() {}");
+    assertThatThrownBy(() -> run(false, "e2e", "ATest,Nope"))
+        .hasMessage("no test of e2e matches Nope");
+    assertThatThrownBy(() -> run(false, "nope")).hasMessageStartingWith("no test matches");
+    assertThatThrownBy(() -> run(false, "--only", "nope")).hasMessageStartingWith("no suite");
+  }
+}
