@@ -3,6 +3,7 @@
 import json
 import sys
 import time
+from unittest import mock
 
 import grpc
 import sqlflow
@@ -23,12 +24,12 @@ def results(message):
 
 
 def answer(client, program):
-    began = time.monotonic()
     try:
-        told = {"results": results(client.execute(program))}
+        with mock.patch("time.sleep", wraps=time.sleep) as sleep:
+            told = {"results": results(client.execute(program))}
     except grpc.RpcError as error:
         told = {"code": error.code().name, "details": error.details()}
-    told["seconds"] = time.monotonic() - began
+    told["sleeps"] = sleep.call_count
     return told
 
 

@@ -86,6 +86,8 @@ public final class Main {
     all.put("chain", Jobs::chain);
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", SqlPrograms::rows);
+    all.put("state_scaling", StateScaling::all);
+    all.put("splitter_scaling", SplitterScaling::worst);
     return all;
   }
 }

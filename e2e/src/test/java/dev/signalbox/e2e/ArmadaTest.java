@@ -134,6 +134,7 @@ class ArmadaTest {
    */
   @Test
   @Timeout(600)
+  @Tag("airflow")
   void airflowsTasksGoOnWhenTheirServerIsKilled() throws Exception {
     Path environments = install();
     List<ScriptedJobs.Submitted> jobs = new CopyOnWriteArrayList<>();

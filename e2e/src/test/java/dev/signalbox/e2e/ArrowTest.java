@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Results as Arrow streams over HTTP, read by pyarrow as it is on PyPI. */
 @Tag("slow")
+@Tag("python")
 final class ArrowTest {
   private static final int NO_READER = 3;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Disks of three servers are full. Needs the right to mount. */
 @Tag("slow")
+@Tag("root")
 class ClusterDiskFullTest {
   @TempDir Path temp;
   private final List<SmallDisk> disks = new ArrayList<>();

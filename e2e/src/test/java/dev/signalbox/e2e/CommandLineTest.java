@@ -105,7 +105,7 @@ class CommandLineTest {
     String node = Files.readString(Path.of(data(), "server.pid")).strip();
 
     run.destroyForcibly().waitFor();
-    new ProcessBuilder("kill", "-KILL", node).start().waitFor();
+    Shell.signal("KILL", Long.parseLong(node));
     Files.createFile(go);
 
     Await.until(
@@ -225,7 +225,7 @@ class CommandLineTest {
   }
 
   private static void interrupt(Process process) throws Exception {
-    new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
+    Shell.signal("INT", process.pid());
   }
 
   private static String state(ServerProcess server, String run) {
@@ -243,7 +243,7 @@ class CommandLineTest {
     if (!Files.exists(pid)) {
       return;
     }
-    new ProcessBuilder("kill", Files.readString(pid).strip()).start().waitFor();
+    Shell.signal("TERM", Long.parseLong(Files.readString(pid).strip()));
     Await.until("the node has gone", () -> !Files.exists(pid));
   }
 

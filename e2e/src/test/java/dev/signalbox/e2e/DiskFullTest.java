@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * small disk of its own.
  */
 @Tag("slow")
+@Tag("root")
 class DiskFullTest {
   @TempDir Path temp;
   private SmallDisk disk;

@@ -41,6 +41,7 @@ class KeptJobsTest {
 
   @Test
   void whatTheDocumentShowsWorks() throws Exception {
+    Shell.assumeInstalled("curl");
     Path jobs = Files.createDirectories(temp.resolve("work/jobs"));
     // Its first run fails, so that there is something to retry.
     String job =

@@ -17,7 +17,7 @@ final class MariaDbServer {
 
   static MariaDbServer start() throws ManagedProcessException {
     DBConfigurationBuilder config = DBConfigurationBuilder.newBuilder();
-    config.setPort(0);
+    config.setPort(Ports.reserve());
     config.addArg("--skip-name-resolve");
     // Without this nobody is asked for a password.
     config.setSecurityDisabled(false);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code signalbox sql} on a real terminal. */
 @Tag("slow")
+@Tag("python")
 class PromptTest {
   private static final String ENTER = "\r";
   private static final String CTRL_C = "\u0003";

@@ -1,6 +1,7 @@
 package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.FetchRequest;
@@ -105,17 +106,27 @@ class RestartTest {
    */
   @Test
   @Timeout(3600)
+  @Tag("root")
   void nothingIsLostAndNothingRunsTwiceWhateverDiesOrRunsOut() throws Exception {
+    try (SmallDisk disk = SmallDisk.mount(temp.resolve("disk"), 512)) {
+      assumeThat(disk.mounted()).as("mounting takes root").isTrue();
+      killRepeatedly(disk, KILLS);
+    }
+  }
+
+  /** A shorter form without the full disk, which needs no root. */
+  @Test
+  void nothingIsLostAndNothingRunsTwiceWhateverDies() throws Exception {
+    killRepeatedly(SmallDisk.unmounted(temp), 3);
+  }
+
+  private void killRepeatedly(SmallDisk disk, int kills) throws Exception {
     long seed = Long.getLong("signalbox.seed", System.nanoTime());
     Random random = new Random(seed);
     Path witness = temp.resolve("witness");
     List<String> succeeded = new ArrayList<>();
-    try (SmallDisk disk = SmallDisk.mount(temp.resolve("disk"), 512);
-        ServerProcess server = ServerProcess.start(disk.root().resolve("data"))) {
-      if (!disk.mounted()) {
-        System.out.println("the disk is never full here: mounting a small one takes root");
-      }
-      for (int round = 0; round < KILLS; round++) {
+    try (ServerProcess server = ServerProcess.start(disk.root().resolve("data"))) {
+      for (int round = 0; round < kills; round++) {
         String what = "seed=" + seed + " round=" + round;
         List<Job> acknowledged = Collections.synchronizedList(new ArrayList<>());
         Thread submitter =

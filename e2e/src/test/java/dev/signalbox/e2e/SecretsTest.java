@@ -145,6 +145,7 @@ class SecretsTest {
   }
 
   private void runAndSearch() throws Exception {
+    Shell.assumeInstalled("curl");
     assertThat(shell("signalbox job apply plant.yaml").output()).doesNotContain("there is no");
     assertThat(shell("signalbox submit plant").exitCode()).isZero();
     Await.until(

@@ -5,7 +5,6 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,9 @@ import java.util.function.Function;
 
 /** A real server on a data directory, to be talked to and killed. */
 final class ServerProcess implements AutoCloseable {
+  /** Test servers exit before the optimizing compiler repays its CPU time. */
+  static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
   private final Path dataDir;
   private final List<String> arguments;
   private final String jvmOptions;
@@ -41,9 +43,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** For a server that comes back where it was. */
   static String freeAddress() throws IOException {
-    try (ServerSocket free = new ServerSocket(0)) {
-      return "127.0.0.1:" + free.getLocalPort();
-    }
+    return "127.0.0.1:" + Ports.reserve();
   }
 
   /** As after a power switch for this process alone: nothing is said, nothing is flushed. */
@@ -59,7 +59,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** STOP, CONT. */
   void signal(String name) throws Exception {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+    Shell.signal(name, process.pid());
   }
 
   /** The next lives may have so many files open; 0 for as many as this process. */
@@ -124,7 +124,7 @@ final class ServerProcess implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().put("SIGNALBOX_SERVER_OPTS", jvmOptions);
+    builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + jvmOptions);
     Process started = builder.start();
     try {
       Await.until(

@@ -3,6 +3,7 @@ package dev.signalbox.e2e;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 
 /** Runs a line of bash, with arguments from {@code $0} on. */
 final class Shell {
@@ -14,6 +15,17 @@ final class Shell {
    * @param output standard output and error, as they came
    */
   record Result(int exitCode, String output) {}
+
+  /** Sends a signal with the shell's builtin, since not every machine has a kill program. */
+  static void signal(String name, long pid) throws Exception {
+    run("kill -" + name + " " + pid);
+  }
+
+  /** Skips the test if a program is not installed. */
+  static void assumeInstalled(String program) throws Exception {
+    Assumptions.assumeTrue(
+        run("command -v " + program).exitCode() == 0, program + " is not installed");
+  }
 
   static Result run(String line, String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of("bash", "-c", line));

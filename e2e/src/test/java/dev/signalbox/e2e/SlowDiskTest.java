@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of three servers go on at their own pace when the disk of the third is slow. */
 @Tag("slow")
 @Timeout(300)
+@Tag("root")
 class SlowDiskTest {
   private static final int SUBMISSIONS = 20;
   private static final Duration EACH_WRITE = Duration.ofSeconds(2);
@@ -34,12 +35,13 @@ class SlowDiskTest {
       for (ServerProcess slow : List.of(followers.getFirst(), leader)) {
         Process disk = slowDown(slow);
         List<Job> jobs = new ArrayList<>();
-        long began = System.nanoTime();
+        long syncsBefore = slowSyncs();
         for (int i = 0; i < SUBMISSIONS; i++) {
           jobs.add(servers.submit(Client.command("true", "true"), slow.address() + i));
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - began))
-            .isLessThan(EACH_WRITE.multipliedBy(SUBMISSIONS / 2));
+        // If submissions waited for the slow disk, each would take a sync of its own.
+        assertThat(slowSyncs() - syncsBefore).isLessThanOrEqualTo(SUBMISSIONS / 2);
+        Await.until("a sync was delayed", () -> slowSyncs() > 0);
         for (Job job : jobs) {
           assertThat(Client.fetchAll(followers.getLast(), job.getToken()).last().getJobStatus())
               .extracting(JobStatus::getCode)
@@ -51,6 +53,13 @@ class SlowDiskTest {
     }
   }
 
+  /** How many syncs of the Raft log the slow server has started. */
+  private long slowSyncs() throws Exception {
+    return Files.readAllLines(temp.resolve("syncs")).stream()
+        .filter(line -> line.contains("/log_inprogress"))
+        .count();
+  }
+
   /** Until the process that is returned ends. */
   private Process slowDown(ServerProcess server) throws Exception {
     String calls = "fdatasync,fsync";
@@ -59,8 +68,9 @@ class SlowDiskTest {
         new ProcessBuilder(
             "strace",
             "-f",
+            "-y",
             "-o",
-            "/dev/null",
+            temp.resolve("syncs").toString(),
             "-e",
             "trace=" + calls,
             "-e",

@@ -30,6 +30,10 @@ final class SmallDisk implements AutoCloseable {
     return new SmallDisk(root, code == 0);
   }
 
+  static SmallDisk unmounted(Path root) {
+    return new SmallDisk(root, false);
+  }
+
   /** Whether it can be filled. */
   boolean mounted() {
     return mounted;

@@ -81,9 +81,7 @@ class SqlChildFaultTest {
       Await.until("the child runs", () -> !children().isEmpty());
 
       // It hears nothing any more, TERM included.
-      new ProcessBuilder("kill", "-STOP", Long.toString(children().getFirst().pid()))
-          .start()
-          .waitFor();
+      Shell.signal("STOP", children().getFirst().pid());
 
       Client.Fetched fetched = Client.fetchAll(server, job.getToken());
       assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.FAILED);

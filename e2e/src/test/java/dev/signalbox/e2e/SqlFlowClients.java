@@ -25,8 +25,8 @@ final class SqlFlowClients {
 
   private SqlFlowClients() {}
 
-  /** What became of one program. */
-  record Answer(List<Result> results, String code, String details, double seconds) {}
+  /** What became of one program, and how often the client slept between two fetches. */
+  record Answer(List<Result> results, String code, String details, int sleeps) {}
 
   /** A result: each cell as {@code TYPE REPR}, as Python has them. */
   record Result(List<String> columns, List<List<String>> rows) {}
@@ -104,7 +104,7 @@ final class SqlFlowClients {
           results,
           field(json, "code").getStringValue(),
           field(json, "details").getStringValue(),
-          field(json, "seconds").getNumberValue());
+          (int) field(json, "sleeps").getNumberValue());
     } catch (InvalidProtocolBufferException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,7 +2,6 @@ package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.SqlFlowClients.Answer;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The clients that SQLFlow has released, unchanged, against the built server. */
 @Tag("slow")
+@Tag("python")
 class SqlFlowTest {
   private static final String ENDLESS = "select count(*) from range(100000000000) a, range(100) b";
 
@@ -99,31 +99,18 @@ class SqlFlowTest {
           .containsExactly(List.of("one"), List.of("two", "three"));
       assertThat(answers).allMatch(answer -> answer.code().isEmpty());
       // The client sleeps for 2 s after an answer that is not the last: only two results need two.
-      for (int i = 0; i < 3; i++) {
-        assertThat(answers.get(i).seconds() - seconds(get(server, "r" + (i + 1)))).isLessThan(1.5);
-      }
+      assertThat(answers).extracting(Answer::sleeps).containsExactly(0, 0, 0, 1);
     }
-  }
-
-  /** From its submission to its end. */
-  private static double seconds(Run run) {
-    return run.getEndTime().getSeconds()
-        - run.getCreateTime().getSeconds()
-        + (run.getEndTime().getNanos() - run.getCreateTime().getNanos()) / 1e9;
   }
 
   @ParameterizedTest
   @MethodSource("clients")
-  void aFetchTakesLittleMoreThanTheRunItself(String client) throws Exception {
+  void aShortProgramNeedsOneFetch(String client) throws Exception {
     try (ServerProcess server = server()) {
       String[] programs = IntStream.range(0, 5).mapToObj(i -> "select 1").toArray(String[]::new);
       List<Answer> answers = SqlFlowClients.run(client, server, "duckdb::memory:", programs);
-      double least = 100;
-      for (int i = 0; i < programs.length; i++) {
-        double ran = seconds(get(server, "r" + (i + 1)));
-        least = Math.min(least, answers.get(i).seconds() - ran);
-      }
-      assertThat(least).isLessThan(0.25);
+      assertThat(answers).extracting(Answer::code).containsOnly("");
+      assertThat(answers).extracting(Answer::sleeps).containsOnly(0);
     }
   }
 
@@ -247,9 +234,7 @@ class SqlFlowTest {
         }
       }
       clients.forEach(Process::destroyForcibly);
-      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(150);
       while (runs(server).stream().anyMatch(run -> !run.getState().equals("CANCELLED"))) {
-        assertThat(System.nanoTime()).as(runs(server).toString()).isLessThan(end);
         TimeUnit.SECONDS.sleep(1);
       }
       assertThat(
@@ -285,10 +270,6 @@ class SqlFlowTest {
 
   private static List<Run> runs(ServerProcess server) {
     return server.api().list(ListRequest.getDefaultInstance()).getRunsList();
-  }
-
-  private static Run get(ServerProcess server, String run) {
-    return server.api().get(GetRequest.newBuilder().setRun(run).build());
   }
 
   private List<Path> filesWith(String secret) throws IOException {

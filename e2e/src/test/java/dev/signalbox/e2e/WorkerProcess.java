@@ -30,7 +30,9 @@ final class WorkerProcess implements AutoCloseable {
             List.of(Launcher.path().toString(), "worker", "--data-dir", dataDir.toString()));
     command.addAll(arguments);
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
-    return new ProcessBuilder(command)
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().put("SIGNALBOX_SERVER_OPTS", ServerProcess.QUICK_COMPILER);
+    return builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
         .start();
@@ -48,7 +50,7 @@ final class WorkerProcess implements AutoCloseable {
 
   /** STOP, CONT. */
   void signal(String name) throws Exception {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+    Shell.signal(name, process.pid());
   }
 
   @Override

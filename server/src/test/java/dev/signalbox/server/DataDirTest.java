@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ class DataDirTest {
   }
 
   @Test
+  @Tag("root")
   void rootLeavesTheDirectoryOfAnotherUserAlone() throws Exception {
     Path root = temp.resolve("theirs");
     DataDir.take(root).close();

@@ -27,7 +27,7 @@ class ClusterSimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void theSameHoldsInManyWorlds() throws IOException {
     allPass(1_000, 25);
   }

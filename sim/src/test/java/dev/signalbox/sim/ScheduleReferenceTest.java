@@ -66,7 +66,7 @@ class ScheduleReferenceTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   @Timeout(900)
   void twoYearsOfManySchedulesAreAsTheDocumentationSays() throws IOException {
     List<Given> jobs = IntStream.range(0, JOBS).mapToObj(this::job).toList();

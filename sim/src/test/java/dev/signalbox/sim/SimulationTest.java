@@ -39,13 +39,13 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void invariantsHoldInManyWorlds() throws IOException {
     allPass(1_000, 150);
   }
 
   @Test
-  @Tag("slow")
+  @Tag("long")
   void invariantsHoldInLongLives() throws IOException {
     for (long seed = 0; seed < 5; seed++) {
       Simulation.Result result =

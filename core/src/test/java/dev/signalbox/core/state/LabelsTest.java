@@ -104,16 +104,20 @@ class LabelsTest {
   /** Each of them asks for something else, which nobody has. */
   @Test
   void manyKindsOfWorkThatNobodyCanTakeAreNotLookedAt() {
+    long alone = bytesAllocatedByRuns();
     for (int i = 0; i < 20_000; i++) {
       story.submit(Submission.of(JobSpec.of("job", task("a", "host=h" + i))));
     }
-    long startNs = System.nanoTime();
+    assertThat(bytesAllocatedByRuns()).isLessThan(4 * alone);
+  }
+
+  private long bytesAllocatedByRuns() {
+    long before = StateCostTest.allocatedBytes();
     for (int i = 0; i < 2_000; i++) {
       RunId run = story.submit(task("a"));
       place();
       story.ended(run, 0, AttemptState.SUCCEEDED);
     }
-    // It takes some 20 ms; with a look at each it would be minutes.
-    assertThat(System.nanoTime() - startNs).isLessThan(5_000_000_000L);
+    return StateCostTest.allocatedBytes() - before;
   }
 }

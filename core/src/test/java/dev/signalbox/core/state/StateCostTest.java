@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -9,21 +10,29 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The cost of one run must not grow with the number of live runs. A coarse ratio of times. */
+/**
+ * The cost of one run must not grow with the number of live runs. Counts allocated bytes, which do
+ * not depend on the load of the machine; the benchmark state_scaling compares times.
+ */
 @Tag("slow")
 class StateCostTest {
-  private static final int MEASURED = 20_000;
-  private static final int ROUNDS = 5;
+  private static final int MEASURED = 8_000;
+  private static final int ROUNDS = 2;
   private static final double RATIO_MAX = 4;
 
-  /** Nanoseconds for one run, from submission to its end, with so many others waiting. */
-  private static double nsPerRun(int waiting) {
+  static long allocatedBytes() {
+    return ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getCurrentThreadAllocatedBytes();
+  }
+
+  /** Bytes for one run, from submission to its end, with so many others waiting. */
+  private static double bytesPerRun(int waiting) {
     Story story = Story.withSlots(4);
     story.accept(new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 4));
     var low = Submission.of(JobSpec.of("job", Story.task("a")));
@@ -32,7 +41,7 @@ class StateCostTest {
     }
     double best = Double.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
-      long start = System.nanoTime();
+      long start = allocatedBytes();
       for (int i = 0; i < MEASURED / ROUNDS; i++) {
         RunId id = story.submit(low);
         story.accept(new Command.FillSlots(List.of(Story.WORKER)));
@@ -40,13 +49,13 @@ class StateCostTest {
         story.ended(id, 0, AttemptState.SUCCEEDED);
         story.ended.clear();
       }
-      best = Math.min(best, (System.nanoTime() - start) / (double) (MEASURED / ROUNDS));
+      best = Math.min(best, (allocatedBytes() - start) / (double) (MEASURED / ROUNDS));
     }
     return best;
   }
 
-  /** Nanoseconds for one of so many tasks of a run, with one more that waits for them all. */
-  private static double nsPerTask(int tasks) {
+  /** Bytes for one of so many tasks of a run, with one more that waits for them all. */
+  private static double bytesPerTask(int tasks) {
     List<TaskSpec> specs = new ArrayList<>();
     for (int i = 0; i < tasks; i++) {
       specs.add(Story.task("t" + i));
@@ -59,20 +68,20 @@ class StateCostTest {
       Story story = Story.withSlots(1);
       RunId id = story.submit(submission);
       story.accept(new Command.FillSlots(List.of(Story.WORKER)));
-      long start = System.nanoTime();
+      long start = allocatedBytes();
       for (int i = 0; i < tasks; i++) {
         story.started(id, i);
         story.ended(id, i, AttemptState.SUCCEEDED);
         story.accept(new Command.FillSlots(List.of(Story.WORKER)));
       }
-      best = Math.min(best, (System.nanoTime() - start) / (double) tasks);
+      best = Math.min(best, (allocatedBytes() - start) / (double) tasks);
       assertThat(story.run(id).task(tasks).state()).isEqualTo(TaskState.RUNNING);
     }
     return best;
   }
 
-  /** Nanoseconds for one of so many tasks of a run that all run for each item, and are due. */
-  private static double nsPerForEach(int tasks) {
+  /** Bytes for one of so many tasks of a run that all run for each item, and are due. */
+  private static double bytesPerForEach(int tasks) {
     TaskSpec[] specs = new TaskSpec[tasks];
     for (int i = 0; i < tasks; i++) {
       specs[i] = Story.task("t" + i).withFanOut(FanOut.over("params.shops", 0));
@@ -82,9 +91,9 @@ class StateCostTest {
     double best = Double.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
       Story story = Story.withSlots(1);
-      long start = System.nanoTime();
+      long start = allocatedBytes();
       RunId id = story.submit(submission);
-      best = Math.min(best, (System.nanoTime() - start) / (double) tasks);
+      best = Math.min(best, (allocatedBytes() - start) / (double) tasks);
       assertThat(story.run(id).tasks()).hasSize(2 * tasks);
     }
     return best;
@@ -92,25 +101,28 @@ class StateCostTest {
 
   @Test
   void tasksForEachItemThatAreDueTogetherAreMadeTogether() {
-    nsPerForEach(1_000);
-    double few = nsPerForEach(200);
-    double many = nsPerForEach(5_000);
-    assertThat(many / few).as("%.0f ns against %.0f ns a task", many, few).isLessThan(RATIO_MAX);
+    double few = bytesPerForEach(200);
+    double many = bytesPerForEach(5_000);
+    assertThat(many / few)
+        .as("%.0f bytes against %.0f bytes a task", many, few)
+        .isLessThan(RATIO_MAX);
   }
 
   @Test
   void aTaskCostsTheSameInALargeRunAsInASmallOne() {
-    nsPerTask(1_000);
-    double few = nsPerTask(100);
-    double many = nsPerTask(9_999);
-    assertThat(many / few).as("%.0f ns against %.0f ns a task", many, few).isLessThan(RATIO_MAX);
+    double few = bytesPerTask(100);
+    double many = bytesPerTask(9_999);
+    assertThat(many / few)
+        .as("%.0f bytes against %.0f bytes a task", many, few)
+        .isLessThan(RATIO_MAX);
   }
 
   @Test
   void aRunCostsTheSameAmongManyAsAmongFew() {
-    nsPerRun(1_000);
-    double few = nsPerRun(1_000);
-    double many = nsPerRun(100_000);
-    assertThat(many / few).as("%.0f ns against %.0f ns a run", many, few).isLessThan(RATIO_MAX);
+    double few = bytesPerRun(1_000);
+    double many = bytesPerRun(100_000);
+    assertThat(many / few)
+        .as("%.0f bytes against %.0f bytes a run", many, few)
+        .isLessThan(RATIO_MAX);
   }
 }

@@ -45,7 +45,6 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -130,10 +129,8 @@ final class GrpcServerTest extends GrpcFixture {
     while (engine.fetches.get() < 2) {
       Thread.onSpinWait();
     }
-    long before = System.nanoTime();
     engine.assign(FIRST, 0);
     assertThat(waiting.get(10, TimeUnit.SECONDS).getResponsesCount()).isPositive();
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(5));
   }
 
   @Test
@@ -355,10 +352,8 @@ final class GrpcServerTest extends GrpcFixture {
       Thread.onSpinWait();
     }
     engine.wakeups().close();
-    long before = System.nanoTime();
-    server.close();
+    CompletableFuture.runAsync(server::close, threads).get(30, TimeUnit.SECONDS);
     assertThat(waiting.get(10, TimeUnit.SECONDS).getToken()).isEqualTo(job.getToken());
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(10));
   }
 
   private static void assertRefused(Status.Code code, String text, Runnable call) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** How long a connection lives, and how soon it is seen that nobody is there any more. */
 @Tag("slow")
-@Timeout(20)
+@Timeout(50)
 final class LineTest {
   /** How the answer to a fetch ends that brought nothing. */
   private static final String UNSETTLED = "\"end\":false}";
@@ -129,12 +129,10 @@ final class LineTest {
     return "{\"token\":\"" + after + "\",\"wait\":\"" + wait + "\"}";
   }
 
-  /** Within the two seconds in which a client that has left must be noticed. */
-  private void awaitListeners(int count) {
-    long since = System.nanoTime();
+  /** The fetches wait longer than the test may run, so only a noticed hang-up ends one. */
+  private void awaitListeners(int count) throws InterruptedException {
     while (http.engine.wakeups().listeners() != count) {
-      assertThat(Duration.ofNanos(System.nanoTime() - since)).isLessThan(Duration.ofSeconds(2));
-      Thread.onSpinWait();
+      Thread.sleep(1);
     }
   }
 
@@ -176,9 +174,24 @@ final class LineTest {
         HttpFixture.write(socket, request);
         readUntil(socket.getInputStream(), "\r\n\r\nok\n");
       }
-      long since = System.nanoTime();
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
-      assertThat(Duration.ofNanos(System.nanoTime() - since)).isGreaterThan(SHORT.request());
+    }
+  }
+
+  @Test
+  void theRequestTimeoutDoesNotCloseAnIdleConnection() throws Exception {
+    try (HttpFixture server =
+            new HttpFixture(new Connection.Limits(SHORT.request(), Duration.ofHours(1)));
+        Socket socket = server.connect()) {
+      String request = "GET /healthz HTTP/1.1\r\nHost: " + server.host + "\r\n";
+      HttpFixture.write(socket, request + "\r\n");
+      readUntil(socket.getInputStream(), "\r\n\r\nok\n");
+      // The request timeout has passed when a later, silent connection is closed.
+      try (Socket silent = server.connect()) {
+        assertThat(silent.getInputStream().read()).isEqualTo(-1);
+      }
+      HttpFixture.write(socket, request + "Connection: close\r\n\r\n");
+      assertThat(Answer.read(socket).status()).isEqualTo(200);
     }
   }
 

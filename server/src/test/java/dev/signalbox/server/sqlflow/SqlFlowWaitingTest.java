@@ -120,18 +120,18 @@ final class SqlFlowWaitingTest extends SqlFlowFixture {
 
   @Test
   void aFetchWaitsForTheEndOfTheProgramAndNoLonger() throws Exception {
+    // No timer can answer the fetch.
+    SqlFlowService untimed = service(with(1 << 22, Duration.ofDays(1), Duration.ofDays(1)));
     FetchRequest request = begin();
-    CompletableFuture<FetchResponse> waiting = fetching(service, request, new Presence());
+    CompletableFuture<FetchResponse> waiting = fetching(untimed, request, new Presence());
     awaitFetches(2);
     write(head(1, "a"), rows(0, 1));
     awaitFetches(3);
     write(done(1, 1));
     awaitFetches(4);
     assertThat(waiting).isNotDone();
-    long before = System.nanoTime();
     succeed();
     assertThat(waiting.get(10, TimeUnit.SECONDS).getEof()).isTrue();
-    assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(1));
   }
 
   @Test

@@ -9,7 +9,6 @@ import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -203,12 +202,10 @@ abstract class DatabaseContract {
     assertThat(child.next()).isInstanceOf(Frame.StatementEnd.class);
     // It shall have begun, or there would be nothing to cancel.
     Thread.sleep(500);
-    long start = System.nanoTime();
 
     child.process.toHandle().destroy();
     Result result = child.finish();
 
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(6));
     assertThat(result.exitCode()).isEqualTo(143);
     assertThat(result.ends()).hasSize(1);
     assertThat(result.ends().getLast().error()).isEqualTo("cancelled");

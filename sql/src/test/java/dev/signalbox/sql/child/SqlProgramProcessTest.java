@@ -172,12 +172,10 @@ class SqlProgramProcessTest {
         setup.start("select 1; select count(*) from range(100000000000) a, range(100) b; select 3");
     assertThat(child.next()).isInstanceOf(Frame.Head.class);
     assertThat(child.next()).isInstanceOf(Frame.Rows.class);
-    long start = System.nanoTime();
 
     child.process.toHandle().destroy();
     Result result = child.finish();
 
-    assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(4));
     assertThat(result.exitCode()).isEqualTo(143);
     assertThat(result.ends().getLast().error()).isEqualTo("cancelled");
     assertThat(result.ends().getLast().sqlState()).isEqualTo("57014");

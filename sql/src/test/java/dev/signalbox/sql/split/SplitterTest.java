@@ -9,6 +9,9 @@ import static dev.signalbox.sql.split.Dialect.SQLITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.sql.split.Statement.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -19,50 +22,12 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SplitterTest {
-  private static final List<String> PIECES =
-      List.of(
-          "/*",
-          "/*/",
-          "'",
-          "$$",
-          "$a",
-          "$a$",
-          "$a$b",
-          "$1",
-          "e'\\'",
-          "e'a'\n",
-          "--\n",
-          "((",
-          "[",
-          "]",
-          "[]]",
-          "a ",
-          "`",
-          "begin ",
-          "begin\n;",
-          "create ",
-          "if ",
-          "case ",
-          "/*!",
-          "*/",
-          "q'[",
-          "\n/ ",
-          "\ngo ",
-          "go 1",
-          "delimiter x",
-          "delimiter x\n",
-          "end ",
-          "a:",
-          "\\g",
-          "//",
-          ":/",
-          ";",
-          " ",
-          "\r",
-          "to train ",
-          "declare ",
-          "\0",
-          "😀");
+  /** Tokens that make the splitter look ahead. The benchmark splitter_scaling times them. */
+  private static List<String> pieces() throws IOException {
+    return Files.readAllLines(Path.of("src/test/resources/lookahead-pieces.txt")).stream()
+        .map(quoted -> quoted.substring(1, quoted.length() - 1).translateEscapes())
+        .toList();
+  }
 
   static Stream<Arguments> programs() {
     return Stream.of(
@@ -198,7 +163,7 @@ class SplitterTest {
   /** It takes half a second; a splitter that goes back over what it has read would need an hour. */
   @Test
   @Tag("slow")
-  void tenMegabytesTakeLinearTime() {
+  void tenMegabytesAreSplit() {
     String real =
         """
         -- a comment; with a semicolon
@@ -207,10 +172,7 @@ class SplitterTest {
         """;
     String program = real.repeat(10_000_000 / real.length() + 1);
     for (Dialect dialect : Dialect.values()) {
-      long start = System.nanoTime();
       SplitProgram split = Splitter.split(program, dialect);
-      long millis = (System.nanoTime() - start) / 1_000_000;
-      assertThat(millis).as("ms for 10 MB, %s", dialect).isLessThan(15_000);
       SplitInvariants.check(program, split);
     }
   }
@@ -219,15 +181,12 @@ class SplitterTest {
   @Test
   @Tag("slow")
   @Timeout(300)
-  void noRepeatedPieceTakesMoreThanLinearTime() {
+  void longRepetitionsOfAnyPieceAreSplit() throws IOException {
     for (Dialect dialect : Dialect.values()) {
-      for (String piece : PIECES) {
+      for (String piece : pieces()) {
         for (String before : List.of("", "create procedure p() begin ")) {
           String program = before + piece.repeat(300_000 / piece.length());
-          long start = System.nanoTime();
           SplitProgram split = Splitter.split(program, dialect);
-          long millis = (System.nanoTime() - start) / 1_000_000;
-          assertThat(millis).as("ms for %s in %s", piece, dialect).isLessThan(2_000);
           SplitInvariants.check(program, split);
         }
       }

@@ -33,9 +33,8 @@ final class RecoveryTest {
     family.started(pid, startTicks);
     killer.add(family);
     killer.kill(family);
-    long untilNs = System.nanoTime() + 20_000_000_000L;
     while (!clear.get()) {
-      assertThat(System.nanoTime()).isLessThan(untilNs);
+      assertThat(Thread.currentThread().isInterrupted()).as("timed out").isFalse();
       timers.run();
       LockSupport.parkNanos(1_000_000);
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ final class DiskFullTest {
   }
 
   @Test
+  @Tag("root")
   void realFullDiskThatTheGateMissedHealsWithoutARestart() throws Exception {
     try (Tmpfs disk = Tmpfs.mount(dir.resolve("disk"), 24)) {
       SumApplier applier = SumApplier.withoutSnapshots();
@@ -170,6 +172,7 @@ final class DiskFullTest {
   }
 
   @Test
+  @Tag("root")
   void gateKeepsARealSmallDiskFromFillingUp() throws Exception {
     try (Tmpfs disk = Tmpfs.mount(dir.resolve("disk"), 64)) {
       SumApplier applier = new SumApplier();

@@ -205,7 +205,7 @@ final class KeeperFaultTest {
             .directory(directory.toFile())
             .start();
     recorder.await(() -> Files.exists(directory.resolve("running")));
-    new ProcessBuilder("kill", "-9", "--", "-" + server.pid()).start().waitFor();
+    new ProcessBuilder("bash", "-c", "kill -9 -- -" + server.pid()).start().waitFor();
     assertThat(server.waitFor(10, TimeUnit.SECONDS)).isTrue();
     ProcessEngine engine = open();
     assertThat(engine.recover(Set.of(KEY))).isEmpty();
