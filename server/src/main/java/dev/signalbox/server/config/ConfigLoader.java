@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 
 /**
  * Reads the configuration of a server from its command line and the file that this names. Every key
@@ -44,12 +45,17 @@ public final class ConfigLoader {
   }
 
   /**
-   * Reads the arguments of the server.
+   * Reads the arguments of the server. Notices about deprecated keys go to standard error.
    *
    * @param arguments {@code [--config FILE] [--local] [--KEY VALUE]…}
    */
   public static ConfigResult load(List<String> arguments) {
-    return new ConfigLoader(false).read(arguments);
+    return load(arguments, System.err::println);
+  }
+
+  /** Passes a notice to {@code notices} for each deprecated key that is set. */
+  static ConfigResult load(List<String> arguments, Consumer<String> notices) {
+    return new ConfigLoader(false).read(arguments, notices);
   }
 
   /**
@@ -57,7 +63,7 @@ public final class ConfigLoader {
    * may be said without it.
    */
   public static ConfigResult loadWorker(List<String> arguments) {
-    return new ConfigLoader(true).read(arguments);
+    return new ConfigLoader(true).read(arguments, System.err::println);
   }
 
   /** Every key with its default, as text. */
@@ -67,7 +73,7 @@ public final class ConfigLoader {
     return settings.defaults();
   }
 
-  private ConfigResult read(List<String> arguments) {
+  private ConfigResult read(List<String> arguments, Consumer<String> notices) {
     options(arguments);
     List<Given> given = new ArrayList<>();
     if (local) {
@@ -93,6 +99,7 @@ public final class ConfigLoader {
     }
     Settings settings = new Settings(given);
     ServerConfig config = ServerConfig.from(settings);
+    settings.notices().forEach(notices);
     problems.addAll(settings.problems());
     return problems.isEmpty()
         ? new ConfigResult.Loaded(config, local)

@@ -142,6 +142,7 @@ public record ServerConfig(
     boolean trusted = settings.one("trust-network", "false", ServerConfig::yesOrNo);
     Function<String, Address> listen = trusted ? Address::parse : ServerConfig::loopback;
     WorkerConfig worker = worker(settings, trusted);
+    deprecated(settings);
     return new ServerConfig(
         settings.one("data-dir", "~/.signalbox", ServerConfig::path),
         new Listen(
@@ -175,6 +176,16 @@ public record ServerConfig(
         ArmadaKeys.from(settings),
         settings.one(
             "local.idle-timeout", "60s", duration(Duration.ofMillis(100), Duration.ofDays(1))));
+  }
+
+  private static void deprecated(Settings settings) {
+    settings.deprecated(
+        "worker.grace",
+        "10s",
+        duration(Duration.ZERO, Duration.ofDays(1)),
+        "set \"grace\" in the job file instead");
+    settings.deprecated(
+        "limits.pending-proposals", "20000", whole(64, 1_000_000), "you can remove it");
   }
 
   private static WorkerConfig worker(Settings settings, boolean trusted) {

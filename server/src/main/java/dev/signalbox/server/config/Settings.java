@@ -35,6 +35,7 @@ final class Settings {
   private final Set<String> unshown = new HashSet<>();
   private final SortedMap<String, String> defaults = new TreeMap<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
 
   /** Later ones win: the command line comes after the file. */
   Settings(Collection<Given> all) {
@@ -113,6 +114,19 @@ final class Settings {
       }
     }
     return values;
+  }
+
+  /** Accepts a key that has no effect, and adds a notice if it is set. */
+  void deprecated(String key, String defaultText, Function<String, ?> parser, String advice) {
+    one(key, defaultText, parser);
+    Given found = given.get(key);
+    if (found != null) {
+      notices.add(found.where + ": notice: " + key + " has no effect; " + advice);
+    }
+  }
+
+  List<String> notices() {
+    return List.copyOf(notices);
   }
 
   /** Notes that a setting was given which does not go with others. */

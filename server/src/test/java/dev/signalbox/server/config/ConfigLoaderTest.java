@@ -29,13 +29,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigLoaderTest {
   @TempDir private Path dir;
+  private final List<String> notices = new ArrayList<>();
 
   private ConfigResult load(String yaml, String... options) throws IOException {
     Path file = dir.resolve("server.yaml");
     Files.writeString(file, yaml);
     List<String> arguments = new ArrayList<>(List.of("--config", file.toString()));
     arguments.addAll(Arrays.asList(options));
-    return ConfigLoader.load(arguments);
+    return ConfigLoader.load(arguments, notices::add);
   }
 
   private ServerConfig good(String yaml, String... options) throws IOException {
@@ -366,5 +367,21 @@ class ConfigLoaderTest {
       }
     }
     assertThat(documented).isEqualTo(ConfigLoader.defaults());
+  }
+
+  @Test
+  void deprecatedKeysAreAcceptedWithANotice() throws Exception {
+    Loaded loaded = (Loaded) load("worker: {grace: 30s}", "--limits.pending-proposals", "500");
+    assertThat(loaded.config()).isEqualTo(good(""));
+    assertThat(notices)
+        .satisfiesExactly(
+            notice ->
+                assertThat(notice).contains("server.yaml:1:10: notice: worker.grace has no effect"),
+            notice ->
+                assertThat(notice).contains("notice: limits.pending-proposals has no effect"));
+    assertThat(problems("worker: {grace: soon}"))
+        .singleElement()
+        .asString()
+        .contains("SB-CONFIG-002");
   }
 }
