@@ -27,6 +27,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
+import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.jobfile.JobFile;
 import io.grpc.Server;
 import io.grpc.Status;
@@ -63,6 +64,8 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   private volatile Status refusal = Status.OK;
   private volatile String dataDir = "";
   private volatile ClusterInfo cluster = ClusterInfo.getDefaultInstance();
+  private volatile Status runRefusal = Status.OK;
+  private volatile boolean firstRelease;
   private Server server;
 
   public FakeServer() {
@@ -161,6 +164,10 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
 
   @Override
   public void run(RunRequest request, StreamObserver<Job> answer) {
+    if (!runRefusal.isOk()) {
+      answer.onError(runRefusal.asRuntimeException());
+      return;
+    }
     submitted.add(request);
     if (answersLost.getAndDecrement() > 0) {
       answer.onError(Status.UNAVAILABLE.withDescription("io exception").asRuntimeException());
@@ -204,6 +211,22 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   @Override
   public void status(GetRequest request, StreamObserver<JobStatus> answer) {
     answer(answer, pages.getLast().getJobStatus());
+  }
+
+  /** Refuses submissions, and answers all other calls. */
+  public void refuseRuns(Status status) {
+    runRefusal = status;
+  }
+
+  /** Like the first release, which lacks the Why call. */
+  public FakeServer firstRelease() {
+    firstRelease = true;
+    return this;
+  }
+
+  @Override
+  public void why(GetRequest request, StreamObserver<WhyResponse> answer) {
+    answer.onError((firstRelease ? Status.UNIMPLEMENTED : Status.NOT_FOUND).asRuntimeException());
   }
 
   @Override

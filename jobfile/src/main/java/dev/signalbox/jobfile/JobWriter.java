@@ -175,6 +175,8 @@ public final class JobWriter {
           document.put("datasource", sql.datasource());
         }
         put(document, "setup", sql.setup());
+        put(document, "parallel", sql.parallel() ? "true" : "");
+        put(document, "retry", sql.retryStatement() ? "statement" : "");
       }
       case Action.Fake(String script) -> document.put("fake", script);
       case Action.SubJob job -> {

@@ -34,6 +34,8 @@ final class TaskReader {
       List.of(
           "datasource",
           "setup",
+          "parallel",
+          "retry",
           "env",
           SecretReader.KEY,
           SecretReader.FILES_KEY,
@@ -50,15 +52,7 @@ final class TaskReader {
 
   static final List<String> KEYS = keys();
 
-  /** Keys that tasks had once, and what to write instead. */
-  private static final Map<String, String> REMOVED =
-      Map.of(
-          "parallel",
-          "statements run in order: make two tasks of what may run at once, with \"needs\"",
-          "retry",
-          "\"retries\" runs the whole program again: make a task of the statement that may fail");
-
-  private static final List<String> SQL_KEYS = List.of("datasource", "setup");
+  private static final List<String> SQL_KEYS = List.of("datasource", "setup", "parallel", "retry");
   private static final List<String> RETRY_KEYS =
       List.of("count", "delay", "multiplier", "backoff", "delay-max", "jitter");
   private static final List<String> LIMIT_KEYS =
@@ -123,7 +117,7 @@ final class TaskReader {
 
   TaskSpec task(String name, YamlNode node) {
     String what = "task " + Problems.quote(name);
-    return task(name, Fields.of(problems, what, node, KEYS, REMOVED));
+    return task(name, Fields.of(problems, what, node, KEYS));
   }
 
   TaskSpec task(String name, Fields fields) {
@@ -319,7 +313,15 @@ final class TaskReader {
     return new Action.Sql(
         fields.text("sql", Bounds.PROGRAM_BYTES_MAX).orElse(""),
         fields.text("datasource", Datasource.BYTES_MAX).orElse(Datasource.DEFAULT),
-        fields.text("setup", Bounds.PROGRAM_BYTES_MAX).orElse(""));
+        fields.text("setup", Bounds.PROGRAM_BYTES_MAX).orElse(""),
+        fields
+            .checked("parallel", List.of("true", "false")::contains, "true or false")
+            .orElse("false")
+            .equals("true"),
+        fields
+            .checked("retry", List.of("program", "statement")::contains, "program or statement")
+            .orElse("program")
+            .equals("statement"));
   }
 
   private Action command(Fields fields) {

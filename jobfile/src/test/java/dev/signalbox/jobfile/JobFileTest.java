@@ -459,10 +459,9 @@ class JobFileTest {
         "tasks: {a: {sql: ''}}                   | f:1:18: SB-JOB-403",
         "tasks: {a: {script: x, setup: y}}       | f:1:24: SB-JOB-403",
         "tasks: {a: {sql: x, setup: ''}}         | f:1:28: SB-JOB-403",
-        "tasks: {a: {sql: x, parallel: true}}    | f:1:21: SB-JOB-401: unknown key \"parallel\" in"
-            + " task \"a\": statements run in order: make two tasks",
-        "tasks: {a: {sql: x, retry: statement}}  | f:1:21: SB-JOB-401: unknown key \"retry\" in"
-            + " task \"a\": \"retries\" runs the whole program again",
+        "tasks: {a: {sql: x, parallel: 4}}       | f:1:31: SB-JOB-403",
+        "tasks: {a: {sql: x, retry: 3}}          | f:1:28: SB-JOB-403",
+        "tasks: {a: {script: x, retry: program}} | f:1:24: SB-JOB-403",
         "tasks: {a: x}                           | f:1:12: SB-JOB-402",
         "tasks: {a: {command: [x], timeout: 400d}}| f:1:36: SB-JOB-403",
         "schedule: */5 * * * *                   | f:1:12: SB-JOB-400: a value that begins with *",

@@ -43,6 +43,9 @@ class JobSchemaTest {
           /$defs/window/properties             ; {script: x, window: {size: 1d, qqqqqqqq: 1}}
           /$defs/after/properties              ; {script: x, after: {jobs: a, qqqqqqqq: 1}}
           /$defs/concurrency/properties        ; {script: x, concurrency: {key: a, qqqqqqqq: 1}}
+          /$defs/on/properties                 ; {script: x, on: {qqqqqqqq: 1}}
+          /$defs/alerts/properties             ; {script: x, alerts: {qqqqqqqq: 1}}
+          /$defs/task/properties/for-each/anyOf/1/properties ; {tasks: {a: {script: x, for-each: {qqqqqqqq: 1}}}}
           /$defs/waitFor/properties            ; {wait-for: {file: /a, qqqqqqqq: 1}}
           /$defs/schedule/properties           ; {script: x, schedule: {every: 1m, qqqqqqqq: 1}}
           """)

@@ -1,6 +1,5 @@
 package dev.signalbox.cli.command;
 
-import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.JsonText;
 import dev.signalbox.sql.lineage.DependencyGraph;
@@ -23,11 +22,6 @@ final class GraphView {
   }
 
   static GraphView of(SplitProgram program, Dialect dialect) {
-    if (program.statements().size() > DependencyGraph.STATEMENTS_MAX) {
-      throw CliException.usage(
-          "SB-CLI-413: the program has %,d statements; --graph takes at most %,d"
-              .formatted(program.statements().size(), DependencyGraph.STATEMENTS_MAX));
-    }
     return new GraphView(DependencyGraph.of(program, dialect));
   }
 
@@ -59,7 +53,7 @@ final class GraphView {
     String access =
         node.access()
             .map(of -> ",\"reads\":" + names(of.reads()) + ",\"writes\":" + names(of.writes()))
-            .orElse("");
+            .orElseGet(() -> ",\"barrier\":" + JsonText.quote(graph.barrierReason()));
     return ",\"dependsOn\":["
         + after(number).replace(" ", "")
         + "],\"why\":"

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.cli.connect.OldServer;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.jobfile.JobFile;
@@ -63,6 +64,7 @@ final class JobFiles {
             "SB-CLI-415: " + file + " is a SQL program; a job file may have it as its \"sql\"");
       }
       files.add(input);
+      noteDeprecations(session, input);
       request.addDocuments(document(context, input, sameMachine));
     }
     if (files.isEmpty()) {
@@ -76,7 +78,20 @@ final class JobFiles {
       // The server names jobs; people look for files, lines and all the slips at once.
       List<String> problems =
           refused.line().startsWith("SB-JOB-") ? problems(context, files) : List.of();
-      throw problems.isEmpty() ? refused : CliException.usage(told(problems));
+      throw problems.isEmpty()
+          ? OldServer.explainValidJob(refused, session.link().describe())
+          : CliException.usage(told(problems));
+    }
+  }
+
+  /** The text search avoids parsing thousands of files that the server parses anyway. */
+  private static void noteDeprecations(Session session, InputFile file) {
+    if (file.exactText().contains("parallel")) {
+      var assets = new AssetFiles(Path.of(file.directory()));
+      var defaults = new JobFile.Defaults(file.name(), file.directory(), assets);
+      if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
+        Deprecations.check(session.link()::notice, file.shownName(), good.spec());
+      }
     }
   }
 

@@ -62,6 +62,9 @@ final class JobOptions {
       description = "Where a SQL program runs. Default: a DuckDB file of the node.")
   @Nullable String datasource;
 
+  @Option(names = "--parallel", hidden = true)
+  @Nullable Boolean parallel;
+
   @Option(
       names = "--runs-on",
       paramLabel = "LABEL",

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,12 @@ final class JobSource {
 
   private final ProcessContext context;
   private final JobOptions options;
+  private final Consumer<String> notices;
 
-  JobSource(ProcessContext context, JobOptions options) {
+  JobSource(ProcessContext context, JobOptions options, Consumer<String> notices) {
     this.context = context;
     this.options = options;
+    this.notices = notices;
   }
 
   /**
@@ -100,6 +103,10 @@ final class JobSource {
       if (options.datasource != null) {
         sql.setDatasource(options.datasource);
       }
+      if (options.parallel != null) {
+        sql.setParallel(true);
+        Deprecations.parallel(notices, "--parallel");
+      }
       TaskSpec.Builder task = TaskSpec.newBuilder().setName(file.name()).setSql(sql);
       single(file.name(), task.setWorkdir(directory), request);
       return;
@@ -116,6 +123,7 @@ final class JobSource {
                 .setName(name)
                 .setDirectory(directory)
                 .putAllAssets(assets.forServer()));
+        Deprecations.check(notices, file.shownName(), good.spec());
         override(good.spec().name(), request);
         check(good.spec(), request);
       }
@@ -137,6 +145,7 @@ final class JobSource {
   }
 
   private void fromCommand(List<String> command, boolean sameMachine, RunRequest.Builder request) {
+    refuseForCommand(options.parallel, "--parallel");
     refuseForCommand(options.datasource, "--datasource");
     if (command.getFirst().isEmpty()) {
       throw CliException.usage("SB-CLI-400: the command after -- is empty; name a program");
@@ -269,6 +278,7 @@ final class JobSource {
     refuseForJobFile(options.retries, "--retries");
     refuseForJobFile(options.datasource, "--datasource");
     refuseForJobFile(options.runsOn.isEmpty() ? null : options.runsOn, "--runs-on");
+    refuseForJobFile(options.parallel, "--parallel");
     refuseForJobFile(options.image, "--image");
   }
 

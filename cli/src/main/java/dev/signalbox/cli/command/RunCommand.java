@@ -70,7 +70,7 @@ final class RunCommand implements Callable<Integer> {
     ResultShape shape = output.shape(target.json);
     try (Session session =
         quiet ? Session.openQuietly(context, target) : Session.open(context, target)) {
-      JobSource source = new JobSource(context, job);
+      JobSource source = new JobSource(context, job, session.link()::notice);
       RunRequest request =
           input
               ? source.requestWithInput(session.isSameMachine())

@@ -153,6 +153,8 @@ final class RunDifferences {
         facts.put(path + "sql", task.getSql().getText());
         facts.put(path + "datasource", task.getSql().getDatasource());
         facts.put(path + "setup", task.getSql().getSetup());
+        facts.put(path + "parallel", task.getSql().getParallel() ? "true" : "");
+        facts.put(path + "retryOf", task.getSql().getRetryStatement() ? "statement" : "");
       }
       case FAKE -> facts.put(path + "fake", task.getFake().getScript());
       case JOB -> {

@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.connect.Failures;
 import dev.signalbox.cli.connect.Link;
+import dev.signalbox.cli.connect.OldServer;
 import dev.signalbox.cli.connect.RemoteEndpoint;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.local.AddressFile;
@@ -75,7 +76,7 @@ final class Session implements AutoCloseable {
     return local ? Optional.empty() : Optional.of(server);
   }
 
-  private static void say(ProcessContext context, String text) {
+  static void say(ProcessContext context, String text) {
     context.terminal().printErr("signalbox: " + text + "\n");
     context.terminal().flush();
   }
@@ -142,7 +143,7 @@ final class Session implements AutoCloseable {
         throw new CliException(e.exitCode(), e.line() + "; nor is there such a file here", e);
       }
       if (!open.get()) {
-        throw e;
+        throw OldServer.explainValidJob(e, link.describe());
       }
     }
     try {

@@ -4,6 +4,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.JsonText;
+import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.jobfile.JobFile;
@@ -73,6 +74,9 @@ final class ValidateCommand implements Callable<Integer> {
   @Option(names = "--graph", description = "Show which statements must wait for which.")
   private boolean graph;
 
+  @Option(names = "--assume-tables", hidden = true)
+  private boolean assumeTables;
+
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
@@ -102,11 +106,15 @@ final class ValidateCommand implements Callable<Integer> {
   private int check(String path) {
     InputFile input = InputFile.read(context, path, SQL_BYTES_MAX);
     if (input.kind() == InputFile.Kind.SQL) {
-      var options = new SqlCheck.Options(dialect(), json, graph);
+      if (assumeTables) {
+        Deprecations.assumeTables(text -> Session.say(context, text));
+      }
+      var options = new SqlCheck.Options(dialect(), json, graph || assumeTables);
       return new SqlCheck(context.terminal(), input, options).run();
     }
     refuseForJob(dialect != null, "--dialect");
     refuseForJob(graph, "--graph");
+    refuseForJob(assumeTables, "--assume-tables");
     return job(input);
   }
 
@@ -135,6 +143,7 @@ final class ValidateCommand implements Callable<Integer> {
     return switch (JobFile.parse(input.bytes(), defaults)) {
       case Good good -> {
         after.add(good);
+        Deprecations.check(text -> Session.say(context, text), input.shownName(), good.spec());
         say(json ? goodJson(input, good) : summary(input, good.spec()));
         yield ExitCode.SUCCEEDED;
       }
@@ -167,6 +176,8 @@ final class ValidateCommand implements Callable<Integer> {
         + JsonText.quote(input.shownName())
         + ",\"valid\":true,\"problems\":[],\"job\":"
         + JsonText.of(JobWriter.document(good.spec(), good.priority()))
+        + ",\"spec\":"
+        + ProtoJson.line(ValidatedSpec.of(good.spec()))
         + "}";
   }
 

@@ -100,6 +100,9 @@ public final class Failures {
           "SB-CLI-504: the server at " + server + " does not answer in time; try again",
           failure);
     }
+    if (status.getCode() == Status.Code.UNIMPLEMENTED && !description.startsWith("HTTP status")) {
+      return OldServer.tooOld(server, description, failure);
+    }
     String word = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return new CliException(
         exitCode(status.getCode()),

@@ -104,16 +104,23 @@ public final class Link implements AutoCloseable {
       T answer =
           call.apply(
               SignalboxGrpc.newBlockingStub(used)
-                  .withInterceptors(stale)
+                  .withInterceptors(stale, new OldServer())
                   .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
       answered();
       return answer;
     } catch (StatusRuntimeException e) {
       if (Failures.isConnection(e)) {
         disconnect(used);
+      } else if (OldServer.refusedAsInvalid(e, used)) {
+        throw OldServer.tooOld(describe(), Failures.reason(e, describe()), e);
       }
       throw e;
     }
+  }
+
+  /** Prints a notice, unless the command is quiet. */
+  public void notice(String text) {
+    notices.accept(text);
   }
 
   public String describe() {

@@ -46,7 +46,7 @@ public record ResultShape(
   public ResultShape of(List<TaskSpec> tasks) {
     Map<String, Integer> attempts = new HashMap<>();
     for (TaskSpec task : tasks) {
-      if (task.getRetry().getCount() > 0) {
+      if (task.getRetry().getCount() > 0 && !task.getSql().getRetryStatement()) {
         attempts.put(task.getName(), task.getRetry().getCount() + 1);
       }
     }

@@ -116,10 +116,27 @@ class ValidateSqlTest {
   }
 
   @Test
-  void aGraphOfVeryManyStatementsIsRefused() throws IOException {
+  void aGraphOfVeryManyStatementsIsAChain() throws IOException {
     write("g.sql", "select 1;".repeat(2_001));
-    assertThat(sessions.run("validate", "--graph", "g.sql").err())
-        .isEqualTo("SB-CLI-413: the program has 2,001 statements; --graph takes at most 2,000\n");
+    JsonNode last = json("validate", "--graph", "g.sql", "--json").at("/statements/2000");
+    assertThat(last.get("dependsOn")).hasToString("[2000]");
+    assertThat(last.get("barrier").asText()).contains("more than 2000 statements");
+  }
+
+  @Test
+  void aStatementHasEitherTablesOrABarrier() throws IOException {
+    write("g.sql", "set threads = 1; select * from t");
+    JsonNode statements = json("validate", "--graph", "g.sql", "--json").get("statements");
+    assertThat(statements).extracting(each -> each.has("barrier")).containsExactly(true, false);
+    assertThat(statements).extracting(each -> each.has("reads")).containsExactly(false, true);
+  }
+
+  @Test
+  void assumeTablesShowsTheGraph() throws IOException {
+    write("g.sql", "select * from t");
+    var ended = sessions.run("validate", "--assume-tables", "g.sql");
+    assertThat(ended.out()).isEqualTo(sessions.run("validate", "--graph", "g.sql").out());
+    assertThat(ended.err()).contains("--assume-tables is the same as --graph");
   }
 
   @Test

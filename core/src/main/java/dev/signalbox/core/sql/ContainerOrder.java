@@ -6,6 +6,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
@@ -14,13 +15,15 @@ import java.util.Map;
  * @param connection how the data source is opened, passwords included
  * @param memoryBytes what its engine may take
  * @param outputBytesMax what its frames may have together
+ * @param statementRetry how the child retries a failed read-only statement
  */
 public record ContainerOrder(
     Action.Sql sql,
     Map<String, String> params,
     Map<String, String> connection,
     long memoryBytes,
-    long outputBytesMax) {
+    long outputBytesMax,
+    RetryPolicy statementRetry) {
   /** The variable that names the file. */
   public static final String VARIABLE = "SIGNALBOX_SQL_ORDER";
 
@@ -34,6 +37,10 @@ public record ContainerOrder(
   public static final String RESUME_VALUE = "resume_at";
 
   private static final int VERSION = 1;
+
+  /** Used only with statement retries, so that older children can read all other orders. */
+  private static final int VERSION_WITH_RETRY = 2;
+
   private static final int BYTES_MAX = 64 * 1024 * 1024;
 
   public ContainerOrder {
@@ -43,10 +50,14 @@ public record ContainerOrder(
 
   /** Compressed, since a program may be longer than what Kubernetes stores in one object. */
   public byte[] toBytes() {
+    boolean retries = statementRetry.count() > 0;
     ByteWriter body = new ByteWriter(sql.text().length() + 256);
     body.string(sql.text()).string(sql.datasource()).string(sql.setup());
     body.map(params).map(connection).varint(memoryBytes).varint(outputBytesMax);
-    ByteWriter out = new ByteWriter(256).u8(VERSION);
+    if (retries) {
+      statementRetry.write(body);
+    }
+    ByteWriter out = new ByteWriter(256).u8(retries ? VERSION_WITH_RETRY : VERSION);
     Deflated.write(body, out);
     return out.toByteArray();
   }
@@ -58,12 +69,19 @@ public record ContainerOrder(
    */
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
-    if (packed.u8() != VERSION) {
+    int version = packed.u8();
+    if (version != VERSION && version != VERSION_WITH_RETRY) {
       throw new MalformedException("an order of another version: take the server's own image");
     }
     ByteReader in = Deflated.read(packed, BYTES_MAX);
     Action.Sql sql = new Action.Sql(in.string(), in.string(), in.string());
-    return new ContainerOrder(sql, in.map(), in.map(), in.varint(), in.varint());
+    return new ContainerOrder(
+        sql,
+        in.map(),
+        in.map(),
+        in.varint(),
+        in.varint(),
+        version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in));
   }
 
   /** Without the passwords. */

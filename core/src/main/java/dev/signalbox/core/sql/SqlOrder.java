@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
@@ -15,20 +16,32 @@ import java.util.Map;
  * @param params the run's parameters, which the program reads as variables
  * @param defaultDatabasePath where the file of the {@code default} data source lies
  * @param valuesFile for what the program hands on to later tasks
+ * @param statementRetry how the child retries a failed read-only statement
  */
 public record SqlOrder(
-    Action.Sql sql, Map<String, String> params, String defaultDatabasePath, String valuesFile) {
+    Action.Sql sql,
+    Map<String, String> params,
+    String defaultDatabasePath,
+    String valuesFile,
+    RetryPolicy statementRetry) {
   private static final int VERSION = 3;
+
+  /** Used only with statement retries, so that older children can read all other orders. */
+  private static final int VERSION_WITH_RETRY = 4;
 
   public SqlOrder {
     params = Bounds.copy(params);
   }
 
   public byte[] toBytes() {
+    boolean retries = statementRetry.count() > 0;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
-    out.u8(VERSION).string(sql.datasource()).string(sql.text());
+    out.u8(retries ? VERSION_WITH_RETRY : VERSION).string(sql.datasource()).string(sql.text());
     // A child that was started by the version before reads up to here, and leaves the rest.
     out.string(sql.setup()).map(params).string(defaultDatabasePath).string(valuesFile);
+    if (retries) {
+      statementRetry.write(out);
+    }
     return out.toByteArray();
   }
 
@@ -40,11 +53,16 @@ public record SqlOrder(
   public static SqlOrder fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();
-    if (version != VERSION) {
+    if (version != VERSION && version != VERSION_WITH_RETRY) {
       throw new MalformedException("a SQL order of version " + version);
     }
     String datasource = in.string();
     Action.Sql sql = new Action.Sql(in.string(), datasource, in.string());
-    return new SqlOrder(sql, in.map(), in.string(), in.string());
+    return new SqlOrder(
+        sql,
+        in.map(),
+        in.string(),
+        in.string(),
+        version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in));
   }
 }

@@ -3,8 +3,11 @@ package dev.signalbox.core.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.Deflated;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.RetryPolicy;
 import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +18,8 @@ class SqlOrderTest {
           new Action.Sql("select 'é';\n", "default", "use x"),
           Map.of("b", "2", "a", "'1'"),
           "/d/default.duckdb",
-          "/d/values/r1");
+          "/d/values/r1",
+          RetryPolicy.NONE);
 
   @Test
   void bytesGiveTheOrderBack() {
@@ -38,5 +42,24 @@ class SqlOrderTest {
     assertThatThrownBy(() -> SqlOrder.fromBytes(bytes))
         .isInstanceOf(MalformedException.class)
         .hasMessageContaining("version 2");
+  }
+
+  @Test
+  void onlyStatementRetriesChangeTheFormat() {
+    Action.Sql sql = new Action.Sql("q", "d", "s");
+    assertThat(new SqlOrder(sql, Map.of(), "p", "v", RetryPolicy.NONE).toBytes())
+        .containsExactly(3, 1, 'd', 1, 'q', 1, 's', 0, 1, 'p', 1, 'v');
+    ByteReader plain =
+        new ByteReader(
+            new ContainerOrder(sql, Map.of(), Map.of(), 5, 6, RetryPolicy.NONE).toBytes());
+    assertThat(plain.u8()).isEqualTo(1);
+    assertThat(Deflated.read(plain, 100).rest())
+        .containsExactly(1, 'q', 1, 'd', 1, 's', 0, 0, 5, 6);
+
+    RetryPolicy retry = new RetryPolicy(3, 100, 2, 500, 0.5);
+    SqlOrder order = new SqlOrder(sql, Map.of(), "p", "v", retry);
+    assertThat(SqlOrder.fromBytes(order.toBytes())).isEqualTo(order);
+    ContainerOrder container = new ContainerOrder(sql, Map.of(), Map.of(), 5, 6, retry);
+    assertThat(ContainerOrder.fromBytes(container.toBytes())).isEqualTo(container);
   }
 }

@@ -66,7 +66,9 @@ public final class SpecMessages {
               SqlProgram.newBuilder()
                   .setText(sql.text())
                   .setDatasource(DataSources.shown(sql.datasource()))
-                  .setSetup(sql.setup()));
+                  .setSetup(sql.setup())
+                  .setParallel(sql.parallel())
+                  .setRetryStatement(sql.retryStatement()));
       case Action.Fake fake -> task.setFake(Fake.newBuilder().setScript(fake.script()));
       case Action.SubJob job ->
           task.setJob(

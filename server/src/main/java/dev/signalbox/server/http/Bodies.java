@@ -10,7 +10,6 @@ import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.InboundBytes;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
-import dev.signalbox.server.service.RemovedFields;
 import io.helidon.common.buffers.DataReader;
 import io.helidon.http.DirectHandler;
 import io.helidon.http.HeaderNames;
@@ -183,8 +182,7 @@ final class Bodies {
           owner == null
               ? List.of()
               : owner.getFields().stream().map(FieldDescriptor::getJsonName).toList();
-      String instead = RemovedFields.instead(unknown.group(1));
-      hint = instead.isEmpty() ? "." + Nearest.hint(unknown.group(1), names) : ": " + instead;
+      hint = "." + Nearest.hint(unknown.group(1), names);
     }
     // The first line says what; the next ones would advertise the parser.
     String first = problem.lines().findFirst().orElse("").replaceAll("([a-z]+\\.)+\\w+: ", "");

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.Limits;
 import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
-import dev.signalbox.api.v1.SqlProgram;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
 import dev.signalbox.core.job.Action;
@@ -209,17 +208,6 @@ final class SpecConversion {
       problem(path + ".job.version", "leave it out: the job runs as it is kept");
     }
     datasource(path, task);
-    removed(path, task.getSql());
-  }
-
-  /** Their numbers are all that is left of them. */
-  private void removed(String path, SqlProgram sql) {
-    if (sql.getUnknownFields().hasField(4)) {
-      problem(path + ".sql.parallel", RemovedFields.PARALLEL);
-    }
-    if (sql.getUnknownFields().hasField(5)) {
-      problem(path + ".sql.retry_statement", RemovedFields.RETRY_STATEMENT);
-    }
   }
 
   private void datasource(String path, TaskSpec task) {
@@ -269,7 +257,9 @@ final class SpecConversion {
           new Action.Sql(
               task.getSql().getText(),
               rules.dataSources().kept(datasource(task)),
-              task.getSql().getSetup());
+              task.getSql().getSetup(),
+              task.getSql().getParallel(),
+              task.getSql().getRetryStatement());
       case FAKE -> new Action.Fake(task.getFake().getScript());
       case JOB -> new Action.SubJob(task.getJob().getName(), task.getJob().getParamsMap());
       case WAIT_FOR -> waitFor("tasks." + task.getName() + ".waitFor", task.getWaitFor());

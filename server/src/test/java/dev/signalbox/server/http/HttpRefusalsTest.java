@@ -99,8 +99,8 @@ final class HttpRefusalsTest {
             Map.entry("{\"spec\":\"j\"}", "\"spec\" takes an object, not text"),
             Map.entry("{\"spec\":{\"tasks\":{}}}", "\"tasks\" takes an array, not an object"),
             Map.entry(
-                "{\"spec\":{\"tasks\":[{\"sql\":{\"parallel\":true}}]}}",
-                "parallel in message signalbox.v1.SqlProgram: statements run in order; make two"));
+                "{\"spec\":{\"tasks\":[{\"sql\":{\"parallel\":1}}]}}",
+                "\"parallel\" takes true or false"));
     for (Map.Entry<String, String> each : said.entrySet()) {
       JsonNode error = http.post("/v1/runs", each.getKey()).json(400);
       assertThat(error.get("code").asText()).as(each.getKey()).isEqualTo("SB-REQUEST-400");

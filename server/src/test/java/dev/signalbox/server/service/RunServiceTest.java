@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Duration;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.Command;
 import dev.signalbox.api.v1.Fake;
@@ -104,19 +102,18 @@ final class RunServiceTest {
   }
 
   @Test
-  void fieldsThatAreNoMoreAreRefusedWithWhatToWriteInstead() {
-    Field set = Field.newBuilder().addVarint(1).build();
-    SqlProgram old =
-        SqlProgram.newBuilder()
-            .setText("select 1")
-            .setUnknownFields(
-                UnknownFieldSet.newBuilder().addField(4, set).addField(5, set).build())
-            .build();
-    RunRequest.Builder request = request();
-    request.getSpecBuilder().addTasks(TaskSpec.newBuilder().setName("s").setSql(old));
-    assertThat(refused(() -> service.run(CALLER, request.build())).text())
-        .contains("tasks[1].sql.parallel: statements run in order; make two tasks")
-        .contains("tasks[1].sql.retry_statement: the task's retry runs the whole program again");
+  void sqlOptionsOfSpecsAndJobFilesAreStored() throws Exception {
+    var sql = SqlProgram.newBuilder().setText("select 1").setDatasource("default");
+    sql.setParallel(true).setRetryStatement(true);
+    RunRequest.Builder spec = request();
+    spec.getSpecBuilder().getTasksBuilder(0).setSql(sql);
+    RunRequest.Builder file = RunRequest.newBuilder();
+    file.getDocumentBuilder().setText("{name: a, sql: select 1, parallel: true, retry: statement}");
+    for (RunRequest.Builder request : List.of(spec, file)) {
+      var run =
+          service.get(CALLER, GetRequest.newBuilder().setRun(submitted(request).getId()).build());
+      assertThat(run.getSpec().getTasks(0).getSql()).isEqualTo(sql.build());
+    }
   }
 
   @Test

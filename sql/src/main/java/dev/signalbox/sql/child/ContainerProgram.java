@@ -66,7 +66,12 @@ public final class ContainerProgram {
     }
     // There is no default database here; one in memory spills beside its place.
     SqlOrder wanted =
-        new SqlOrder(order.sql(), params, "/tmp/default.duckdb", variable("SIGNALBOX_VALUES"));
+        new SqlOrder(
+            order.sql(),
+            params,
+            "/tmp/default.duckdb",
+            variable("SIGNALBOX_VALUES"),
+            order.statementRetry());
     OrderRunner.Range range =
         new OrderRunner.Range(
             (int) number(ContainerOrder.FROM_VARIABLE, 1),

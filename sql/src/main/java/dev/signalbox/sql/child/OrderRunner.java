@@ -83,12 +83,13 @@ final class OrderRunner {
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);
+    StatementRetry retry = new StatementRetry(order, database, runner, terminal, cancellation);
     for (; done < Math.min(range.to(), statements.size()); done++) {
       Statement statement = statements.get(done);
       if (cancellation.cancelled()) {
         return false;
       }
-      StatementRunner.Ended end = runner.run(statement);
+      StatementRunner.Ended end = retry.run(statement, statements.subList(0, done));
       output.write(end.frame());
       Optional<Failure> failure = end.failure();
       if (failure.isPresent()) {

@@ -190,7 +190,10 @@ public final class SqlProgram {
     try (FrameOutput output =
         new FrameOutput(frames, Long.getLong("signalbox.sql.output", Long.MAX_VALUE))) {
       OrderRunner runner = new OrderRunner(order, range, output, terminal, cancellation);
-      boolean reads = source.url().equals(Datasource.DEFAULT) && runner.looksLikeQueries();
+      // Reopening the database for writing repeats the setup, which statement retries must not do.
+      boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
+      boolean reads =
+          mayReopen && source.url().equals(Datasource.DEFAULT) && runner.looksLikeQueries();
       try {
         return run(runner, source, reads, input);
       } catch (ReadOnlyException e) {

@@ -36,6 +36,7 @@ final class StatementRunner {
   private final StderrLog terminal;
   private final Cancellation cancellation;
   private final HandedOn handedOn;
+  private boolean hasOutput;
 
   StatementRunner(
       Database database,
@@ -65,6 +66,7 @@ final class StatementRunner {
    * @throws ReadOnlyException if it needs a database that can be written
    */
   Ended run(Statement statement) throws IOException, ReadOnlyException {
+    hasOutput = false;
     int number = statement.number();
     long start = System.nanoTime();
     try {
@@ -83,9 +85,17 @@ final class StatementRunner {
       }
       boolean cancelled = cancellation.cancelled();
       Failure failure = failure(e, statement);
-      return failed(
-          number, start, cancelled ? Failure.withoutPlace("cancelled", "57014") : failure);
+      return cancelled ? cancelled(number, start) : failed(number, start, failure);
     }
+  }
+
+  /** Whether the last statement wrote part of a result. */
+  boolean hasOutput() {
+    return hasOutput;
+  }
+
+  static Ended cancelled(int statement, long start) {
+    return failed(statement, start, Failure.withoutPlace("cancelled", "57014"));
   }
 
   private static Ended failed(int statement, long start, Failure failure) {
@@ -161,6 +171,7 @@ final class StatementRunner {
     }
     // A statement that fails before its first row has written nothing.
     boolean more = rows.next();
+    hasOutput = true;
     output.write(head);
     long count = 0;
     List<ColumnReader> readers = readers(meta);

@@ -43,6 +43,16 @@ public final class Cancellation {
     return ofStatement || ofProgram();
   }
 
+  /** Waits until the program is cancelled or the time has passed; returns true if cancelled. */
+  public boolean await(long timeoutMs) {
+    try {
+      return asked.await(timeoutMs, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      // Only a cancellation interrupts this thread.
+      return true;
+    }
+  }
+
   /** Ends the statement that runs or waits for its turn, and not the program. */
   public synchronized void cancelStatement() {
     ofStatement = true;

@@ -121,6 +121,16 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   default void resume(boolean reads, StderrLog terminal)
       throws RefusedException, InterruptedException {}
 
+  /** Whether it supports {@code START TRANSACTION READ ONLY}. */
+  default boolean hasReadOnlyTransactions() {
+    return false;
+  }
+
+  /** Whether a function in a retried query is unable to write to the database. */
+  default boolean confinesFunctions() throws SQLException {
+    return hasReadOnlyTransactions();
+  }
+
   /** Whether a transaction is open that the program has begun. */
   boolean inTransaction() throws SQLException;
 

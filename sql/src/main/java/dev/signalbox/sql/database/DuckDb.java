@@ -72,6 +72,11 @@ public final class DuckDb implements Database {
   }
 
   @Override
+  public boolean hasReadOnlyTransactions() {
+    return true;
+  }
+
+  @Override
   public Dialect dialect() {
     return Dialect.DUCKDB;
   }

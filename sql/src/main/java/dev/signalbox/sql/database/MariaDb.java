@@ -118,6 +118,11 @@ final class MariaDb extends JdbcDatabase {
   }
 
   @Override
+  public boolean hasReadOnlyTransactions() {
+    return true;
+  }
+
+  @Override
   public Dialect dialect() {
     return dialect;
   }

@@ -112,6 +112,11 @@ public final class Postgres extends JdbcDatabase {
   }
 
   @Override
+  public boolean hasReadOnlyTransactions() {
+    return true;
+  }
+
+  @Override
   public Dialect dialect() {
     return Dialect.POSTGRES;
   }
@@ -236,6 +241,18 @@ public final class Postgres extends JdbcDatabase {
     if (ownTransaction) {
       ownTransaction = false;
       connection().rollback();
+    }
+  }
+
+  /** With dblink, a function can commit on a second connection, which is not read-only. */
+  @Override
+  public boolean confinesFunctions() throws SQLException {
+    String query = "select 1 from pg_catalog.pg_extension where extname = 'dblink'";
+    try (Statement ask = statement(query);
+        ResultSet rows = ask.executeQuery(query)) {
+      boolean installed = rows.next();
+      succeeded();
+      return !installed;
     }
   }
 

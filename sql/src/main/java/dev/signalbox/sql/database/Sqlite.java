@@ -78,6 +78,12 @@ final class Sqlite extends JdbcDatabase {
     }
   }
 
+  /** SQLite has no stored functions. */
+  @Override
+  public boolean confinesFunctions() {
+    return true;
+  }
+
   @Override
   public boolean inTransaction() throws SQLException {
     return Database.refusesToBegin(connection());

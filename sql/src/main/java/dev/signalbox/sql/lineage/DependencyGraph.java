@@ -13,8 +13,12 @@ import java.util.Optional;
  * @param nodes one for each statement, in the program's order
  */
 public record DependencyGraph(List<Node> nodes) {
-  /** Every pair of them is looked at. */
-  public static final int STATEMENTS_MAX = 2_000;
+  /** The analysis is quadratic, so each statement of a longer program depends on the one before. */
+  private static final int STATEMENTS_MAX = 2_000;
+
+  private static final String TOO_LONG =
+      "the program has more than " + STATEMENTS_MAX + " statements";
+  private static final String NOT_UNDERSTOOD = "it is not understood, or not about tables";
 
   /**
    * A statement.
@@ -30,7 +34,7 @@ public record DependencyGraph(List<Node> nodes) {
 
     private Optional<String> dependsOn(Node earlier) {
       if (access.isEmpty()) {
-        return Optional.of("it is not understood, or not about tables");
+        return Optional.of(NOT_UNDERSTOOD);
       }
       if (earlier.access.isEmpty()) {
         return Optional.of("that one is not understood, or not about tables");
@@ -51,12 +55,11 @@ public record DependencyGraph(List<Node> nodes) {
     nodes = List.copyOf(nodes);
   }
 
-  /**
-   * The graph of a program.
-   *
-   * @param program of at most {@link #STATEMENTS_MAX} statements
-   */
+  /** The graph of a program. */
   public static DependencyGraph of(SplitProgram program, Dialect dialect) {
+    if (program.statements().size() > STATEMENTS_MAX) {
+      return chain(program.statements().size());
+    }
     try (BoundedParser parser = new BoundedParser()) {
       AccessReader reader = new AccessReader(dialect, parser);
       return of(program.statements().stream().map(reader::read).toList());
@@ -83,5 +86,19 @@ public record DependencyGraph(List<Node> nodes) {
       nodes.add(new Node(node.number(), access, edges));
     }
     return new DependencyGraph(nodes);
+  }
+
+  private static DependencyGraph chain(int length) {
+    List<Node> nodes = new ArrayList<>();
+    for (int i = 0; i < length; i++) {
+      nodes.add(
+          new Node(i + 1, Optional.empty(), i == 0 ? List.of() : List.of(new Edge(i, TOO_LONG))));
+    }
+    return new DependencyGraph(nodes);
+  }
+
+  /** Why nodes without an {@link Access} are ordered against all others. */
+  public String barrierReason() {
+    return nodes.size() > STATEMENTS_MAX ? TOO_LONG : NOT_UNDERSTOOD;
   }
 }

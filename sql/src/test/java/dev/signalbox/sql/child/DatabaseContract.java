@@ -217,4 +217,16 @@ abstract class DatabaseContract {
   long running() throws Exception {
     return 0;
   }
+
+  @Test
+  void statementRetriesRepeatOnlyTheFailedQuery() throws Exception {
+    String program = "create table paid (n int); insert into paid values (1); select n from absent";
+    Result result = setup().startRetrying(program, 2, 0).finish();
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.ends()).hasSize(3);
+    assertThat(result.stderr())
+        .contains("try 1 of 3", "try 2 of 3", "SB-SQL-422: statement 3")
+        .doesNotContain("try 3");
+    assertThat(rows("select n from paid")).hasSize(1);
+  }
 }

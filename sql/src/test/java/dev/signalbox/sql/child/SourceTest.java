@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.sql.SqlOrder;
 import dev.signalbox.sql.database.Secrets;
 import dev.signalbox.sql.database.Source;
@@ -18,7 +19,8 @@ class SourceTest {
 
   private static Source source(String name, Map<String, String> environment) {
     return Source.of(
-        new SqlOrder(new Action.Sql("", name), Map.of(), "/d/default.duckdb", ""), environment);
+        new SqlOrder(new Action.Sql("", name), Map.of(), "/d/default.duckdb", "", RetryPolicy.NONE),
+        environment);
   }
 
   private static SourceUrl parse(String url) throws Exception {

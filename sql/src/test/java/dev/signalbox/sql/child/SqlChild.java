@@ -2,6 +2,7 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.Value;
@@ -115,10 +116,14 @@ final class SqlChild {
     }
 
     SqlChild start(String text, String... jvmFlags) throws IOException {
-      return ofOrder(order(text), workdir, env, jvmFlags);
+      return ofOrder(order(text, RetryPolicy.NONE), workdir, env, jvmFlags);
     }
 
-    private Path order(String text) throws IOException {
+    SqlChild startRetrying(String text, int retries, long delayMs) throws IOException {
+      return ofOrder(order(text, new RetryPolicy(retries, delayMs, 1, 0, 0)), workdir, env);
+    }
+
+    private Path order(String text, RetryPolicy retry) throws IOException {
       Path order = Files.createTempFile(dir, "order", ".bin");
       Files.write(
           order,
@@ -126,14 +131,15 @@ final class SqlChild {
                   new Action.Sql(text, program.datasource(), program.setup()),
                   params,
                   dir.resolve("d/default.duckdb").toString(),
-                  dir.resolve("values").toString())
+                  dir.resolve("values").toString(),
+                  retry)
               .toBytes());
       return order;
     }
 
     /** Begins a session: its statements are sent to its process. */
     SqlChild session() throws IOException {
-      return begin(order("-- typed"), workdir, env, true);
+      return begin(order("-- typed", RetryPolicy.NONE), workdir, env, true);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.container;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -44,8 +45,9 @@ public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long
     long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);
     try {
       Map<String, String> connection = sources.connection(sql.datasource());
+      RetryPolicy retry = sql.retryStatement() ? task.retry() : RetryPolicy.NONE;
       byte[] file =
-          new ContainerOrder(sql, order.params(), connection, memoryBytes, outputBytesMax)
+          new ContainerOrder(sql, order.params(), connection, memoryBytes, outputBytesMax, retry)
               .toBytes();
       return order
           .withTask(task.withAction(PROGRAM).withLimits(task.limits().withoutMemory()))

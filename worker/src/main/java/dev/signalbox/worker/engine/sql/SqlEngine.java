@@ -3,6 +3,7 @@ package dev.signalbox.worker.engine.sql;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
 import dev.signalbox.worker.engine.AttemptListener;
@@ -91,16 +92,20 @@ public final class SqlEngine extends KeeperEngine {
     Action.Sql sql = program(order);
     Map<String, String> connection = child.sources().connection(sql.datasource());
     ResourceLimits limits = order.task().limits();
+    RetryPolicy retry = sql.retryStatement() ? order.task().retry() : RetryPolicy.NONE;
     boolean serial =
         limits.equals(ResourceLimits.NONE)
             && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
+            // After an upgrade, an idle child may be too old to retry statements.
+            && !sql.retryStatement()
             && !order.task().input();
     SqlOrder wanted =
         new SqlOrder(
             sql,
             order.params(),
             child.defaultDatabase().toString(),
-            valuesFile(order.key()).toString());
+            valuesFile(order.key()).toString(),
+            retry);
     String file = made.write(order.key(), wanted.toBytes()).toString();
     byte[] handover =
         new SqlHandover(file, workdir, connection, !serial, order.task().input()).toBytes();

@@ -43,6 +43,12 @@ final class SerialChild {
   private static int act(String word, SqlHandover handover) throws IOException {
     switch (word) {
       case "pid" -> say(ProcessHandle.current().pid() + "\n");
+      case "retries" ->
+          say(
+              "retries="
+                  + SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())))
+                      .statementRetry()
+                      .count());
       case "secret" -> say(handover.connection().getOrDefault("PASSWORD", "none"));
       case "workdir" -> say(handover.workdir());
       case "environment" -> say(String.join(" ", System.getenv().keySet()));

@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine.StopReason;
+import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.process.KeeperEngine;
 import dev.signalbox.worker.engine.process.KeeperFixture;
 import dev.signalbox.worker.engine.process.Keepers;
@@ -232,6 +235,22 @@ final class SqlEngineTest {
     assertThat(text(flood).length()).isBetween(900_000, (int) OUTPUT_BYTES_MAX);
 
     assertThat(run("pid")).isEqualTo(pid);
+  }
+
+  @Test
+  void onlyStatementRetriesReachTheChild() throws Exception {
+    for (boolean statement : List.of(false, true)) {
+      Action sql = new Action.Sql("retries", "shop", "", false, statement);
+      TaskSpec task = TaskSpec.of("load", sql).withRetry(new RetryPolicy(3, 0, 1, 0, 0));
+      AttemptKey key = start(task);
+      assertThat(end(key).state()).isEqualTo(AttemptState.SUCCEEDED);
+      assertThat(text(key)).isEqualTo(statement ? "retries=3" : "retries=0");
+
+      AttemptOrder order = new AttemptOrder(key, "job", task, Map.of(), Path.of("unused"));
+      assertThat(SqlContainers.NONE.asCommand(order).files().values())
+          .extracting(file -> ContainerOrder.fromBytes(file).statementRetry().count())
+          .containsExactly(statement ? 3 : 0);
+    }
   }
 
   @Test

@@ -1,0 +1,28 @@
+package dev.signalbox.cli.command;
+
+import dev.signalbox.cli.text.Cells;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import java.util.function.Consumer;
+
+/** Notices for options that are accepted but have no effect of their own. */
+final class Deprecations {
+  private Deprecations() {}
+
+  static void check(Consumer<String> notices, String file, JobSpec job) {
+    if (job.tasks().stream()
+        .anyMatch(task -> task.action() instanceof Action.Sql sql && sql.parallel())) {
+      parallel(notices, "\"parallel\" in " + Cells.printable(file));
+    }
+  }
+
+  static void parallel(Consumer<String> notices, String option) {
+    notices.accept(
+        option
+            + " has no effect: statements run in order. Use separate tasks to run them concurrently.");
+  }
+
+  static void assumeTables(Consumer<String> notices) {
+    notices.accept("--assume-tables is the same as --graph, which treats every name as a table.");
+  }
+}

@@ -1,0 +1,109 @@
+package dev.signalbox.cli.connect;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.api.v1.TaskSpec;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects requests that the server is too old for. Protobuf ignores unknown fields, so an old
+ * server would accept some of them and, for example, run a job without its timeout.
+ */
+public final class OldServer implements ClientInterceptor {
+  private static final int PROBE_SECONDS = 10;
+
+  @Override
+  public <Q, A> ClientCall<Q, A> interceptCall(
+      MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      @Override
+      public void sendMessage(Q request) {
+        List<String> features = ignoredByFirstRelease(request);
+        if (!features.isEmpty() && isFirstRelease(next)) {
+          throw Status.UNIMPLEMENTED
+              .withDescription("it does not support " + String.join(", ", features))
+              .asRuntimeException();
+        }
+        super.sendMessage(request);
+      }
+    };
+  }
+
+  private static List<String> ignoredByFirstRelease(Object request) {
+    Map<String, Boolean> used = new TreeMap<>();
+    if (request instanceof RunRequest run && run.hasSpec()) {
+      used.put("--name", !run.getName().isEmpty());
+      used.put("--queue", !run.getQueue().isEmpty());
+      used.put("--timeout", run.hasTimeout());
+      for (TaskSpec task : run.getSpec().getTasksList()) {
+        used.merge("--runs-on", task.getRunsOnCount() > 0, Boolean::logicalOr);
+        used.merge("task input", task.getInput(), Boolean::logicalOr);
+      }
+    } else if (request instanceof ListRequest list) {
+      used.put("namespaces", !list.getNamespace().isEmpty());
+    }
+    used.values().removeAll(List.of(false));
+    return List.copyOf(used.keySet());
+  }
+
+  /** The first two releases report the same version, but only the first lacks the Why call. */
+  private static boolean isFirstRelease(Channel channel) {
+    try {
+      var _ =
+          SignalboxGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+              .why(GetRequest.getDefaultInstance());
+      return false;
+    } catch (StatusRuntimeException e) {
+      if (Failures.isConnection(e)) {
+        throw e;
+      }
+      return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+    }
+  }
+
+  /** The first release reports job files, job names and namespaces as invalid arguments. */
+  static boolean refusedAsInvalid(StatusRuntimeException failure, Channel channel) {
+    try {
+      return failure.getStatus().getCode() == Status.Code.INVALID_ARGUMENT
+          && isFirstRelease(channel);
+    } catch (StatusRuntimeException e) {
+      // The server is unreachable now; its refusal is still the best explanation.
+      return false;
+    }
+  }
+
+  /** Explains the refusal of a job that this client has validated. */
+  public static CliException explainValidJob(CliException refusal, String server) {
+    String line = refusal.line();
+    boolean unknownKey =
+        line.startsWith("SB-JOB-401") || line.contains(".sql.parallel: statements run in order");
+    return unknownKey ? tooOld(server, line, refusal) : refusal;
+  }
+
+  static CliException tooOld(String server, String detail, Exception cause) {
+    return new CliException(
+        ExitCode.USAGE,
+        "SB-CLI-426: the server at "
+            + server
+            + " is too old for this client and refused the request ("
+            + detail
+            + "). Upgrade and restart the server, or use the client of its version",
+        cause);
+  }
+}
