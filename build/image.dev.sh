@@ -1,20 +1,22 @@
 # image: sourced by dev. The image for SQL in containers, made of what this machine has: no daemon, and no registry.
 
-image_name=signalbox-sql:0.1.0
+# Existing job files and settings use this tag, so every build has it in addition to its own version.
+image_alias=signalbox-sql:0.1.0
 
 do_image() {
   find_jdk || exit 2
   command -v busybox >/dev/null || { say "image: it needs busybox, for a shell: apt-get install busybox-static" && return 2; }
   [[ -f $dist/stamp ]] || (do_build)
-  local file=$root/target/signalbox-sql.tar work
+  local file=$root/target/signalbox-sql.tar work name
+  name=signalbox-sql:$(sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml)
   if [[ ! $file -nt $dist/stamp || ! $file -nt build/image.dev.sh ]]; then
     work=$(mktemp -d "$root/target/image.XXXXXX")
     image_files "$work/root"
-    image_archive "$work"
+    image_archive "$work" "$name"
     mv "$work/image.tar" "$file"
     rm -rf "$work"
   fi
-  say "$image_name is in target/signalbox-sql.tar: docker load -i target/signalbox-sql.tar"
+  say "$name (also tagged $image_alias) is in target/signalbox-sql.tar: docker load -i target/signalbox-sql.tar"
 }
 
 image_files() { # ROOT
@@ -49,13 +51,13 @@ END
 }
 
 # As `docker save` writes it, which containerd, Podman, kind and skopeo read, too.
-image_archive() { # WORK
+image_archive() { # WORK NAME
   tar -C "$1/root" --owner=0 --group=0 -cf "$1/layer.tar" .
   cat >"$1/config.json" <<END
 {"os": "linux", "architecture": "$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')",
  "config": {"WorkingDir": "/tmp", "Env": ["PATH=/bin", "HOME=/tmp", "LC_ALL=C.UTF-8", "SIGNALBOX_SQL_DRIVERS=/opt/signalbox/drivers"]},
  "rootfs": {"type": "layers", "diff_ids": ["sha256:$(sha256sum <"$1/layer.tar" | cut -c 1-64)"]}}
 END
-  printf '[{"Config": "config.json", "RepoTags": ["%s"], "Layers": ["layer.tar"]}]\n' "$image_name" >"$1/manifest.json"
+  printf '[{"Config": "config.json", "RepoTags": ["%s", "%s"], "Layers": ["layer.tar"]}]\n' "$2" "$image_alias" >"$1/manifest.json"
   tar -C "$1" -cf "$1/image.tar" manifest.json config.json layer.tar
 }
