@@ -10,29 +10,28 @@ import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tasks in containers of a real Docker daemon. */
 @Tag("slow")
 @Tag("docker")
+@Execution(ExecutionMode.CONCURRENT)
+@Timeout(300)
 class ContainerTest {
   private static final int LINES = 60;
-  private static final DockerDaemon DAEMON = new DockerDaemon();
+
+  private final DockerDaemon daemon = DockerDaemon.shared();
 
   @TempDir Path temp;
 
-  @BeforeAll
-  static void startDaemon() {
-    DAEMON.begin();
-  }
-
-  @AfterAll
-  static void endDaemon() {
-    DAEMON.close();
+  /** Other tests have containers on the same daemon. */
+  private String containersOf(String job) {
+    return daemon.docker("ps", "-aq", "--filter=label=dev.signalbox.job=" + job);
   }
 
   @Test
@@ -40,6 +39,7 @@ class ContainerTest {
     Path seen = Files.createDirectory(temp.resolve("seen"));
     String job =
         """
+        name: survivor
         container: {image: "%s", mounts: ["%s:/seen"], network: none}
         script: |
           echo started >> /seen/witness
@@ -47,11 +47,12 @@ class ContainerTest {
         """
             .formatted(DockerDaemon.IMAGE, seen, LINES);
     try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--docker.host", DAEMON.host())) {
+        ServerProcess.start(temp.resolve("data"), "--docker.host", daemon.host())) {
       Job run = server.api().run(Client.document(job));
       Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
       server.killKeeper();
+      assertThat(containersOf("survivor")).isNotEmpty();
       Thread.sleep(1_000);
       server.restart();
 
@@ -60,7 +61,7 @@ class ContainerTest {
       assertThat(seen.resolve("witness")).hasContent("started");
       assertThat(fetched.lines())
           .isEqualTo(IntStream.rangeClosed(1, LINES).mapToObj(i -> "line " + i).toList());
-      Await.until("nothing is left", () -> DAEMON.docker("ps", "-aq").isEmpty());
+      Await.until("nothing is left", () -> containersOf("survivor").isEmpty());
     }
   }
 
@@ -68,6 +69,7 @@ class ContainerTest {
   void aSecretIsAFileInTheContainerApartFromItsAssetsAndHiddenInItsLog() throws Exception {
     String job =
         """
+        name: secretive
         container: {image: "%s", user: "1000"}
         assets: {a.txt: text}
         secret-files: [key]
@@ -75,13 +77,13 @@ class ContainerTest {
         """
             .formatted(DockerDaemon.IMAGE);
     try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--docker.host", DAEMON.host())) {
+        ServerProcess.start(temp.resolve("data"), "--docker.host", daemon.host())) {
       SecretServiceGrpc.newBlockingStub(server.api().getChannel())
           .set(SetValueRequest.newBuilder().setName("key").setValue("0123456789").build());
       Job run = server.api().run(Client.document(job));
       assertThat(Client.fetchAll(server, run.getToken()).lines())
           .containsExactly("a.txt", "*** has 10");
-      Await.until("nothing is left", () -> DAEMON.docker("ps", "-aq").isEmpty());
+      Await.until("nothing is left", () -> containersOf("secretive").isEmpty());
     }
   }
 }

@@ -8,6 +8,8 @@ import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.kubernetes.KubernetesNamespace;
+import dev.signalbox.worker.engine.kubernetes.SharesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,20 +17,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks in pods of a real Kubernetes. */
 @Tag("slow")
 @Tag("kubernetes")
 @Tag("docker")
+@SharesCluster
 class KubernetesTest {
   private static final int LINES = 60;
-  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
 
   /** Jobs, and what they come to wherever they run. */
   private static final Map<String, String> EXAMPLES =
@@ -65,27 +65,19 @@ class KubernetesTest {
 
   @TempDir Path temp;
 
-  @BeforeAll
-  static void startCluster() {
-    CLUSTER.begin();
-  }
-
-  @AfterAll
-  static void endCluster() {
-    CLUSTER.close();
-  }
+  @RegisterExtension final KubernetesNamespace namespace = new KubernetesNamespace();
 
   private ServerProcess server(String... more) throws Exception {
     return ServerProcess.start(temp.resolve("data"), withKubernetes(more));
   }
 
-  private static String[] withKubernetes(String... more) {
+  private String[] withKubernetes(String... more) {
     return Stream.concat(
             Stream.of(
                 "--kubernetes.namespace",
-                "default",
+                namespace.name(),
                 "--kubernetes.config",
-                CLUSTER.serversKubeconfig().toString()),
+                namespace.cluster().serversKubeconfig().toString()),
             Stream.of(more))
         .toArray(String[]::new);
   }
@@ -104,7 +96,7 @@ class KubernetesTest {
             .formatted(KubernetesCluster.IMAGE, seen, LINES);
     try (ServerProcess server = server()) {
       Job run = server.api().run(Client.document(job));
-      Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
+      namespace.await("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
       server.restart();
 
@@ -113,7 +105,7 @@ class KubernetesTest {
       assertThat(seen.resolve("witness")).hasContent("started");
       assertThat(fetched.lines())
           .isEqualTo(IntStream.rangeClosed(1, LINES).mapToObj(i -> "line " + i).toList());
-      Await.until("nothing is left", () -> pods().isEmpty());
+      namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
     }
   }
 
@@ -134,22 +126,21 @@ class KubernetesTest {
       String[] arguments = withKubernetes("--join", server.address());
       Job run = server.api().run(Client.document(job));
       try (var _ = WorkerProcess.start(temp.resolve("first"), arguments)) {
-        Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
+        namespace.await("the script has begun", () -> Files.exists(seen.resolve("witness")));
       }
       try (WorkerProcess second = WorkerProcess.start(temp.resolve("second"), arguments)) {
-        Await.until("it has a name", () -> Files.exists(temp.resolve("second/member")));
-        CLUSTER.kubectl(
-            "wait",
-            "--for=jsonpath={.metadata.labels.dev\\.signalbox/worker}=" + second.id(),
-            "--timeout=90s",
-            pods().strip());
+        namespace.await("it has a name", () -> Files.exists(temp.resolve("second/member")));
+        namespace.await(
+            namespace.kubectl("get", "pods", "-oname").strip(),
+            ".metadata.labels.dev\\.signalbox/worker",
+            second.id());
         Files.createFile(seen.resolve("go"));
         Client.Fetched all = Client.fetchAll(server, run.getToken());
         assertThat(all.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.SUCCEEDED);
         assertThat(seen.resolve("witness")).hasContent("started");
         assertThat(all.lines()).endsWith("before", "after");
         assertThat(all.lines().get(all.lines().size() - 3)).contains("the pod is adopted");
-        Await.until("nothing is left", () -> pods().isEmpty());
+        namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
       }
     }
   }
@@ -162,29 +153,22 @@ class KubernetesTest {
             "defaults: {container: '%s'}\n".formatted(DockerDaemon.IMAGE),
             "defaults: {container: '%s', runs-on: kubernetes}\n"
                 .formatted(KubernetesCluster.IMAGE));
-    try (DockerDaemon daemon = new DockerDaemon()) {
-      daemon.begin();
-      try (ServerProcess server = server("--docker.host", daemon.host())) {
-        Map<String, Job> runs = new TreeMap<>();
-        for (String place : places) {
-          EXAMPLES
-              .keySet()
-              .forEach(
-                  job -> runs.put(place + job, server.api().run(Client.document(place + job))));
-        }
-        for (var run : runs.entrySet()) {
-          Client.Fetched all = Client.fetchAll(server, run.getValue().getToken());
-          assertThat(all.last().getJobStatus().getCode() + " " + all.lines())
-              .as(run.getKey())
-              .isEqualTo(EXAMPLES.get(run.getKey().replaceFirst("^defaults.*\n", "")));
-        }
-        Await.until("nothing is left", () -> pods().isEmpty());
+    DockerDaemon daemon = DockerDaemon.shared();
+    try (ServerProcess server = server("--docker.host", daemon.host())) {
+      Map<String, Job> runs = new TreeMap<>();
+      for (String place : places) {
+        EXAMPLES
+            .keySet()
+            .forEach(job -> runs.put(place + job, server.api().run(Client.document(place + job))));
       }
+      for (var run : runs.entrySet()) {
+        Client.Fetched all = Client.fetchAll(server, run.getValue().getToken());
+        assertThat(all.last().getJobStatus().getCode() + " " + all.lines())
+            .as(run.getKey())
+            .isEqualTo(EXAMPLES.get(run.getKey().replaceFirst("^defaults.*\n", "")));
+      }
+      namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
     }
-  }
-
-  private static String pods() {
-    return CLUSTER.kubectl("get", "pods", "-o", "name");
   }
 
   /** One task is a process, one a pod; both are of one run. */
@@ -203,14 +187,14 @@ class KubernetesTest {
             .formatted(KubernetesCluster.IMAGE);
     try (ServerProcess server = server()) {
       Job run = server.api().run(Client.document(job));
-      Await.until(
+      namespace.await(
           "it says why",
           () ->
               Launcher.run("logs", "--server", server.address(), "r1")
                   .err()
                   .contains("Insufficient memory"));
       for (String command : List.of("why", "status")) {
-        Await.until(
+        namespace.await(
             command + " says it",
             () ->
                 Launcher.run(command, "--server", server.address(), "r1")
@@ -220,13 +204,12 @@ class KubernetesTest {
       Launcher.run("cancel", "--server", server.address(), "r1");
       Client.Fetched fetched = Client.fetchAll(server, run.getToken());
       assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.CANCELLED);
-      Await.until("nothing is left", () -> pods().isEmpty());
+      namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
     }
   }
 
   /** More rows than a pod's log takes, a parameter, an asset, a value, and a failure. */
   @Test
-  @Timeout(300)
   void sqlComesToTheSameAsAProcessOnDockerAndOnTheDefaultEngineOfAQueue() throws Exception {
     String job =
         """
@@ -246,61 +229,58 @@ class KubernetesTest {
         sql: select getvariable('tasks.rows.v')::int + 1; select nope
     """;
     String container = "container: {image: '%s', user: '1000'}".formatted(SqlImage.NAME);
-    CLUSTER.load(SqlImage.file());
-    try (DockerDaemon daemon = new DockerDaemon()) {
-      daemon.begin();
-      daemon.docker("load", "-i", SqlImage.file().toString());
-      try (ServerProcess server =
-          server(
-              "--docker.host",
-              daemon.host(),
-              "--queues.pods.concurrency",
-              "9",
-              "--queues.pods.runs-on",
-              "kubernetes")) {
-        Client.Fetched process = run(server, job.formatted("default", ""));
-        assertThat(process.numbers()).hasSize(200_002).endsWith(199_999L, 7L, 8L);
-        for (String queue : List.of("default", "pods")) {
-          Client.Fetched other = run(server, job.formatted(queue, container));
-          assertThat(other.end()).contains("SB-SQL-422: statement 2").isEqualTo(process.end());
-          assertThat(other.numbers()).isEqualTo(process.numbers());
-          assertThat(other.lines()).isEqualTo(process.lines());
-        }
-        assertThat(CLUSTER.kubectl("get", "events"))
-            .contains("-r3-rows-1")
-            .doesNotContain("-r2-rows-1");
-        Await.until("nothing is left", () -> pods().isEmpty());
+    namespace.cluster().load(SqlImage.file());
+    DockerDaemon daemon = DockerDaemon.shared();
+    daemon.docker("load", "-i", SqlImage.file().toString());
+    try (ServerProcess server =
+        server(
+            "--docker.host",
+            daemon.host(),
+            "--queues.pods.concurrency",
+            "9",
+            "--queues.pods.runs-on",
+            "kubernetes")) {
+      assertThat(daemon.docker("images", "signalbox-sql", "--format={{.Tag}}").lines()).hasSize(2);
+      Client.Fetched process = run(server, job.formatted("default", ""));
+      assertThat(process.numbers()).hasSize(200_002).endsWith(199_999L, 7L, 8L);
+      for (String queue : List.of("default", "pods")) {
+        Client.Fetched other = run(server, job.formatted(queue, container));
+        assertThat(other.end()).contains("SB-SQL-422: statement 2").isEqualTo(process.end());
+        assertThat(other.numbers()).isEqualTo(process.numbers());
+        assertThat(other.lines()).isEqualTo(process.lines());
       }
+      assertThat(namespace.kubectl("get", "events"))
+          .contains("-r3-rows-1")
+          .doesNotContain("-r2-rows-1");
+      namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
     }
   }
 
   @Test
   void aPrivateImageIsPulledWithTheCredentialsOfASecret() throws Exception {
-    try (DockerDaemon daemon = new DockerDaemon()) {
-      daemon.begin();
-      try (var _ = new PrivateRegistry(temp, daemon);
-          ServerProcess server = server("--docker.host", daemon.host())) {
-        SecretServiceGrpc.newBlockingStub(server.api().getChannel())
-            .set(
-                SetValueRequest.newBuilder()
-                    .setName("login")
-                    .setValue(PrivateRegistry.LOGIN)
-                    .build());
-        String job =
-            """
+    DockerDaemon daemon = DockerDaemon.shared();
+    try (var _ = new PrivateRegistry(temp, daemon);
+        ServerProcess server = server("--docker.host", daemon.host())) {
+      SecretServiceGrpc.newBlockingStub(server.api().getChannel())
+          .set(
+              SetValueRequest.newBuilder()
+                  .setName("login")
+                  .setValue(PrivateRegistry.LOGIN)
+                  .build());
+      String job =
+          """
     container: {image: "%s", pull: always %s}
     runs-on: %s
     script: echo "in $SIGNALBOX_REGISTRY_LOGIN"
     """;
-        assertThat(run(server, job.formatted(PrivateRegistry.IMAGE, "", "docker")).end())
-            .contains("SB-CONTAINER-404", "auth");
-        for (String engine : List.of("docker", "kubernetes")) {
-          Client.Fetched all =
-              run(server, job.formatted(PrivateRegistry.IMAGE, ", credentials: login", engine));
-          assertThat(all.lines()).as(all.end()).endsWith("in ");
-        }
-        Await.until("nothing is left", () -> pods().isEmpty());
+      assertThat(run(server, job.formatted(PrivateRegistry.IMAGE, "", "docker")).end())
+          .contains("SB-CONTAINER-404", "auth");
+      for (String engine : List.of("docker", "kubernetes")) {
+        Client.Fetched all =
+            run(server, job.formatted(PrivateRegistry.IMAGE, ", credentials: login", engine));
+        assertThat(all.lines()).as(all.end()).endsWith("in ");
       }
+      namespace.await("nothing is left", () -> namespace.pollPods(List::isEmpty));
     }
   }
 

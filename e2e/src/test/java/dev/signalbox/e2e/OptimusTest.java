@@ -11,11 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A project of Optimus is imported, planned, applied and run on a real Docker. */
 @Tag("slow")
 @Tag("docker")
-@Timeout(300)
+@Execution(ExecutionMode.CONCURRENT)
+@Timeout(600)
 class OptimusTest {
   /** One image for all plugins, whose programs print what Optimus would have given them. */
   private static final String PLUGINS =
@@ -64,33 +67,30 @@ class OptimusTest {
 
   @Test
   void importedJobsRunWithTheirHooksInOrder() throws Exception {
-    try (DockerDaemon docker = new DockerDaemon()) {
-      docker.begin();
-      List<String> told =
-          shell("signalbox import optimus \"$project\" --into jobs --start 2099-01-01")
-              .lines()
-              .map(String::strip)
-              .toList();
-      List<String> options = new ArrayList<>(List.of("--docker.host", docker.host()));
-      told.stream()
-          .filter(line -> line.startsWith("alerts."))
-          .forEach(line -> options.add("--" + line.split(" ", 2)[0] + "=http://127.0.0.1:1"));
-      try (ServerProcess server =
-          ServerProcess.start(temp.resolve("data"), options.toArray(String[]::new))) {
-        environment =
-            "export DOCKER_HOST=%s SIGNALBOX_SERVER=%s\n"
-                .formatted(docker.host(), server.address());
-        shell(PLUGINS);
-        for (String line : told) {
-          if (line.startsWith("signalbox ")) {
-            shell("echo a-password | " + line);
-          }
+    DockerDaemon docker = DockerDaemon.shared();
+    List<String> told =
+        shell("signalbox import optimus \"$project\" --into jobs --start 2099-01-01")
+            .lines()
+            .map(String::strip)
+            .toList();
+    List<String> options = new ArrayList<>(List.of("--docker.host", docker.host()));
+    told.stream()
+        .filter(line -> line.startsWith("alerts."))
+        .forEach(line -> options.add("--" + line.split(" ", 2)[0] + "=http://127.0.0.1:1"));
+    try (ServerProcess server =
+        ServerProcess.start(temp.resolve("data"), options.toArray(String[]::new))) {
+      environment =
+          "export DOCKER_HOST=%s SIGNALBOX_SERVER=%s\n".formatted(docker.host(), server.address());
+      shell(PLUGINS);
+      for (String line : told) {
+        if (line.startsWith("signalbox ")) {
+          shell("echo a-password | " + line);
         }
-        openGate(server);
-        assertThat(shell("signalbox job plan jobs")).contains("+ sales/daily_orders");
-        shell("signalbox job apply jobs");
-        runAll();
       }
+      openGate(server);
+      assertThat(shell("signalbox job plan jobs")).contains("+ sales/daily_orders");
+      shell("signalbox job apply jobs");
+      runAll();
     }
   }
 

@@ -2,7 +2,7 @@ package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.argo.RealArgo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -35,41 +36,39 @@ class PodsBench {
         - {name: two, dag: {tasks: [{name: a, template: echo}, {name: b, template: echo, depends: a}]}}
     """;
 
+  @RegisterExtension final RealArgo argo = new RealArgo();
+
   private final Map<String, List<Long>> times = new LinkedHashMap<>();
 
   @Test
   @Timeout(900)
   void measure(@TempDir Path temp) throws Exception {
     String workflow = Files.writeString(temp.resolve("workflow.yaml"), WORKFLOW).toString();
-    try (KubernetesCluster cluster = new KubernetesCluster()) {
-      cluster.beginWithArgo();
-      try (ServerProcess server =
-          ServerProcess.start(temp.resolve("data"), ArgoTest.settings(cluster))) {
-        for (int i = 0; i < ROUNDS; i++) {
-          String pod = "plain-" + i;
+    try (ServerProcess server =
+        ServerProcess.start(temp.resolve("data"), ArgoContract.settings(argo))) {
+      for (int i = 0; i < ROUNDS; i++) {
+        String pod = "plain-" + i;
+        time(
+            "kubectl run, until the container has ended",
+            () ->
+                argo.kubectl("run", pod, "--image=busybox:test", "--restart=Never", "--", "echo")
+                    + argo.kubectl(
+                        "wait",
+                        "pod/" + pod,
+                        "--for=jsonpath={.status.containerStatuses[0].state.terminated.exitCode}=0"));
+        time("a run in a pod", () -> run(server, JOB.formatted("kubernetes", ONE)));
+        for (String dag : List.of("one", "two")) {
           time(
-              "kubectl run, until the container has ended",
-              () ->
-                  cluster.kubectl(
-                          "run", pod, "--image=busybox:test", "--restart=Never", "--", "echo")
-                      + cluster.kubectl(
-                          "wait",
-                          "pod/" + pod,
-                          "--for=jsonpath={.status.containerStatuses[0].state.terminated.exitCode}=0"));
-          time("a run in a pod", () -> run(server, JOB.formatted("kubernetes", ONE)));
-          for (String dag : List.of("one", "two")) {
-            time(
-                "argo submit --wait, " + dag,
-                () -> cluster.argo("submit", "--wait", "--entrypoint=" + dag, workflow));
-            time(
-                "until its workflow has ended, " + dag,
-                () -> {
-                  time(
-                      "a run on Argo, " + dag,
-                      () -> run(server, JOB.formatted("argo", dag.equals("one") ? ONE : TWO)));
-                  return cluster.argo("wait", "@latest");
-                });
-          }
+              "argo submit --wait, " + dag,
+              () -> argo.cli("submit", "--wait", "--entrypoint=" + dag, workflow));
+          time(
+              "until its workflow has ended, " + dag,
+              () -> {
+                time(
+                    "a run on Argo, " + dag,
+                    () -> run(server, JOB.formatted("argo", dag.equals("one") ? ONE : TWO)));
+                return argo.cli("wait", "@latest");
+              });
         }
       }
     }

@@ -1,11 +1,11 @@
 package dev.signalbox.e2e;
 
+import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
 
 /** A real registry with one image, which asks for a password. */
 final class PrivateRegistry implements AutoCloseable {
@@ -16,9 +16,7 @@ final class PrivateRegistry implements AutoCloseable {
   private final List<Process> processes = new ArrayList<>();
 
   PrivateRegistry(Path directory, DockerDaemon daemon) throws Exception {
-    Assumptions.assumeTrue(
-        Shell.run("command -v docker-registry").exitCode() == 0,
-        "skipped: apt-get install docker-registry");
+    HostPrograms.requireAsRoot("docker-registry", "nsenter");
     Files.writeString(
         directory.resolve("users"),
         "ann:$2b$04$fRAmENc6Ub2WMB19oTUbp.x8nrE6tG2QLF5fjfKPOS57uXtgnKZUy");
@@ -32,6 +30,16 @@ final class PrivateRegistry implements AutoCloseable {
     http: {addr: "%2$s"}
     """
                 .formatted(directory, ADDRESS));
+    try {
+      serve(config, daemon);
+      push(directory, daemon);
+    } catch (Exception | AssertionError e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void serve(Path config, DockerDaemon daemon) throws Exception {
     // The daemon has a network of its own: the same files are served there, and here for pods.
     String inside = "nsenter -n -t " + Files.readString(daemon.root().resolve("pid")).strip();
     Shell.run(inside + " ip link set lo up");
@@ -45,6 +53,9 @@ final class PrivateRegistry implements AutoCloseable {
               .start());
       Await.until("it answers", () -> Shell.run(where + " curl -s " + ADDRESS).exitCode() == 0);
     }
+  }
+
+  private static void push(Path directory, DockerDaemon daemon) {
     String own = "--config=" + directory;
     String[] login = LOGIN.split(":", 2);
     daemon.docker(own, "login", "-u", login[0], "-p", login[1], ADDRESS);

@@ -1,12 +1,12 @@
 package dev.signalbox.e2e;
 
+import dev.signalbox.worker.engine.argo.RealArgo;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.tck.Recorder;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All that SQLFlow's clients are tested with, on a server that runs their programs on Argo. */
 @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
@@ -14,18 +14,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @Tag("argo")
 @Timeout(400)
 class SqlFlowOnArgoTest extends SqlFlowTest {
-  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
-
-  @BeforeAll
-  static void startCluster() throws Exception {
-    CLUSTER.beginWithArgo();
-    CLUSTER.load(SqlImage.file());
-  }
-
-  @AfterAll
-  static void endCluster() {
-    CLUSTER.close();
-  }
+  @RegisterExtension final RealArgo argo = new RealArgo();
 
   @Override
   String source() {
@@ -39,6 +28,6 @@ class SqlFlowOnArgoTest extends SqlFlowTest {
 
   @Override
   ServerProcess server() throws Exception {
-    return ServerProcess.start(temp.resolve("data"), ArgoTest.settings(CLUSTER));
+    return ServerProcess.start(temp.resolve("data"), ArgoContract.settings(argo));
   }
 }

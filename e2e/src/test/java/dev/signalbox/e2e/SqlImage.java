@@ -10,7 +10,7 @@ final class SqlImage {
 
   private SqlImage() {}
 
-  static Path file() throws Exception {
+  static synchronized Path file() throws Exception {
     Shell.Result made = Shell.run("\"$0\" image", Launcher.root().resolve("dev").toString());
     assertThat(made.exitCode()).as(made.output()).isZero();
     return Launcher.root().resolve("target/signalbox-sql.tar");

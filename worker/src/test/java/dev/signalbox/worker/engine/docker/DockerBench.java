@@ -22,14 +22,12 @@ final class DockerBench {
   private DockerBench() {}
 
   public static void main(String[] args) {
-    try (DockerDaemon daemon = new DockerDaemon()) {
-      daemon.begin();
-      Path worker = daemon.root().resolve("worker");
-      try (Keepers keepers = Keepers.of(worker, KeeperFixture.keeperCommand()).begin()) {
-        measure(daemon, keepers, worker);
-      }
-      KeeperFixture.clean(worker);
+    DockerDaemon daemon = DockerDaemon.shared();
+    Path worker = daemon.root().resolve("worker");
+    try (Keepers keepers = Keepers.of(worker, KeeperFixture.keeperCommand()).begin()) {
+      measure(daemon, keepers, worker);
     }
+    KeeperFixture.clean(worker);
   }
 
   private static void measure(DockerDaemon daemon, Keepers keepers, Path worker) {

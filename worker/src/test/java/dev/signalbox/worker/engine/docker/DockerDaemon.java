@@ -1,65 +1,58 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.worker.engine.container.HostPrograms;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A Docker daemon of the tests' own, with an image {@code busybox:test} that is made here: no
  * registry is asked. Its containers can outlive it, as on machines where {@code live-restore} is
- * on.
+ * on. All tests of a JVM share it: it starts on first use and ends with the JVM.
  */
-public final class DockerDaemon implements AutoCloseable {
+public final class DockerDaemon {
   public static final String IMAGE = "busybox:test";
 
   private static final long START_MS_MAX = 60_000;
-  private static final List<String> PROGRAMS =
-      List.of("dockerd", "containerd", "docker", "busybox", "tar");
+  private static final FutureTask<DockerDaemon> SHARED = new FutureTask<>(DockerDaemon::new);
 
   // Short, for a socket's path has 107 bytes at most.
   private final Path root = Path.of("/tmp", "dk-" + ProcessHandle.current().pid());
-  private Optional<Process> containerd = Optional.empty();
-  private Optional<Process> dockerd = Optional.empty();
+  private volatile Optional<Process> containerd = Optional.empty();
+  private volatile Optional<Process> dockerd = Optional.empty();
 
-  /** Starts it, or skips the test and says why. */
-  public void begin() {
-    String missing = String.join(", ", PROGRAMS.stream().filter(name -> !isThere(name)).toList());
-    Assumptions.assumeTrue(
-        missing.isEmpty(),
-        "skipped: " + missing + " not found; apt-get install docker.io busybox-static");
-    Assumptions.assumeTrue(
-        "root".equals(System.getProperty("user.name")), "skipped: only root can start a daemon");
-    try {
-      Files.createDirectories(root);
-      containerd = Optional.of(launch("containerd", "containerd", "--config", config().toString()));
-      dockerd = Optional.of(launchDocker());
-    } catch (IOException e) {
-      Assumptions.abort("skipped: a Docker daemon cannot be started here: " + e.getMessage());
+  private DockerDaemon() throws IOException {
+    Files.createDirectories(root);
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close, "stop-docker"));
+    containerd = Optional.of(launch("containerd", "containerd", "--config", config().toString()));
+    dockerd = Optional.of(launchDocker());
+    makeImage();
+  }
+
+  public static DockerDaemon shared() {
+    HostPrograms.requireAsRoot(
+        "dockerd", "containerd", "docker", "busybox", "tar", "unshare", "setsid");
+    synchronized (SHARED) {
+      SHARED.run();
     }
-    try {
-      makeImage();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (SHARED.state() == Future.State.FAILED) {
+      HostPrograms.require(
+          false, "a Docker daemon cannot be started here: " + SHARED.exceptionNow());
     }
+    return SHARED.resultNow();
   }
 
   /** Where it has its files; gone after {@link #close}. */
   public Path root() {
     return root;
-  }
-
-  private static boolean isThere(String program) {
-    return Stream.of("/usr/bin", "/usr/sbin", "/usr/local/bin", "/bin")
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
   /** Its address as in {@code docker.host}. */
@@ -71,7 +64,7 @@ public final class DockerDaemon implements AutoCloseable {
   public String docker(String... arguments) {
     List<String> argv = new ArrayList<>(List.of("docker", "-H", host()));
     argv.addAll(List.of(arguments));
-    return run(argv);
+    return HostPrograms.run(argv);
   }
 
   /** Kills the daemon, and not the containers. */
@@ -115,6 +108,7 @@ public final class DockerDaemon implements AutoCloseable {
             "--host=" + host());
     for (long waitedMs = 0; !answers(); waitedMs += 50) {
       if (waitedMs > START_MS_MAX || !process.isAlive()) {
+        end(process);
         throw new IOException("no dockerd:\n" + Files.readString(root.resolve("dockerd.log")));
       }
       pause(50);
@@ -132,7 +126,8 @@ public final class DockerDaemon implements AutoCloseable {
   }
 
   private Process launch(String name, String... argv) throws IOException {
-    return new ProcessBuilder(argv)
+    // In its own session, so that it survives Ctrl-C until its containers are removed.
+    return new ProcessBuilder(Stream.concat(Stream.of("setsid"), Stream.of(argv)).toList())
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(root.resolve(name + ".log").toFile()))
         .start();
@@ -141,15 +136,16 @@ public final class DockerDaemon implements AutoCloseable {
   private void makeImage() throws IOException {
     Path bin = Files.createDirectories(root.resolve("image/bin"));
     Files.copy(
-        Path.of(run(List.of("sh", "-c", "command -v busybox")).strip()), bin.resolve("busybox"));
-    for (String name : run(List.of("busybox", "--list")).split("\n", -1)) {
+        Path.of(HostPrograms.run(List.of("sh", "-c", "command -v busybox")).strip()),
+        bin.resolve("busybox"));
+    for (String name : HostPrograms.run(List.of("busybox", "--list")).split("\n", -1)) {
       if (!name.isBlank() && !name.equals("busybox")) {
         Files.createSymbolicLink(bin.resolve(name), Path.of("busybox"));
       }
     }
-    run(List.of("mkdir", "-p", "-m", "1777", root.resolve("image/tmp").toString()));
+    HostPrograms.run(List.of("mkdir", "-p", "-m", "1777", root.resolve("image/tmp").toString()));
     String image = root.resolve("image").toString();
-    run(
+    HostPrograms.run(
         List.of(
             "sh",
             "-c",
@@ -158,25 +154,6 @@ public final class DockerDaemon implements AutoCloseable {
             image,
             host(),
             IMAGE));
-  }
-
-  private static String run(List<String> argv) {
-    try {
-      Process process = new ProcessBuilder(argv).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      try (InputStream out = process.getInputStream()) {
-        String text = new String(out.readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-          throw new IOException(argv + " failed: " + text);
-        }
-        return text;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 
   private static void pause(long ms) {
@@ -188,20 +165,34 @@ public final class DockerDaemon implements AutoCloseable {
   }
 
   /** Ends it with all that it runs. */
-  @Override
-  public void close() {
-    if (dockerd.isPresent()) {
-      String all = docker("ps", "-aq").strip();
-      if (!all.isEmpty()) {
-        docker(Stream.concat(Stream.of("rm", "-f"), all.lines()).toArray(String[]::new));
+  private void close() {
+    try {
+      if (dockerd.isPresent()) {
+        removeContainers();
       }
+    } finally {
+      stopDaemons();
     }
+  }
+
+  private void removeContainers() {
+    if (!answers()) {
+      kill();
+      restart();
+    }
+    String all = docker("ps", "-aq").strip();
+    if (!all.isEmpty()) {
+      docker(Stream.concat(Stream.of("rm", "-f"), all.lines()).toArray(String[]::new));
+    }
+  }
+
+  private void stopDaemons() {
     dockerd.ifPresent(DockerDaemon::end);
     containerd.ifPresent(DockerDaemon::end);
     // A daemon that was killed leaves what it has mounted.
     String clean =
         "grep -o \" $1[^ ]*\" /proc/mounts | sort -r | xargs -r umount -l; rm -rf \"$1\"";
-    run(List.of("sh", "-c", clean, "sh", root.toString()));
+    HostPrograms.run(List.of("sh", "-c", clean, "sh", root.toString()));
   }
 
   private static void end(Process process) {

@@ -37,14 +37,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** On a real Docker daemon. */
+/** On a real Docker daemon. These tests run one at a time, because some kill it. */
 @Tag("slow")
 @Tag("docker")
 final class DockerEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
   private static final long OUTPUT_BYTES_MAX = 4 << 20;
-  private static final DockerDaemon DAEMON = new DockerDaemon();
 
+  private final DockerDaemon daemon = DockerDaemon.shared();
   private final DockerEngine.Owner owner = new DockerEngine.Owner("t" + System.nanoTime(), "w1");
   private Container container = Container.of(DockerDaemon.IMAGE);
 
@@ -53,8 +53,7 @@ final class DockerEngineTest extends ProgramContract {
 
   @BeforeAll
   static void begin() {
-    DAEMON.begin();
-    Path worker = DAEMON.root().resolve("worker");
+    Path worker = DockerDaemon.shared().root().resolve("worker");
     KEEPERS.set(Keepers.of(worker, KeeperFixture.keeperCommand()).begin());
   }
 
@@ -63,9 +62,8 @@ final class DockerEngineTest extends ProgramContract {
     Keepers keepers = KEEPERS.get();
     if (keepers != null) {
       keepers.close();
-      KeeperFixture.clean(DAEMON.root());
+      KeeperFixture.clean(DockerDaemon.shared().root());
     }
-    DAEMON.close();
   }
 
   @Override
@@ -79,7 +77,7 @@ final class DockerEngineTest extends ProgramContract {
 
   private DockerEngine.Config config(String worker) {
     return new DockerEngine.Config(
-        DockerHost.parse(DAEMON.host()),
+        DockerHost.parse(daemon.host()),
         directory.resolve(worker),
         new DockerEngine.Owner(owner.cluster(), worker),
         OUTPUT_BYTES_MAX,
@@ -106,7 +104,7 @@ final class DockerEngineTest extends ProgramContract {
 
   @Override
   protected boolean isGone(AttemptKey key) {
-    return DAEMON.docker("ps", "-aq", "--filter", "name=" + owner.container(key)).isEmpty();
+    return daemon.docker("ps", "-aq", "--filter", "name=" + owner.container(key)).isEmpty();
   }
 
   private Outcome run(Action action) {
@@ -192,19 +190,22 @@ final class DockerEngineTest extends ProgramContract {
 
   @Test
   void aContainerGoesOnWithoutItsDaemon() throws Exception {
-    current().start(order(KEY, new Action.Script("echo one; sleep 3; echo two; exit 4")));
+    container = mounted(directory.toString());
+    String script = "echo one; until test -e /seen/go; do sleep 0.1; done; echo two; exit 4";
+    current().start(order(KEY, new Action.Script(script)));
     recorder.awaitBytes(KEY, 1);
-    DAEMON.kill();
-    DAEMON.restart();
+    daemon.kill();
+    daemon.restart();
+    Files.createFile(directory.resolve("go"));
     assertThat(recorder.awaitEnd(KEY).exitCode()).isEqualTo(4);
     assertThat(stdout()).isEqualTo("one\ntwo\n");
   }
 
   @Test
   void whatIsOrderedWhileTheDaemonIsAwayStartsLater() throws Exception {
-    DAEMON.kill();
+    daemon.kill();
     current().start(order(KEY, writes("late", "", 0)));
-    DAEMON.restart();
+    daemon.restart();
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
     assertThat(stdout()).isEqualTo("late");
   }
@@ -213,7 +214,7 @@ final class DockerEngineTest extends ProgramContract {
   void aContainerThatSomebodyRemovesIsLost() {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
-    DAEMON.docker("rm", "-f", owner.container(KEY));
+    daemon.docker("rm", "-f", owner.container(KEY));
     Outcome outcome = recorder.awaitEnd(KEY);
     assertThat(outcome.state()).isEqualTo(AttemptState.LOST);
     assertThat(outcome.message()).startsWith("SB-CONTAINER-410").contains(owner.container(KEY));
@@ -224,7 +225,7 @@ final class DockerEngineTest extends ProgramContract {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
     current().close();
-    DAEMON.docker("rm", "-f", owner.container(KEY));
+    daemon.docker("rm", "-f", owner.container(KEY));
     reopen();
     assertThat(current().recover(Set.of(KEY))).isEmpty();
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
@@ -336,7 +337,7 @@ final class DockerEngineTest extends ProgramContract {
   @Test
   void aContainerThatNobodyKnowsOfIsRemoved() {
     AttemptKey stray = key(77);
-    DAEMON.docker(
+    daemon.docker(
         "create",
         "--name=" + owner.container(stray),
         "--label=dev.signalbox.cluster=" + owner.cluster(),
@@ -423,13 +424,13 @@ final class DockerEngineTest extends ProgramContract {
 
   @Test
   void whatIsCancelledBeforeItIsMadeEndsWithoutTheDaemon() {
-    DAEMON.kill();
+    daemon.kill();
     try {
       current().start(order(KEY, hangs()));
       current().stop(KEY, Engine.StopReason.CANCEL, 0);
       assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.CANCELLED);
     } finally {
-      DAEMON.restart();
+      daemon.restart();
     }
   }
 }

@@ -1,135 +1,165 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.worker.engine.container.HostPrograms;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A Kubernetes of one node of the tests' own, with an image that is made here: no registry is
- * asked.
+ * The one-node cluster that all tests of a JVM share. It starts on first use and ends with the JVM.
  */
-public final class KubernetesCluster implements AutoCloseable {
+public final class KubernetesCluster {
   public static final String IMAGE = "docker.io/library/busybox:test";
 
   /** This machine, as pods reach it. */
   public static final String HOST = "10.249.0.1";
 
-  private static final List<String> PROGRAMS =
-      List.of("kube-apiserver", "kubelet", "kubectl", "etcd", "containerd", "busybox");
+  /** The JUnit resource lock that a test takes if it disrupts the cluster. */
+  public static final String LOCK = "kubernetes";
 
-  // Short, for a socket's path has 107 bytes at most.
+  static final Path PROJECT = Path.of(System.getProperty("signalbox.test.root", ".."));
+
+  private static final FutureTask<KubernetesCluster> SHARED =
+      new FutureTask<>(KubernetesCluster::new);
+
+  // Short, because a socket's path is limited to 107 bytes.
   private final Path root = Path.of("/tmp", "kc-" + ProcessHandle.current().pid());
+  private final Set<String> imported = new HashSet<>();
+  private final Process script;
+  private final KubernetesClient client;
 
-  /** Starts it, or skips the test and says why. */
-  public void begin() {
-    String missing = String.join(", ", PROGRAMS.stream().filter(name -> !isThere(name)).toList());
-    Assumptions.assumeTrue(
-        missing.isEmpty(), "skipped: " + missing + " not found; see CONTRIBUTING.md");
-    Assumptions.assumeTrue(
-        "root".equals(System.getProperty("user.name")), "skipped: only root can start a cluster");
-    run(List.of(script(), "up", root.toString()));
+  private KubernetesCluster() throws IOException {
+    String file = PROJECT.resolve("worker/src/test/kubernetes/cluster").toString();
+    // In its own session, so that Ctrl-C does not interrupt its cleanup.
+    script = new ProcessBuilder("setsid", file, root.toString()).redirectErrorStream(true).start();
+    Runtime.getRuntime().addShutdownHook(new Thread(this::stop, "stop-kubernetes"));
+    awaitReply();
+    client =
+        new KubernetesClientBuilder()
+            .withConfig(Config.fromKubeconfig(kubeconfig().toFile()))
+            .build();
   }
 
-  /** The same with Argo Workflows. */
-  public void beginWithArgo() {
-    Assumptions.assumeTrue(isThere("argoexec"), "skipped: no Argo; see CONTRIBUTING.md");
-    begin();
-    restartArgo();
+  public static KubernetesCluster shared() {
+    HostPrograms.requireAsRoot(
+        "kube-apiserver",
+        "kube-controller-manager",
+        "kube-scheduler",
+        "kubelet",
+        "kubectl",
+        "etcd",
+        "containerd",
+        "ctr",
+        "runc",
+        "busybox",
+        "openssl",
+        "curl",
+        "ip",
+        "unshare",
+        "flock",
+        "setsid");
+    HostPrograms.require(
+        Files.exists(Path.of("/usr/lib/cni/bridge")),
+        "no CNI plugins: apt-get install containernetworking-plugins");
+    synchronized (SHARED) {
+      SHARED.run();
+    }
+    if (SHARED.state() == Future.State.FAILED) {
+      throw new IllegalStateException("the cluster did not start", SHARED.exceptionNow());
+    }
+    return SHARED.resultNow();
   }
 
-  public void restartArgo() {
-    run(List.of(script(), "argo", root.toString()));
+  /** An administrator's client. */
+  public KubernetesClient client() {
+    return client;
   }
 
-  /** Adds the image in this file. */
-  public void load(Path image) {
-    run(List.of(script(), "load", root.toString(), image.toString()));
-  }
-
-  /** Starts the kubelet again, with logs that are rotated at this size. */
-  public void rotateLogsAt(String size) {
-    run(List.of(script(), "node", root.toString(), size));
-  }
-
-  /** The programs of a Kubernetes may lie in a directory of their own. */
-  private static Stream<String> path() {
-    return Stream.of(System.getenv("PATH").split(":", -1));
-  }
-
-  private static boolean isThere(String program) {
-    return path().anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-  }
-
-  private static String script() {
-    Path here = Path.of("").toAbsolutePath();
-    Path module = Files.exists(here.resolve("worker")) ? here.resolve("worker") : here;
-    return module.resolveSibling("worker").resolve("src/test/kubernetes/cluster").toString();
-  }
-
+  /** An administrator's kubeconfig. */
   public Path kubeconfig() {
     return root.resolve("kubeconfig");
   }
 
-  /** That of an account which has just the rights that the docs ask for. */
+  /** The kubeconfig of an account that has only the role in the docs. */
   public Path serversKubeconfig() {
     return root.resolve("servers.kubeconfig");
   }
 
-  /** Runs the command and answers what it prints. */
-  public String kubectl(String... arguments) {
-    return client("kubectl", arguments);
+  /** Has a line of JSON for each get and list request made with {@link #serversKubeconfig}. */
+  Path auditLog() {
+    return root.resolve("audit.log");
   }
 
-  public String argo(String... arguments) {
-    return client("argo", arguments);
+  /** Imports an image archive. */
+  public void load(Path image) {
+    importOnce("load " + image);
   }
 
-  private String client(String program, String... arguments) {
-    List<String> argv = new ArrayList<>(List.of(program, "--kubeconfig=" + kubeconfig()));
-    argv.addAll(List.of(arguments));
-    return run(argv);
+  /** Packages a static program from the PATH as an image, and returns the image's name. */
+  public String imageOf(String program) {
+    importOnce("package " + program);
+    return program + ":test";
   }
 
-  /** Kills the API server, and not what runs. */
-  public void killApiServer() {
-    run(List.of("sh", "-c", "kill -KILL $(cat \"$1/apiserver.pid\")", "sh", root.toString()));
+  private synchronized void importOnce(String command) {
+    if (imported.add(command)) {
+      send(command);
+    }
   }
 
-  /** Starts it again after {@link #killApiServer}. */
-  public void restartApiServer() {
-    run(List.of(script(), "apiserver", root.toString()));
+  /** Restarts the kubelet, rotating logs at this size. */
+  void rotateLogsAt(String size) {
+    send("node " + size);
   }
 
-  private static String run(List<String> argv) {
+  /** Pods keep running. */
+  void killApiServer() {
+    send("stop apiserver");
+  }
+
+  void restartApiServer() {
+    send("apiserver");
+  }
+
+  private synchronized void send(String command) {
     try {
-      Process process = new ProcessBuilder(argv).redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      try (InputStream out = process.getInputStream()) {
-        String text = new String(out.readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-          throw new IOException(argv + " failed: " + text);
-        }
-        return text;
+      script.outputWriter().append(command).append('\n').flush();
+      awaitReply();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void awaitReply() throws IOException {
+    StringBuilder output = new StringBuilder();
+    BufferedReader replies = script.inputReader();
+    for (String line = replies.readLine(); line != null; line = replies.readLine()) {
+      if (line.equals("ok")) {
+        return;
       }
+      output.append(line).append('\n');
+    }
+    throw new IOException("the cluster script exited:\n" + output);
+  }
+
+  private void stop() {
+    try {
+      script.getOutputStream().close();
+      script.waitFor(25, TimeUnit.SECONDS);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-  }
-
-  @Override
-  public void close() {
-    if (Files.exists(root)) {
-      run(List.of(script(), "down", root.toString()));
     }
   }
 }

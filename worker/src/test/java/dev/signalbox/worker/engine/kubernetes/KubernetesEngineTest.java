@@ -27,43 +27,34 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real Kubernetes. */
 @Tag("slow")
 @Tag("kubernetes")
-@Timeout(400)
+@SharesCluster
 final class KubernetesEngineTest extends ProgramContract {
   private static final AttemptKey KEY = key(1);
-  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+
+  @RegisterExtension final KubernetesNamespace namespace = new KubernetesNamespace();
 
   private final String owner = "t" + System.nanoTime();
   private Container container = Container.of(KubernetesCluster.IMAGE);
   private Optional<Path> template = Optional.empty();
-  private String namespace = "default";
   private String worker = "w1";
   private final Set<RunId> endedRuns = ConcurrentHashMap.newKeySet();
 
-  @BeforeAll
-  static void begin() {
-    CLUSTER.begin();
-  }
-
-  @AfterAll
-  static void end() {
-    CLUSTER.close();
-  }
-
   @Override
   protected Engine open(AttemptListener listener) {
-    var place = new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), namespace, template);
+    var place =
+        new KubernetesEngine.Place(
+            Optional.of(namespace.cluster().kubeconfig()), namespace.name(), template);
     Pods pods = new Pods(place, owner);
     return new KubernetesEngine(
         new KubernetesEngine.Config(
@@ -104,11 +95,11 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Override
   protected boolean isGone(AttemptKey key) {
-    return pods(key).isEmpty();
+    return namespace.pollPods(List::isEmpty);
   }
 
   private String pods(AttemptKey key) {
-    return CLUSTER.kubectl(
+    return namespace.kubectl(
         "get",
         "pods",
         "-o",
@@ -149,7 +140,7 @@ final class KubernetesEngineTest extends ProgramContract {
     assertThat(stdout()).isEqualTo(hostile + hostile + "***\n");
     assertThat(Recorder.text(output(other), StreamKind.STDOUT))
         .isEqualTo("#!/bin/busybox cat\n$(V) as it is\n");
-    assertThat(CLUSTER.kubectl("get", "pods", "-o", "yaml")).doesNotContain("s3cret");
+    assertThat(namespace.kubectl("get", "pods", "-o", "yaml")).doesNotContain("s3cret");
   }
 
   @Test
@@ -182,7 +173,7 @@ final class KubernetesEngineTest extends ProgramContract {
   void whatSomebodyRemovesIsLost() {
     current().start(order(KEY, hangs()));
     recorder.awaitBytes(KEY, 1);
-    CLUSTER.kubectl("delete", "--grace-period=0", "--force", pods(KEY).strip());
+    namespace.kubectl("delete", "--grace-period=0", "--force", pods(KEY).strip());
     Outcome outcome = recorder.awaitEnd(KEY);
     assertThat(outcome.state()).isEqualTo(AttemptState.LOST);
     assertThat(outcome.message()).startsWith("SB-CONTAINER-410");
@@ -207,17 +198,31 @@ final class KubernetesEngineTest extends ProgramContract {
   }
 
   @Test
+  @ResourceLock(KubernetesCluster.LOCK)
   void nothingChangesWhileTheApiServerIsAwayButTheDelay() throws Exception {
-    current()
-        .start(
-            order(
-                KEY, new Action.Script("for i in $(seq 50); do echo $i; sleep 0.1; done; exit 4")));
+    container =
+        new Container(
+            KubernetesCluster.IMAGE,
+            Pull.NEVER,
+            List.of(),
+            "",
+            "",
+            List.of(directory + ":/seen"),
+            0,
+            0);
+    String script = "seq 25; until test -e /seen/go; do sleep 0.1; done; seq 26 50; exit 4";
+    current().start(order(KEY, new Action.Script(script)));
     recorder.awaitBytes(KEY, 1);
-    CLUSTER.killApiServer();
     AttemptKey other = key(2);
-    current().start(order(other, new Action.Script("echo later")));
-    Thread.sleep(Boolean.getBoolean(Recorder.LONG) ? 60_000 : 0);
-    CLUSTER.restartApiServer();
+    namespace.cluster().killApiServer();
+    try {
+      Files.createFile(directory.resolve("go"));
+      current().start(order(other, new Action.Script("echo later")));
+      recorder.await(() -> recorder.told(other).waits.startsWith("SB-CONTAINER-503"));
+      Thread.sleep(Boolean.getBoolean(Recorder.LONG) ? 60_000 : 0);
+    } finally {
+      namespace.cluster().restartApiServer();
+    }
     assertThat(recorder.awaitEnd(KEY).exitCode()).isEqualTo(4);
     assertThat(stdout().lines()).hasSize(50);
     assertThat(recorder.awaitEnd(other).state()).isEqualTo(AttemptState.SUCCEEDED);
@@ -254,20 +259,22 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  @ResourceLock(KubernetesCluster.LOCK)
   void aGigabyteOfLogIsCountedToItsLastByteIfTheKubeletKeepsIt() throws Exception {
-    CLUSTER.rotateLogsAt("2Gi");
+    namespace.cluster().rotateLogsAt("2Gi");
     try {
       assertThat(run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000")))
           .isEqualTo(Outcome.exited(0));
       assertThat(Recorder.frames(output(KEY)).getLast().toString())
           .contains(Long.toString(1_000_000_000L - stdout().length()));
     } finally {
-      CLUSTER.rotateLogsAt("10Mi");
+      namespace.cluster().rotateLogsAt("10Mi");
     }
   }
 
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  @ResourceLock(KubernetesCluster.LOCK)
   void aGigabyteOfLogIsCountedToItsLastByteOrItsLossIsTold() throws Exception {
     Outcome outcome = run(new Action.Script("yes $(printf %09999d 0) | head -c 1000000000"));
     assertThat(outcome.state()).isEqualTo(AttemptState.SUCCEEDED);
@@ -291,10 +298,10 @@ final class KubernetesEngineTest extends ProgramContract {
         {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "%s"}}
         """
                 .formatted(name));
-    CLUSTER.kubectl(
+    namespace.kubectl(
         "create",
         "--raw",
-        "/api/v1/namespaces/default/pods/" + name + "/eviction",
+        "/api/v1/namespaces/" + namespace.name() + "/pods/" + name + "/eviction",
         "-f",
         eviction.toString());
     Outcome outcome = recorder.awaitEnd(KEY);
@@ -304,14 +311,11 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   void aQuotaIsToldAndWaitedFor() {
-    namespace = "narrow";
-    CLUSTER.kubectl("create", "namespace", namespace);
-    CLUSTER.kubectl("create", "quota", "none", "--hard=pods=0", "-n", namespace);
-    CLUSTER.kubectl("wait", "quota/none", "--for=jsonpath={.status.used.pods}=0", "-n", namespace);
-    reopen();
+    namespace.kubectl("create", "quota", "none", "--hard=pods=0");
+    namespace.await("quota/none", ".status.used.pods", "0");
     current().start(order(KEY, new Action.Script("true")));
     recorder.await(() -> recorder.told(KEY).waits.contains("quota"));
-    CLUSTER.kubectl("delete", "quota", "none", "-n", namespace);
+    namespace.kubectl("delete", "quota", "none");
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
   }
 
@@ -358,6 +362,7 @@ final class KubernetesEngineTest extends ProgramContract {
 
   @Test
   @EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+  @ResourceLock(KubernetesCluster.LOCK)
   void aHundredPodsAtOnceEndRight() throws Exception {
     for (int i = 1; i <= 100; i++) {
       current().start(order(key(i), writes(i + "\n", "", i)));

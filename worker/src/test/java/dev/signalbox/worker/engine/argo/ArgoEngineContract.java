@@ -1,4 +1,4 @@
-package dev.signalbox.worker.engine.kubernetes;
+package dev.signalbox.worker.engine.argo;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Engines;
@@ -8,39 +8,33 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
-import dev.signalbox.worker.engine.argo.Runs;
-import dev.signalbox.worker.engine.argo.Workflows;
 import dev.signalbox.worker.engine.container.SqlContainers;
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
+import dev.signalbox.worker.engine.kubernetes.Pods;
+import dev.signalbox.worker.engine.kubernetes.SharesCluster;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The contract of engines, with attempts that are steps on a real Argo. */
-@Tag("slow")
-@Tag("argo")
-final class ArgoEngineTest extends ProgramContract implements Runs {
-  private static final KubernetesCluster CLUSTER = new KubernetesCluster();
+/** The engine contract, with attempts that are workflow steps. */
+@SharesCluster
+abstract class ArgoEngineContract extends ProgramContract implements Runs {
+  @RegisterExtension final ArgoNamespace argo;
 
   private final String owner = "t" + System.nanoTime();
   private volatile boolean runHasEnded;
 
-  @BeforeAll
-  static void startCluster() {
-    CLUSTER.beginWithArgo();
-  }
-
-  @AfterAll
-  static void endCluster() {
-    CLUSTER.close();
+  ArgoEngineContract(ArgoNamespace argo) {
+    this.argo = argo;
   }
 
   @Override
   protected Engine open(AttemptListener listener) {
     var place =
-        new KubernetesEngine.Place(Optional.of(CLUSTER.kubeconfig()), "default", Optional.empty());
+        new KubernetesEngine.Place(
+            Optional.of(argo.cluster().kubeconfig()), argo.name(), Optional.empty());
     Pods pods = new Pods(place, owner);
     return new KubernetesEngine(
         new KubernetesEngine.Config(
@@ -75,15 +69,8 @@ final class ArgoEngineTest extends ProgramContract implements Runs {
   @Override
   protected boolean isGone(AttemptKey key) {
     runHasEnded = true;
-    return CLUSTER
-        .kubectl(
-            "get",
-            "pods",
-            "-oname",
-            "--field-selector=status.phase=Running",
-            "-l",
-            PodSpecs.CLUSTER_LABEL + "=" + owner)
-        .isEmpty();
+    return argo.pollPods(
+        pods -> pods.stream().noneMatch(pod -> pod.getStatus().getPhase().equals("Running")));
   }
 
   @Override
