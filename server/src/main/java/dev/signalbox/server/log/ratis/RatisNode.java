@@ -104,10 +104,12 @@ final class RatisNode {
   /** What RaftServer.newBuilder() calls by reflection, which costs 20 ms of a start. */
   private static RaftServer newServer(RatisConfig config, StateMachineBridge bridge)
       throws IOException {
+    RaftPeerId self = RaftPeerId.valueOf(config.membership().self());
     RaftGroup group = group(config);
     return ServerImplUtils.newRaftServer(
-        RaftPeerId.valueOf(config.membership().self()),
-        group,
+        self,
+        // After an interrupted join the stored group lacks this member, which Ratis refuses here.
+        group.getPeer(self) == null ? RaftGroup.valueOf(GROUP, List.of()) : group,
         RaftStorage.StartupOption.RECOVER,
         id -> bridge,
         null,

@@ -114,6 +114,24 @@ final class SnapshotTransferTest {
   }
 
   @Test
+  void joinerRestartsInTheMiddleOfATransfer() throws Exception {
+    listener =
+        chunk -> {
+          if (chunk.getRequestIndex() == 3) {
+            throw new IOException("connection lost");
+          }
+        };
+    open("n2");
+    CompletableFuture<Void> joined = addLearners("n2");
+    await(() -> transfers.get() > 1);
+    stop("n2");
+    SumApplier joiner = open("n2");
+    listener = chunk -> {};
+    joined.join();
+    assertReplicatesTo(joiner);
+  }
+
+  @Test
   void damagedSnapshotIsRejectedBeforeTheLogIsPurged() throws Exception {
     leaveLearnerBehind();
     List<String> segments = LogFixture.segments(config("n2"));
