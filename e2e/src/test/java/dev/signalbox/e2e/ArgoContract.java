@@ -10,6 +10,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.worker.engine.argo.ArgoNamespace;
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.kubernetes.SharesCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -320,7 +321,9 @@ abstract class ArgoContract {
         .allMatch(uri -> uri.contains(other.getId()));
   }
 
+  /** Runs alone, because three servers with a short lease need the CPU. */
   @Test
+  @ResourceLock(KubernetesCluster.LOCK)
   void anotherServerAdoptsAProgramAndItsFollowerGetsEachRowOnce() throws Exception {
     Path program =
         Files.writeString(
