@@ -26,10 +26,6 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
   </dependencies>
   <build>
-    <resources>
-      <!-- version.txt gets the version of the build. -->
-      <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
-    </resources>
     <plugins>
       <!-- What runs: this jar and all it needs, in target/dist. -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>

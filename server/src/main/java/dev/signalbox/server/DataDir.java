@@ -204,6 +204,14 @@ final class DataDir implements AutoCloseable {
     }
   }
 
+  /** Creates an empty file that survives a power loss. */
+  void mark(String name) throws IOException {
+    write(name, new byte[0], true);
+    try (FileChannel directory = FileChannel.open(root)) {
+      directory.force(true);
+    }
+  }
+
   /** Whether a cluster has just begun here. */
   boolean founding() {
     return Files.exists(root.resolve(FOUNDING));

@@ -1,10 +1,8 @@
 package dev.signalbox.server;
 
+import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.armada.Peers;
-import dev.signalbox.core.job.Engines;
-import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.run.WorkerId;
-import dev.signalbox.core.state.Command;
+import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Gate;
@@ -21,13 +19,7 @@ import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.history.History;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.HistoryConfig;
-import dev.signalbox.server.leader.LeaderClock;
-import dev.signalbox.server.leader.NodeClock;
-import dev.signalbox.server.leader.NodeSettings;
-import dev.signalbox.server.log.DiskGate;
 import dev.signalbox.server.log.Log;
-import dev.signalbox.server.log.MemberCalls;
-import dev.signalbox.server.log.ratis.RatisConfig;
 import dev.signalbox.server.log.ratis.RatisLog;
 import dev.signalbox.server.notify.AlertSender;
 import dev.signalbox.server.notify.Receivers;
@@ -47,7 +39,6 @@ import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,11 +62,9 @@ final class Server implements AutoCloseable {
 
   private static final long TICK_MS = 50;
 
-  /** A snapshot, entries on their way and answers need the rest. */
-  private static final int LIVE_PART_OF_HEAP = 3;
-
   private final ServerConfig config;
   private final DataDir dataDir;
+  private final DataFormat format;
   private final Closing closing = new Closing();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
   private final long startMs = System.currentTimeMillis();
@@ -93,6 +82,7 @@ final class Server implements AutoCloseable {
   private Server(ServerConfig config, DataDir dataDir) {
     this.config = config;
     this.dataDir = dataDir;
+    this.format = new DataFormat(dataDir);
   }
 
   /** Comes back when it is ready; nothing is left behind if it cannot start. */
@@ -132,8 +122,9 @@ final class Server implements AutoCloseable {
     HistoryArchive archive = history.join();
     LocalWorker worker = worker(local, output, sources);
     StateApplier.Ports ports =
-        new StateApplier.Ports(archive, worker.port(), clock(), wakeups::wake, settings());
-    StateApplier loop = new StateApplier(ports);
+        new StateApplier.Ports(
+            archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
+    StateApplier loop = new StateApplier(ports, format.replay());
     MemberChannels channels = new MemberChannels(dataDir.key(), blocking);
     closing.add("member channels", channels);
     HashedState state = new HashedState(loop, config.cluster().compareEvery());
@@ -161,12 +152,28 @@ final class Server implements AutoCloseable {
     node.begin();
     rounds(cluster, outputs, workers, states);
     awaitReplay(loop, cluster, listeners);
+    followLevel(loop, node, log);
     serve(listeners, gate);
     rounds(node, archive, outputs);
     sendAlerts(receivers, node);
     fetchEarlier(new EarlierRuns(node, cluster, outputs, archive));
     ready(local, worker);
     endWhenIdle(local, gate, loop);
+  }
+
+  private void followLevel(StateApplier loop, Node node, RatisLog log) throws IOException {
+    // The first request must already see the new level, unless a full disk delays it.
+    while (loop.leadingNow()
+        && loop.raisesLevelAtOnce()
+        && log.refusal().isEmpty()
+        && !end.isDone()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    format.follow(node, log);
+    Ticker upgrades = new Ticker("signalbox-upgrades");
+    closing.add("upgrades", upgrades);
+    upgrades.every(MEMBER_ROUND_MS, () -> format.follow(node, log));
+    closing.add("format of the data directory", () -> format.follow(node, log));
   }
 
   private void sendAlerts(Receivers receivers, Node node) {
@@ -180,8 +187,7 @@ final class Server implements AutoCloseable {
   }
 
   private StateCheck stateCheck(RatisLog log, MemberChannels channels, HashedState state) {
-    StateCheck.Self self = new StateCheck.Self(member, Version.TEXT);
-    return new StateCheck(self, log.group(), channels, state.hashes(), this::differs);
+    return new StateCheck(member, log.group(), channels, state.hashes(), this::differs);
   }
 
   private void endWhenIdle(boolean local, Gate gate, StateApplier loop) {
@@ -193,7 +199,7 @@ final class Server implements AutoCloseable {
   }
 
   private RatisLog log(MemberChannels channels, HashedState state) throws IOException {
-    RatisLog log = RatisLog.prepare(logConfig(channels), state);
+    RatisLog log = RatisLog.prepare(settings().logConfig(channels), state);
     closing.add("hashes of the state", state);
     closing.add("log", log);
     log.failed().thenAccept(this::broken);
@@ -257,7 +263,9 @@ final class Server implements AutoCloseable {
     }
     List<String> members = config.cluster().join().stream().map(Address::toString).toList();
     if (!members.isEmpty() && dataDir.isNew()) {
-      dataDir.join(JoiningServer.newId("n"), JoiningServer.key(members, Version.TEXT, blocking));
+      JoinResponse cluster = JoiningServer.join(members, blocking);
+      format.joins(cluster.getFirstFeatureLevel());
+      dataDir.join(JoiningServer.newId("n"), cluster.getKey().toByteArray());
     }
     member = dataDir.member();
   }
@@ -265,7 +273,7 @@ final class Server implements AutoCloseable {
   private Cluster.Self self(Listeners listeners) {
     ServerConfig.ClusterConfig cluster = config.cluster();
     return new Cluster.Self(
-        ownWorker(),
+        settings().ownWorker(),
         () -> cluster.advertise().orElseGet(listeners::grpcAddress).toString(),
         cluster.lease(),
         cluster.join().stream().map(Address::toString).toList());
@@ -288,6 +296,7 @@ final class Server implements AutoCloseable {
     membership.every(MEMBER_ROUND_MS, cluster::stayMember);
     membership.every(MEMBER_ROUND_MS, cluster.handOver()::check);
     membership.every(MEMBER_ROUND_MS, states::compare);
+    membership.every(MEMBER_ROUND_MS, cluster.upgrades()::round);
     MembershipCheck check = new MembershipCheck(cluster, dataDir, startMs);
     membership.every(MEMBER_ROUND_MS, () -> check.problem().ifPresent(this::broken));
     lease.every(LEASE_ROUND_MS, cluster::keepWorking);
@@ -380,46 +389,13 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private RatisConfig logConfig(MemberCalls calls) throws IOException {
-    long free = config.diskFreeMin().value();
-    DiskGate.Limits disk =
-        new DiskGate.Limits(free, Math.min(free, DiskGate.Limits.DEFAULT.hardFreeMin()));
-    return new RatisConfig(
-        dataDir.dir("raft"),
-        dataDir.founded()
-            ? RatisConfig.Membership.founder(member, "", calls)
-            : RatisConfig.Membership.joiner(member, calls),
-        RatisConfig.Snapshots.DEFAULT,
-        disk);
-  }
-
-  private NodeSettings settings() {
-    return new NodeSettings(
-        ownWorker(),
-        new NodeSettings.Limits(
-            config.limits().liveRuns(),
-            config.limits().jobs(),
-            Runtime.getRuntime().maxMemory() / LIVE_PART_OF_HEAP),
-        config.cluster().lease(),
-        config.queues(),
-        config.engines().defaults());
-  }
-
-  private Command.RegisterWorker ownWorker() {
-    List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
-    labels.addAll(Containers.labels(config.worker()));
-    config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
-    return new Command.RegisterWorker(new WorkerId(member), config.worker().slots(), labels);
-  }
-
-  private static NodeClock clock() {
-    return new NodeClock(
-        new LeaderClock(InstantSource.system(), System::nanoTime), System::nanoTime);
+  private MemberSettings settings() {
+    return new MemberSettings(config, dataDir, member);
   }
 
   private ServerFacts facts(HistoryArchive archive, StateApplier loop, Log log) {
     return new ServerFacts(
-        Version.TEXT,
+        BuildVersion.TEXT,
         member,
         "local",
         startMs,

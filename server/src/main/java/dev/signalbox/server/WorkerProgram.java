@@ -96,7 +96,7 @@ final class WorkerProgram {
                 + dataDir.root()
                 + " belongs to a server; choose another --data-dir for the worker");
       }
-      String key = JoiningServer.workerKey(servers, Version.TEXT, blocking);
+      String key = JoiningServer.workerKey(servers, blocking);
       dataDir.enroll(JoiningServer.newId("w"), key);
     }
     ServerSession.Self self =

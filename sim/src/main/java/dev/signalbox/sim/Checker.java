@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Attempt;
@@ -45,7 +46,7 @@ final class Checker implements SimLog.Witness {
   private final TickRules ticks = new TickRules();
   private final LimitRules limits = new LimitRules();
   private final RunInvariants rules;
-  private final State reference = new State();
+  private final State reference = new State(FeatureLevel.L2);
   private final Map<RunId, Run> ended = new LinkedHashMap<>();
   private final Map<RunId, Submission> acknowledged = new LinkedHashMap<>();
 

@@ -122,7 +122,7 @@ final class LedCluster implements Log {
     leader =
         new Leader(
             state, proposer, new NodeClock(clock, () -> nowMs * 1_000_000), SETTINGS, c -> {});
-    leader.begin();
+    leader.begin(false);
     settle();
   }
 

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     customSynopsis = {
       "signalbox cluster status [OPTIONS]",
-      "signalbox cluster remove SERVER [OPTIONS]"
+      "signalbox cluster remove SERVER [OPTIONS]",
+      "signalbox cluster upgrade status|finalize [OPTIONS]"
     },
     description = {"Shows the servers of a cluster, and what the loss of one more would do.", ""},
     footer = {
@@ -33,7 +34,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  signalbox cluster status --server 127.0.0.1:7070",
       "  signalbox cluster status --json | jq -e .survivesLoss    for a monitor",
-      "  signalbox cluster remove npmb7s                          it will not come back"
+      "  signalbox cluster remove npmb7s                          it will not come back",
+      "  signalbox cluster upgrade finalize                       after a rolling upgrade"
     })
 final class ClusterCommand implements Callable<Integer> {
   /** A member is asked many times a second. */
@@ -44,7 +46,7 @@ final class ClusterCommand implements Callable<Integer> {
     private static final long serialVersionUID = 1L;
 
     Actions() {
-      super(List.of("status", "remove"));
+      super(List.of("status", "remove", "upgrade"));
     }
   }
 
@@ -56,7 +58,9 @@ final class ClusterCommand implements Callable<Integer> {
       completionCandidates = Actions.class,
       description = {
         "status: which leads, which vote, how far each is behind.",
-        "remove: lets go of a server that is gone for good."
+        "remove: removes a permanently lost server.",
+        "upgrade status: shows the feature level and all versions.",
+        "upgrade finalize: raises the feature level. No rollback after this."
       })
   private String action = "";
 
@@ -71,6 +75,9 @@ final class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (action.equals("upgrade")) {
+      return new ClusterUpgrade(context, target).run(server);
+    }
     boolean remove = action.equals("remove");
     if (!remove && !action.equals("status")) {
       throw CliException.usage(
@@ -114,7 +121,11 @@ final class ClusterCommand implements Callable<Integer> {
     }
     int width = terminal.outIsTerminal() ? terminal.size().columns() : 0;
     String outlook = info.getSurvivesLoss() ? info.getOutlook() : style.red(info.getOutlook());
-    return String.join("\n", table.lines(width, style::bold)) + "\n" + outlook + "\n";
+    return String.join("\n", table.lines(width, style::bold))
+        + "\n"
+        + outlook
+        + "\n"
+        + (info.getUpgrade().isEmpty() ? "" : info.getUpgrade() + "\n");
   }
 
   /** How long ago, for people. */

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.JsonText;
 import dev.signalbox.cli.text.ProtoJson;
+import dev.signalbox.core.level.BuildVersion;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +32,7 @@ final class VersionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    String own = VersionText.number();
+    String own = BuildVersion.TEXT;
     boolean asked = target.server != null || !context.variable("SIGNALBOX_SERVER", "").isEmpty();
     ServerInfo info = asked ? serverInfo() : ServerInfo.getDefaultInstance();
     StringBuilder text = new StringBuilder();

@@ -458,7 +458,7 @@ public final class State {
     return requests;
   }
 
-  long nextRun() {
+  public long nextRun() {
     return nextRun;
   }
 

@@ -1,6 +1,5 @@
 package dev.signalbox.server.cluster;
 
-import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.members.v1.InputRequest;
@@ -10,7 +9,9 @@ import dev.signalbox.api.members.v1.PositionRequest;
 import dev.signalbox.api.members.v1.RemoveRequest;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
+import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -51,9 +52,6 @@ public final class Cluster implements OtherMembers {
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
   private static final long CALL_MS_MAX = 2_000;
 
-  /** A process may take its time to read. */
-  private static final long INPUT_MS_MAX = 30_000;
-
   private static final int ATTEMPTS_TOLD_MAX = 100;
 
   /** A newcomer has read the whole log before it is in. */
@@ -80,7 +78,8 @@ public final class Cluster implements OtherMembers {
   private final MemberChannels channels;
   private final LeaderCalls leader;
   private final OtherHistories histories;
-  private final Executor blocking;
+  private final InputRelay inputs;
+  private final Upgrades upgrades;
   private final Conditions conditions = new Conditions();
   private final HandOver handOver;
   private volatile boolean wanted;
@@ -93,7 +92,8 @@ public final class Cluster implements OtherMembers {
     this.group = group;
     this.node = node;
     this.channels = channels;
-    this.blocking = blocking;
+    this.inputs = new InputRelay(self.id(), group, node, channels, blocking);
+    this.upgrades = new Upgrades(self.id(), group, node, channels);
     this.handOver = new HandOver(self.id(), group, node, conditions);
     this.histories = new OtherHistories(self.id(), group, node, channels);
     this.leader = new LeaderCalls(self.id(), group::leader, channels, node::proposeHere, blocking);
@@ -124,7 +124,11 @@ public final class Cluster implements OtherMembers {
     List<String> addresses = new ArrayList<>(self.seeds());
     members.all().map(Member::address).filter(a -> !a.isEmpty()).forEach(addresses::add);
     AdmitRequest request =
-        AdmitRequest.newBuilder().setId(self.id()).setAddress(self.address().get()).build();
+        AdmitRequest.newBuilder()
+            .setBuild(Builds.OWN)
+            .setId(self.id())
+            .setAddress(self.address().get())
+            .build();
     for (String address : addresses) {
       try {
         channels.member(address, CHANGE_MS_MAX).admit(request);
@@ -143,7 +147,8 @@ public final class Cluster implements OtherMembers {
       throw new IOException("no member leads");
     }
     if (!leader.get().id().equals(self.id())) {
-      AdmitRequest request = AdmitRequest.newBuilder().setId(id).setAddress(address).build();
+      AdmitRequest request =
+          AdmitRequest.newBuilder().setBuild(Builds.OWN).setId(id).setAddress(address).build();
       channels.member(leader.get().address(), CHANGE_MS_MAX).admit(request);
       return;
     }
@@ -240,6 +245,19 @@ public final class Cluster implements OtherMembers {
     return wanted;
   }
 
+  public Upgrades upgrades() {
+    return upgrades;
+  }
+
+  @Override
+  public Optional<String> finalizeUpgrade() {
+    return upgrades.finalizeUpgrade();
+  }
+
+  FeatureLevel firstLevel() {
+    return node.levels().first();
+  }
+
   public HandOver handOver() {
     return handOver;
   }
@@ -251,7 +269,7 @@ public final class Cluster implements OtherMembers {
     if (!node.leads()) {
       long askedNs = System.nanoTime();
       var _ =
-          mayGoOn(self.worker(), 0)
+          mayGoOn(self.worker(), Builds.OWN, 0)
               .thenAccept(lease -> lease.ifPresent(l -> node.mayWork(askedNs + l.toNanos())));
     }
   }
@@ -263,11 +281,13 @@ public final class Cluster implements OtherMembers {
    * @return for how long, from before the call on; completes when this member has heard all that
    *     the leader and the worker had
    */
-  public CompletionStage<Optional<Duration>> mayGoOn(Command.RegisterWorker worker, long seen) {
+  public CompletionStage<Optional<Duration>> mayGoOn(
+      Command.RegisterWorker worker, Build build, long seen) {
     RenewRequest.Builder request =
         RenewRequest.newBuilder()
             .setWorker(worker.worker().value())
             .setSlots(worker.slots())
+            .setBuild(build)
             .addAllLabels(worker.labels())
             .setRefusal(node.refusalHere().orElse(""))
             .setLacksRuns(!node.knowsAll());
@@ -294,67 +314,24 @@ public final class Cluster implements OtherMembers {
     request.getFetchedList().forEach(run -> node.fetched(new RunId(run)));
     conditions.tell(request.getWorker(), request.getRefusal(), request.getLacksRuns());
     boolean may =
-        node.renew(
-            new Command.RegisterWorker(
-                new WorkerId(request.getWorker()), request.getSlots(), request.getLabelsList()),
-            request.getRefusal().isEmpty());
+        upgrades.report(request.getWorker(), request.getBuild())
+            && node.renew(
+                new Command.RegisterWorker(
+                    new WorkerId(request.getWorker()), request.getSlots(), request.getLabelsList()),
+                request.getRefusal().isEmpty());
     return RenewResponse.newBuilder()
         .setLeaseMs(may ? self.lease().toMillis() : 0)
         .setIndex(node.index())
         .build();
   }
 
-  /** For an attempt that runs elsewhere. */
   @Override
   public CompletionStage<InputTaken> input(WorkerId worker, AttemptKey attempt, InputPart part) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          InputRequest request =
-              InputRequest.newBuilder()
-                  .setRun(attempt.run().value())
-                  .setTask(attempt.task())
-                  .setAttempt(attempt.number())
-                  .setFence(attempt.fence())
-                  .setOffset(part.offset())
-                  .setData(UnsafeByteOperations.unsafeWrap(part.data()))
-                  .setEnd(part.end())
-                  .build();
-          for (Member host : hosts(worker)) {
-            try {
-              InputResponse taken = channels.member(host.address(), INPUT_MS_MAX).input(request);
-              return new InputTaken(taken.getOffset(), taken.getClosed());
-            } catch (StatusRuntimeException e) {
-              LOG.debug("event=input-not-taken by={} reason=\"{}\"", host.id(), e.getMessage());
-            }
-          }
-          // It is back soon, or its attempt is lost soon. What it may have taken it knows by the
-          // offset.
-          return part.notTaken();
-        },
-        blocking);
-  }
-
-  /** The member whose own it is, or all to which it may be connected. */
-  private List<Member> hosts(WorkerId worker) {
-    return group
-        .members()
-        .find(worker.value())
-        .map(List::of)
-        .orElseGet(
-            () -> group.members().all().filter(each -> !each.id().equals(self.id())).toList());
+    return inputs.input(worker, attempt, part);
   }
 
   InputResponse input(InputRequest request) {
-    AttemptKey key =
-        new AttemptKey(
-            new RunId(request.getRun()),
-            request.getTask(),
-            request.getAttempt(),
-            request.getFence());
-    InputPart part =
-        new InputPart(request.getOffset(), request.getData().toByteArray(), request.getEnd());
-    InputTaken taken = node.inputHere(key, part).toCompletableFuture().join();
-    return InputResponse.newBuilder().setOffset(taken.offset()).setClosed(taken.closed()).build();
+    return inputs.input(request);
   }
 
   // ---- runs that ended before it came --------------------------------------------------------
@@ -398,9 +375,10 @@ public final class Cluster implements OtherMembers {
       throw new IOException("this member does not lead");
     }
     conditions.tell(self.id(), node.refusalHere().orElse(""), !node.knowsAll());
-    return withWorkers(
-        ClusterDescription.ofLeader(
-            named(group.members()), self.id(), group.progress(), conditions));
+    return upgrades.describe(
+        withWorkers(
+            ClusterDescription.ofLeader(
+                named(group.members()), self.id(), group.progress(), conditions)));
   }
 
   @Override

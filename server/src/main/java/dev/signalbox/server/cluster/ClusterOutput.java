@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.KeepOutputRequest;
 import dev.signalbox.api.members.v1.ReadOutputRequest;
 import dev.signalbox.api.members.v1.ReadOutputResponse;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.run.Attempt;
@@ -111,6 +112,11 @@ public final class ClusterOutput implements OutputSource {
   private static OutputAway replayed(RunId run) {
     return new OutputAway(
         "SB-OUTPUT-503: this server is catching up with " + run + "; fetch again");
+  }
+
+  @Override
+  public boolean recordsSilence(RunId run) {
+    return node.levels().of(run).has(Feature.SILENT_ATTEMPTS);
   }
 
   @Override

@@ -2,13 +2,16 @@ package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.members.v1.EnrollRequest;
 import dev.signalbox.api.members.v1.JoinRequest;
+import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.core.level.BuildVersion;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -48,28 +51,26 @@ public final class JoiningServer {
    * @param members addresses of which one must answer
    * @throws IOException if none does
    */
-  public static byte[] key(List<String> members, String version, Executor blocking)
-      throws IOException {
-    JoinRequest request = JoinRequest.newBuilder().setVersion(version).build();
+  public static JoinResponse join(List<String> members, Executor blocking) throws IOException {
+    JoinRequest request =
+        JoinRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
     return firstOf(
-            members,
-            blocking,
-            channel ->
-                MembersGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(ASK_MS_MAX, TimeUnit.MILLISECONDS)
-                    .join(request))
-        .getKey()
-        .toByteArray();
+        members,
+        blocking,
+        channel ->
+            MembersGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(ASK_MS_MAX, TimeUnit.MILLISECONDS)
+                .join(request));
   }
 
   /**
    * Asks for what a worker proves with that it belongs to the cluster.
    *
-   * @param members as for {@link #key}
+   * @param members as for {@link #join}
    */
-  public static String workerKey(List<String> members, String version, Executor blocking)
-      throws IOException {
-    EnrollRequest request = EnrollRequest.newBuilder().setVersion(version).build();
+  public static String workerKey(List<String> members, Executor blocking) throws IOException {
+    EnrollRequest request =
+        EnrollRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
     return firstOf(
             members,
             blocking,
@@ -91,6 +92,10 @@ public final class JoiningServer {
         try {
           return ask(address, blocking, question);
         } catch (StatusRuntimeException e) {
+          Optional<String> mismatch = Builds.mismatchIn(e);
+          if (mismatch.isPresent()) {
+            throw new IOException(mismatch.get(), e);
+          }
           failed.add(address + ": " + e.getStatus().getCode());
         }
       }

@@ -21,6 +21,8 @@ import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.ProposeRequest;
 import dev.signalbox.api.members.v1.ProposeResponse;
 import dev.signalbox.api.members.v1.RaftMessage;
+import dev.signalbox.api.members.v1.RaiseLevelRequest;
+import dev.signalbox.api.members.v1.RaiseLevelResponse;
 import dev.signalbox.api.members.v1.ReadOutputRequest;
 import dev.signalbox.api.members.v1.ReadOutputResponse;
 import dev.signalbox.api.members.v1.RemoveRequest;
@@ -98,12 +100,23 @@ public final class MembersCalls extends MembersGrpc.MembersImplBase {
 
   @Override
   public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
+    if (cluster.upgrades().rejects(request.getBuild(), observer)) {
+      return;
+    }
     answer(
-        observer, () -> JoinResponse.newBuilder().setKey(ByteString.copyFrom(clusterKey)).build());
+        observer,
+        () ->
+            JoinResponse.newBuilder()
+                .setKey(ByteString.copyFrom(clusterKey))
+                .setFirstFeatureLevel(cluster.firstLevel().number())
+                .build());
   }
 
   @Override
   public void admit(AdmitRequest request, StreamObserver<AdmitResponse> observer) {
+    if (cluster.upgrades().rejects(request.getBuild(), observer)) {
+      return;
+    }
     answer(
         observer,
         () -> {
@@ -119,6 +132,16 @@ public final class MembersCalls extends MembersGrpc.MembersImplBase {
         () ->
             RemoveResponse.newBuilder()
                 .setRefusal(cluster.removeHere(request.getId()).orElse(""))
+                .build());
+  }
+
+  @Override
+  public void raiseLevel(RaiseLevelRequest request, StreamObserver<RaiseLevelResponse> observer) {
+    answer(
+        observer,
+        () ->
+            RaiseLevelResponse.newBuilder()
+                .setRefusal(cluster.upgrades().finalizeHere().orElse(""))
                 .build());
   }
 

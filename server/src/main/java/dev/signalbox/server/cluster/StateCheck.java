@@ -32,14 +32,7 @@ public final class StateCheck {
     OPEN
   }
 
-  /**
-   * Who compares.
-   *
-   * @param version of the program: another one may write the same state in other bytes
-   */
-  public record Self(String id, String version) {}
-
-  private final Self self;
+  private final String self;
   private final Group group;
   private final MemberChannels channels;
   private final NavigableMap<Long, Long> hashes;
@@ -51,7 +44,7 @@ public final class StateCheck {
    * @param differs is told the entry after which this member's state is wrong
    */
   public StateCheck(
-      Self self,
+      String self,
       Group group,
       MemberChannels channels,
       NavigableMap<Long, Long> hashes,
@@ -66,7 +59,7 @@ public final class StateCheck {
   /** Called every second or so. */
   public void compare() {
     List<Member> others =
-        group.members().all().filter(member -> !member.id().equals(self.id())).toList();
+        group.members().all().filter(member -> !member.id().equals(self)).toList();
     List<Map.Entry<Long, Long>> open =
         hashes.descendingMap().headMap(agreed, false).entrySet().stream()
             .limit(COMPARED_MAX)
@@ -77,7 +70,7 @@ public final class StateCheck {
     StateHashesRequest request =
         StateHashesRequest.newBuilder()
             .addAllEntries(open.stream().map(Map.Entry::getKey).toList())
-            .setVersion(self.version())
+            .setVersion(Builds.UNADVERTISED.getVersion())
             .build();
     List<List<Long>> told = others.stream().map(member -> ask(member, request)).toList();
     for (int i = 0; i < open.size(); i++) {
@@ -127,9 +120,8 @@ public final class StateCheck {
 
   /** This member's answer to the others. */
   List<Long> hashes(StateHashesRequest request) {
-    boolean same = request.getVersion().equals(self.version());
-    return request.getEntriesList().stream()
-        .map(entry -> same ? hashes.getOrDefault(entry, 0L) : 0L)
-        .toList();
+    // The feature level determines the bytes, so hashes compare across releases.
+
+    return request.getEntriesList().stream().map(entry -> hashes.getOrDefault(entry, 0L)).toList();
   }
 }

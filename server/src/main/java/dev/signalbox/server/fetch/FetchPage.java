@@ -252,12 +252,13 @@ final class FetchPage {
     int want = Math.min(SLICE_BYTES, room.bytesMax());
     long offset = reading.position.offset();
     List<Located> frames =
-        MissingOutput.told(
-            run,
-            reading.task,
-            reading.attempt,
-            offset,
-            output.read(run.id(), reading.task, reading.attempt, offset, want));
+        new MissingOutput(output)
+            .told(
+                run,
+                reading.task,
+                reading.attempt,
+                offset,
+                output.read(run.id(), reading.task, reading.attempt, offset, want));
     for (Located frame : frames) {
       if (!give(reading, frame)) {
         break;

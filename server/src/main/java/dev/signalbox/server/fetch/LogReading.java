@@ -126,13 +126,18 @@ public final class LogReading {
       // Frames of other kinds are passed over, however many there are.
       do {
         frames =
-            MissingOutput.told(
-                run,
-                place.task(),
-                place.attempt(),
-                offset,
-                output.read(
-                    run.id(), place.task(), place.attempt(), offset, pages.bytesMax(SLICE_BYTES)));
+            new MissingOutput(output)
+                .told(
+                    run,
+                    place.task(),
+                    place.attempt(),
+                    offset,
+                    output.read(
+                        run.id(),
+                        place.task(),
+                        place.attempt(),
+                        offset,
+                        pages.bytesMax(SLICE_BYTES)));
         for (Located frame : frames) {
           chunk(frame.frame(), place).ifPresent(chunks::add);
           offset = frame.next();

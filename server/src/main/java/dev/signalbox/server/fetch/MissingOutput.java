@@ -3,20 +3,23 @@ package dev.signalbox.server.fetch;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.output.OutputSource.Located;
 import java.util.List;
 
 /** Output that was there once, and is not in its file any more: that is told, like any damage. */
-final class MissingOutput {
-  private MissingOutput() {}
+record MissingOutput(OutputSource output) {
 
   /**
    * What is read of an attempt.
    *
    * @param frames that are there after an offset
    */
-  static List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
-    if (offset > 0 || !frames.isEmpty() || !wrote(run, task, attempt)) {
+  List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
+    if (offset > 0
+        || !frames.isEmpty()
+        || !wrote(run, task, attempt)
+        || !output.recordsSilence(run.id())) {
       return frames;
     }
     String text =

@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.FinalizeUpgradeRequest;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
@@ -126,6 +127,13 @@ final class SignalboxCalls extends SignalboxGrpc.SignalboxImplBase {
   public void getCluster(GetClusterRequest request, StreamObserver<ClusterInfo> observer) {
     Caller caller = GateInterceptor.caller();
     answering.onBlocking(observer, () -> service.cluster(caller));
+  }
+
+  @Override
+  public void finalizeUpgrade(
+      FinalizeUpgradeRequest request, StreamObserver<ClusterInfo> observer) {
+    Caller caller = GateInterceptor.caller();
+    answering.onBlocking(observer, () -> service.finalizeUpgrade(caller));
   }
 
   @Override

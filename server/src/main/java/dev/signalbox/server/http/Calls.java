@@ -146,6 +146,7 @@ final class Calls {
         get("/v1/cluster", "cluster", "Its servers", CLUSTER).by(this::cluster),
         new Draft("DELETE", SERVER, "removeServer", "Let go of a dead server", null, NONE, CLUSTER)
             .by(this::removeServer),
+        FINALIZE.by(visit -> send(visit, service.finalizeUpgrade(visit.caller()))),
         get("/healthz", "health", "Whether it lives", TEXT).by(this::health),
         get("/readyz", "ready", "Whether it serves", TEXT).by(this::ready),
         get("/metrics", "metrics", "Numbers for Prometheus", TEXT).by(this::metrics),
@@ -167,6 +168,15 @@ final class Calls {
   private static final List<QueryParameter> NONE = List.of();
   private static final String SERVER = "/v1/cluster/{server}";
   private static final Answer CLUSTER = Answer.json(ClusterInfo.getDescriptor());
+  private static final Draft FINALIZE =
+      new Draft(
+          "POST",
+          "/v1/cluster/upgrade/finalize",
+          "finalizeUpgrade",
+          "Raise the feature level after an upgrade",
+          null,
+          NONE,
+          CLUSTER);
   private static final Answer PAGES = new Answer(Answers.JSON, PAGE, ArrowPages.MEDIA_TYPE);
   private static final Answer EVENTS = new Answer(EventStream.MEDIA_TYPE, PAGE, null);
   private static final Answer LOGS = new Answer(NDJSON, LogChunk.getDescriptor(), Answer.TEXT);

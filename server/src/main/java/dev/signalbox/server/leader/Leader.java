@@ -1,5 +1,6 @@
 package dev.signalbox.server.leader;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
@@ -80,8 +81,11 @@ public final class Leader {
     this.fillSlots = new Command.FillSlots(List.of(settings.workerId()));
   }
 
-  public void begin() {
+  public void begin(boolean raiseLevel) {
     clock.leader().begin(state.timeMs(), state.aheadMs());
+    if (raiseLevel) {
+      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    }
     // Before anything that gets a time.
     setClock();
     state.runs().values().forEach(this::beginLease);

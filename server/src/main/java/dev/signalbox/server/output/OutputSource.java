@@ -33,6 +33,11 @@ public interface OutputSource {
    */
   Optional<Frame.Head> head(RunId run, int task, int attempt, long offset);
 
+  /** Whether the attempts of the run record that they wrote nothing. */
+  default boolean recordsSilence(RunId run) {
+    return true;
+  }
+
   /** Whether there may be more of it on a server that does not answer. May take seconds. */
   default boolean isAway(RunId run, int task, int attempt) {
     return false;

@@ -1,9 +1,11 @@
 package dev.signalbox.server.replica;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
@@ -110,7 +112,11 @@ public final class AttachedWorker {
   }
 
   private static WorkerPort.Held held(AttemptKey key, Run run, int task, State state) {
-    return new WorkerPort.Held(key, run, task, TaskSecrets.of(run, task, state.values()));
+    Run given =
+        state.levels().of(run.id()).has(Feature.REFERENCES)
+            ? run
+            : FirstRelease.withLiteralReferences(run);
+    return new WorkerPort.Held(key, given, task, TaskSecrets.of(given, task, state.values()));
   }
 
   /**

@@ -3,8 +3,8 @@ package dev.signalbox.server.replica;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.NamespaceCounts;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.run.Attempt;
@@ -21,6 +21,7 @@ import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.LevelHistory;
 import dev.signalbox.core.state.Reason;
 import dev.signalbox.server.leader.NodeClock;
 import dev.signalbox.server.leader.NodeSettings;
@@ -128,9 +129,13 @@ public final class Node implements ReplicatedState {
   }
 
   private List<CompletableFuture<Decision>> propose(List<Command> commands, Origin origin) {
-    return loop.leadingNow()
-        ? proposer.propose(commands, origin)
-        : others.propose(commands, origin);
+    return LevelGate.propose(
+        level(),
+        commands,
+        allowed ->
+            loop.leadingNow()
+                ? proposer.propose(allowed, origin)
+                : others.propose(allowed, origin));
   }
 
   /**
@@ -157,6 +162,14 @@ public final class Node implements ReplicatedState {
   /** Whether there is no other member. */
   public boolean alone() {
     return log.group().members().all().count() <= 1;
+  }
+
+  public FeatureLevel level() {
+    return loop.state().level();
+  }
+
+  public LevelHistory levels() {
+    return loop.state().levels();
   }
 
   /** The last entry that is applied here. */
@@ -359,20 +372,12 @@ public final class Node implements ReplicatedState {
       if (found.size() == query.limit()) {
         break;
       }
-      if (matches(run, query)) {
+      if (query.matches(run)) {
         found.add(run.id());
       }
     }
     found.addAll(archive.list(query));
     return found.stream().limit(query.limit()).toList();
-  }
-
-  private static boolean matches(Run run, RunQuery query) {
-    return (query.states().isEmpty() || query.states().contains(run.state()))
-        && FullName.matches(query.name(), run.spec().name())
-        && (query.queue().isEmpty() || query.queue().equals(run.spec().queue()))
-        && run.createdMs() >= query.createdAfterMs()
-        && run.createdMs() < query.createdBeforeMs();
   }
 
   @Override
@@ -442,6 +447,11 @@ public final class Node implements ReplicatedState {
   @Override
   public ClusterInfo cluster() {
     return others.describe();
+  }
+
+  @Override
+  public Optional<String> finalizeUpgrade() {
+    return others.finalizeUpgrade();
   }
 
   @Override

@@ -50,6 +50,13 @@ public interface OtherMembers {
    */
   Optional<String> remove(String id);
 
+  /**
+   * Raises the feature level. Blocks.
+   *
+   * @return the error, or empty if the cluster is at the highest level now
+   */
+  Optional<String> finalizeUpgrade();
+
   /** A run that this member's history lacks; may block. */
   Optional<Run> find(RunId run);
 
@@ -94,6 +101,11 @@ public interface OtherMembers {
 
         @Override
         public Optional<String> remove(String id) {
+          return Optional.of("SB-CLUSTER-503: the log is being opened");
+        }
+
+        @Override
+        public Optional<String> finalizeUpgrade() {
           return Optional.of("SB-CLUSTER-503: the log is being opened");
         }
 

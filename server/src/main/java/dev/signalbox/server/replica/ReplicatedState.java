@@ -108,6 +108,13 @@ public interface ReplicatedState {
    */
   Optional<String> removeServer(String id);
 
+  /**
+   * Raises the feature level. Blocks.
+   *
+   * @return the error, or empty if the cluster is at the highest level now
+   */
+  Optional<String> finalizeUpgrade();
+
   /** Why submissions are refused just now, as {@code SB-…: message}; empty if they are accepted. */
   Optional<String> refusal();
 

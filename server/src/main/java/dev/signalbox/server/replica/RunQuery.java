@@ -1,5 +1,7 @@
 package dev.signalbox.server.replica;
 
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import java.util.Set;
 
@@ -34,5 +36,13 @@ public record RunQuery(
   /** The newest runs. */
   public static RunQuery newest(int limit) {
     return new RunQuery(Set.of(), "", "", 0, Long.MAX_VALUE, Long.MAX_VALUE, limit);
+  }
+
+  boolean matches(Run run) {
+    return (states.isEmpty() || states.contains(run.state()))
+        && FullName.matches(name, run.spec().name())
+        && (queue.isEmpty() || queue.equals(run.spec().queue()))
+        && run.createdMs() >= createdAfterMs
+        && run.createdMs() < createdBeforeMs;
   }
 }

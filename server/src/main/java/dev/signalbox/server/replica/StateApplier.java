@@ -2,6 +2,7 @@ package dev.signalbox.server.replica;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.NamespaceCounts;
 import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.queue.QueueCounts;
@@ -67,10 +68,12 @@ public final class StateApplier implements Applier {
 
   private final Ports ports;
   private final TreeMap<Long, List<CompletableFuture<Boolean>>> appliedWaiters = new TreeMap<>();
-  private State state = new State();
+  private final FeatureLevel first;
+  private final ReplayCheck replayCheck;
+  private State state;
   // What readers see. While the log is read again, in a life that had been further, that is the
   // state of before: reads never go back in time.
-  private volatile State shown = state;
+  private volatile State shown;
   private @Nullable Proposer proposer;
   private Group group = Group.ALONE;
   private volatile boolean leads;
@@ -82,7 +85,15 @@ public final class StateApplier implements Applier {
   private final AttachedWorker own;
 
   public StateApplier(Ports ports) {
+    this(ports, Replay.DEFAULT);
+  }
+
+  public StateApplier(Ports ports, Replay replay) {
     this.ports = ports;
+    first = replay.first();
+    replayCheck = new ReplayCheck(ports.archive(), replay.contradiction());
+    state = new State(first);
+    shown = state;
     own = attach(ports.settings().workerId(), ports.worker());
   }
 
@@ -102,11 +113,11 @@ public final class StateApplier implements Applier {
 
   @Override
   public synchronized void restore(@Nullable Path snapshotDir, long index) throws IOException {
-    State restored = new State();
+    State restored = new State(first);
     if (snapshotDir != null) {
       try (InputStream in =
           new BufferedInputStream(Files.newInputStream(snapshotDir.resolve(STATE_FILE)), 1 << 16)) {
-        restored = StateCodec.read(in);
+        restored = StateCodec.read(in, first);
       } catch (MalformedException e) {
         throw new IOException("the snapshot of entry " + index + " cannot be read", e);
       }
@@ -142,6 +153,7 @@ public final class StateApplier implements Applier {
           now.applied(command, decision);
         }
       }
+      replayCheck.applied(state, ended);
       if (!ended.isEmpty()) {
         ports.archive().append(index, ended);
       }
@@ -209,8 +221,18 @@ public final class StateApplier implements Applier {
   private void beginLeading(Proposer to) {
     Leader begun = new Leader(state, to, ports.clock(), ports.settings(), this::lost);
     leader = begun;
-    begun.begin();
+    begun.begin(raisesLevelAtOnce());
     keepWorking(begun);
+  }
+
+  /**
+   * Whether no other process can depend on the old level: the log is new, or this server's alone.
+   */
+  public synchronized boolean raisesLevelAtOnce() {
+    boolean alone =
+        group.members().all().count() <= 1
+            && state.workers().stream().allMatch(worker -> worker.id().equals(own.id()));
+    return state.level().isBelow(FeatureLevel.CURRENT) && (alone || state.index() == 0);
   }
 
   /** Any thread may call this, with locks of the log held: so it takes none. */

@@ -374,6 +374,17 @@ public final class RunService {
     return replica.cluster();
   }
 
+  public ClusterInfo finalizeUpgrade(Caller caller) {
+    Optional<String> refusal = replica.finalizeUpgrade();
+    if (refusal.isPresent()) {
+      boolean retry = refusal.get().startsWith("SB-CLUSTER-503");
+      throw ServiceException.of(
+          retry ? ServiceException.Kind.UNAVAILABLE : ServiceException.Kind.CONFLICT,
+          refusal.get());
+    }
+    return replica.cluster();
+  }
+
   // ---- following -----------------------------------------------------------------------------
 
   /** To be told of calls that may be handed pages, from their beginning until they are sent. */

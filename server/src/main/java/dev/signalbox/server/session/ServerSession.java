@@ -16,6 +16,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
@@ -75,6 +76,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private volatile long letGoOnNs = System.nanoTime();
   private volatile long patienceNs = PATIENCE_NS_MAX;
+  private volatile String mismatch = "";
   private @Nullable WorkerPort worker;
 
   /**
@@ -93,12 +95,14 @@ public final class ServerSession implements Reports, AutoCloseable {
    * Works until the session is over.
    *
    * @return whether the server has let the worker work
+   * @throws IOException if this build does not support the feature level of the cluster
    */
-  public boolean run() throws InterruptedException, ExecutionException {
+  public boolean run() throws IOException, InterruptedException, ExecutionException {
     WorkRequest request =
         WorkRequest.newBuilder()
             .setWorker(id())
             .setSlots(self.worker().slots())
+            .setBuild(Builds.OWN)
             .addAllLabels(self.worker().labels())
             .build();
     WorkersGrpc.newStub(channel).work(request, new Told());
@@ -111,6 +115,9 @@ public final class ServerSession implements Reports, AutoCloseable {
           over.copy()
               .completeOnTimeout(null, begun() ? ROUND_MS : FIRST_ROUND_MS, TimeUnit.MILLISECONDS)
               .get();
+    }
+    if (!mismatch.isEmpty()) {
+      throw new IOException(mismatch);
     }
     return begun();
   }
@@ -140,6 +147,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   private void end(Throwable reason) {
+    Builds.mismatchIn(reason).ifPresent(message -> mismatch = message);
     if (over.complete(null)) {
       // A server that is away is asked again and again.
       boolean told = begun() || Status.fromThrowable(reason).getCode() != Status.Code.UNAVAILABLE;

@@ -14,6 +14,7 @@ import dev.signalbox.api.members.v1.TakeInputResponse;
 import dev.signalbox.api.members.v1.WorkRequest;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.WorkerId;
@@ -55,7 +56,8 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
   /**
    * @param askedNs when the worker was last heard of
    */
-  private record Session(ConnectedWorker worker, AttachedWorker attached, AtomicLong askedNs) {}
+  private record Session(
+      ConnectedWorker worker, Build build, AttachedWorker attached, AtomicLong askedNs) {}
 
   private final Parts parts;
   private final byte[] clusterKey;
@@ -76,6 +78,9 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
 
   @Override
   public void enroll(EnrollRequest request, StreamObserver<EnrollResponse> observer) {
+    if (parts.cluster().upgrades().rejects(request.getBuild(), observer)) {
+      return;
+    }
     String key = MemberKey.ofWorkers(clusterKey).proof();
     observer.onNext(EnrollResponse.newBuilder().setKey(key).build());
     observer.onCompleted();
@@ -83,6 +88,9 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
 
   @Override
   public void work(WorkRequest request, StreamObserver<WorkResponse> observer) {
+    if (parts.cluster().upgrades().rejects(request.getBuild(), observer)) {
+      return;
+    }
     var stream = (ServerCallStreamObserver<WorkResponse>) observer;
     WorkerId id = new WorkerId(request.getWorker());
     ConnectedWorker worker =
@@ -92,7 +100,11 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
             parts.node()::index,
             parts.opening());
     Session session =
-        new Session(worker, parts.node().attach(id, worker), new AtomicLong(System.nanoTime()));
+        new Session(
+            worker,
+            request.getBuild(),
+            parts.node().attach(id, worker),
+            new AtomicLong(System.nanoTime()));
     stream.setOnCancelHandler(() -> end(session));
     Session before = sessions.put(id.value(), session);
     if (before != null) {
@@ -150,7 +162,7 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
     var _ =
         parts
             .cluster()
-            .mayGoOn(session.worker().worker(), request.getIndex())
+            .mayGoOn(session.worker().worker(), session.build(), request.getIndex())
             .thenAccept(
                 lease ->
                     lease.ifPresent(

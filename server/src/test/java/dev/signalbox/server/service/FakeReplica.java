@@ -331,6 +331,11 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   }
 
   @Override
+  public Optional<String> finalizeUpgrade() {
+    return Optional.empty();
+  }
+
+  @Override
   public Optional<String> removeServer(String id) {
     return Optional.of("SB-CLUSTER-404: there is no server " + id);
   }

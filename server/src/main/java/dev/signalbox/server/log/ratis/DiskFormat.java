@@ -1,5 +1,7 @@
 package dev.signalbox.server.log.ratis;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file VERSION of the log's directory: the version of all that lies beside it, and the lock
  * that keeps a second process out while it is open.
+ *
+ * <p>The version is 1 up to feature level 2, and the feature level from then on. Every release
+ * checks it, so none opens a log of a level that it does not support.
  */
 final class DiskFormat implements AutoCloseable {
   static final String FILE = "VERSION";
@@ -22,8 +27,30 @@ final class DiskFormat implements AutoCloseable {
 
   private final FileChannel channel;
 
-  private DiskFormat(FileChannel channel) {
+  private int version;
+
+  private DiskFormat(FileChannel channel, int version) {
     this.channel = channel;
+    this.version = version;
+  }
+
+  private static int versionAt(FeatureLevel level) {
+    return level.has(Feature.RECORDED_LEVEL) ? level.number() : VERSION;
+  }
+
+  /** Returns whether the version had to be raised. */
+  synchronized boolean require(FeatureLevel level) throws IOException {
+    if (versionAt(level) <= version) {
+      return false;
+    }
+    write(channel, versionAt(level));
+    version = versionAt(level);
+    return true;
+  }
+
+  private static void write(FileChannel channel, int version) throws IOException {
+    channel.write(ByteBuffer.wrap((version + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
+    channel.force(true);
   }
 
   static DiskFormat open(Path dir) throws IOException {
@@ -36,15 +63,15 @@ final class DiskFormat implements AutoCloseable {
       lock(channel, dir);
       String version = read(channel);
       if (version.isEmpty() && (fresh || isEmpty(dir))) {
-        channel.write(ByteBuffer.wrap((VERSION + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
-        channel.force(true);
+        write(channel, VERSION);
         FileSync.syncDirectory(dir);
-      } else if (!version.equals(String.valueOf(VERSION))) {
+      } else if (Stream.of(FeatureLevel.values())
+          .noneMatch(level -> version.equals(String.valueOf(versionAt(level))))) {
         throw new LogDamagedException(
-            "SB-LOG-505: %s says \"%s\", this program reads version %d. Start the version of Signalbox that wrote it, or a newer one"
-                .formatted(file, version, VERSION));
+            "SB-LOG-505: %s says \"%s\", but this program supports feature levels up to %d. Start the version of Signalbox that wrote it, or a newer one"
+                .formatted(file, version, FeatureLevel.CURRENT.number()));
       }
-      return new DiskFormat(channel);
+      return new DiskFormat(channel, version.isEmpty() ? VERSION : Integer.parseInt(version));
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;

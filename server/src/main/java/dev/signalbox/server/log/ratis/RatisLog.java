@@ -1,5 +1,6 @@
 package dev.signalbox.server.log.ratis;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.server.log.Applier;
 import dev.signalbox.server.log.DiskGate;
 import dev.signalbox.server.log.Group;
@@ -145,6 +146,11 @@ public final class RatisLog implements Log {
     next.node = node;
     NoJmx.during(node::start);
     care(() -> watch(next, -1), WATCH_MS);
+  }
+
+  /** Locks out releases that lack the level; false if that was done before. */
+  public boolean requireLevel(FeatureLevel level) throws IOException {
+    return format.require(level);
   }
 
   @Override

@@ -1,0 +1,93 @@
+package dev.signalbox.server;
+
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.server.config.ConfigLoader;
+import dev.signalbox.server.log.ratis.RatisLog;
+import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.Replay;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds out which release wrote a data directory, and records which releases can still open it. */
+final class DataFormat {
+  private static final Logger LOG = LoggerFactory.getLogger(DataFormat.class);
+
+  /** Exists if the log starts at level 1. Every other log starts at level 2. */
+  private static final String STARTS_AT_LEVEL_1 = "log-starts-at-level-1";
+
+  /** Created by an operator to start although the replay contradicts the history. */
+  private static final String ACCEPT_REPLAY = "accept-replay";
+
+  /** Both early releases write the same entry version, but only the second creates these files. */
+  private static final List<String> SINCE_LEVEL_2 =
+      List.of(
+          "raft/group.conf", "clock", "founding", ConfigLoader.MEMBER, ConfigLoader.LAST_ADDRESSES);
+
+  private final DataDir dataDir;
+  private final boolean hadLog;
+
+  /** The entry that a snapshot must cover before an accepted replay is settled; 0 until known. */
+  private long acceptedIndex;
+
+  private boolean accepting;
+
+  DataFormat(DataDir dataDir) {
+    this.dataDir = dataDir;
+    this.hadLog = has("raft/VERSION");
+    this.accepting = has(ACCEPT_REPLAY);
+  }
+
+  /** A new server may receive the cluster's log from its first entry. */
+  void joins(int firstLevel) throws IOException {
+    if (firstLevel == FeatureLevel.L1.number()) {
+      dataDir.mark(STARTS_AT_LEVEL_1);
+    }
+  }
+
+  /** Call before the log opens, which creates files of level 2. */
+  Replay replay() throws IOException {
+    if (hadLog && SINCE_LEVEL_2.stream().noneMatch(this::has)) {
+      dataDir.mark(STARTS_AT_LEVEL_1);
+    }
+    return new Replay(
+        has(STARTS_AT_LEVEL_1) ? FeatureLevel.L1 : FeatureLevel.L2,
+        accepting
+            ? difference -> LOG.warn("event=replay-accepted difference=\"{}\"", difference)
+            : this::stop);
+  }
+
+  private void stop(String difference) {
+    throw new IllegalStateException(
+        "SB-UPGRADE-500: replaying the log contradicts the recorded history: %s. The server has started no work. Run the release that last used %s, or restore the directory from one backup. To start anyway, at the risk of running finished work again, create the file %s"
+            .formatted(difference, dataDir.root(), dataDir.root().resolve(ACCEPT_REPLAY)));
+  }
+
+  /** Called regularly after the replay. Locks older releases out once the level has risen. */
+  synchronized void follow(Node node, RatisLog log) throws IOException {
+    FeatureLevel level = node.level();
+    if (log.requireLevel(level) && hadLog) {
+      LOG.info("event=feature-level-raised level={}", level.number());
+      log.requestSnapshot();
+    }
+    if (accepting && !node.stale()) {
+      settleAcceptedReplay(node, log);
+    }
+  }
+
+  private void settleAcceptedReplay(Node node, RatisLog log) throws IOException {
+    if (acceptedIndex == 0) {
+      acceptedIndex = node.index();
+      log.requestSnapshot();
+    } else if (log.snapshotIndex() >= acceptedIndex) {
+      Files.deleteIfExists(dataDir.root().resolve(ACCEPT_REPLAY));
+      accepting = false;
+    }
+  }
+
+  private boolean has(String name) {
+    return Files.exists(dataDir.root().resolve(name));
+  }
+}

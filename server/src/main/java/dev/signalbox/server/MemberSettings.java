@@ -1,0 +1,60 @@
+package dev.signalbox.server;
+
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.leader.LeaderClock;
+import dev.signalbox.server.leader.NodeClock;
+import dev.signalbox.server.leader.NodeSettings;
+import dev.signalbox.server.log.DiskGate;
+import dev.signalbox.server.log.MemberCalls;
+import dev.signalbox.server.log.ratis.RatisConfig;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Derives the settings of a server's log, state machine and worker from its configuration. */
+record MemberSettings(ServerConfig config, DataDir dataDir, String member) {
+  /** A snapshot, entries on their way and answers need the rest. */
+  private static final int LIVE_PART_OF_HEAP = 3;
+
+  RatisConfig logConfig(MemberCalls calls) throws IOException {
+    long free = config.diskFreeMin().value();
+    DiskGate.Limits disk =
+        new DiskGate.Limits(free, Math.min(free, DiskGate.Limits.DEFAULT.hardFreeMin()));
+    return new RatisConfig(
+        dataDir.dir("raft"),
+        dataDir.founded()
+            ? RatisConfig.Membership.founder(member, "", calls)
+            : RatisConfig.Membership.joiner(member, calls),
+        RatisConfig.Snapshots.DEFAULT,
+        disk);
+  }
+
+  NodeSettings node() {
+    return new NodeSettings(
+        ownWorker(),
+        new NodeSettings.Limits(
+            config.limits().liveRuns(),
+            config.limits().jobs(),
+            Runtime.getRuntime().maxMemory() / LIVE_PART_OF_HEAP),
+        config.cluster().lease(),
+        config.queues(),
+        config.engines().defaults());
+  }
+
+  Command.RegisterWorker ownWorker() {
+    List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
+    labels.addAll(Containers.labels(config.worker()));
+    config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
+    return new Command.RegisterWorker(new WorkerId(member), config.worker().slots(), labels);
+  }
+
+  static NodeClock clock() {
+    return new NodeClock(
+        new LeaderClock(InstantSource.system(), System::nanoTime), System::nanoTime);
+  }
+}

@@ -1,0 +1,59 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.api.v1.Build;
+import dev.signalbox.core.level.BuildVersion;
+import dev.signalbox.core.level.FeatureLevel;
+import io.grpc.Status;
+import java.util.Optional;
+
+/** The feature levels that servers and workers advertise to each other. */
+public final class Builds {
+  public static final Build OWN = of(BuildVersion.TEXT, FeatureLevel.L1, FeatureLevel.CURRENT);
+
+  /** Release c5d4f715a7, the only one with clusters that advertises nothing. */
+  static final Build UNADVERTISED = of("0.1.0", FeatureLevel.L2, FeatureLevel.L2);
+
+  private static final String MISMATCH = "SB-UPGRADE-505: ";
+
+  private Builds() {}
+
+  private static Build of(String version, FeatureLevel min, FeatureLevel max) {
+    return Build.newBuilder()
+        .setVersion(version)
+        .setMinFeatureLevel(min.number())
+        .setMaxFeatureLevel(max.number())
+        .build();
+  }
+
+  static Build effective(Build advertised) {
+    return advertised.getMaxFeatureLevel() == 0 ? UNADVERTISED : advertised;
+  }
+
+  /** Why this build cannot take part in a cluster of that level, and what to do. */
+  static Optional<String> mismatch(Build advertised, FeatureLevel level) {
+    Build build = effective(advertised);
+    String start =
+        MISMATCH
+            + "the cluster is at feature level "
+            + level.number()
+            + ", but version "
+            + build.getVersion();
+    if (build.getMaxFeatureLevel() < level.number()) {
+      return Optional.of(
+          "%s supports levels up to %d. Install version %s on this machine"
+              .formatted(start, build.getMaxFeatureLevel(), OWN.getVersion()));
+    }
+    if (build.getMinFeatureLevel() > level.number()) {
+      return Optional.of(
+          "%s needs level %d or higher. Install version %s on this machine, or upgrade and finalize the cluster first"
+              .formatted(start, build.getMinFeatureLevel(), OWN.getVersion()));
+    }
+    return Optional.empty();
+  }
+
+  /** The message of a call that failed for a mismatch. Retrying such a call cannot help. */
+  public static Optional<String> mismatchIn(Throwable failure) {
+    return Optional.ofNullable(Status.fromThrowable(failure).getDescription())
+        .filter(text -> text.startsWith(MISMATCH));
+  }
+}

@@ -1,0 +1,197 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.api.members.v1.RaiseLevelRequest;
+import dev.signalbox.api.v1.Build;
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.Log;
+import dev.signalbox.server.replica.Node;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Raises the feature level, and keeps out builds that do not support it. Servers and workers report
+ * their build with every lease renewal, so the leader knows them all. Thread-safe.
+ */
+public final class Upgrades {
+  private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
+
+  /** Leases are renewed twice a second. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
+  private static final long POLL_MS = 50;
+
+  private record Report(Build build, long atNs) {}
+
+  private final String self;
+  private final Group group;
+  private final Node node;
+  private final MemberChannels channels;
+  private final Map<String, Report> reports = new ConcurrentHashMap<>();
+
+  /** A rejected server of release c5d4f715a7 retries for a minute; one warning is enough. */
+  private volatile String lastWarning = "";
+
+  Upgrades(String self, Group group, Node node, MemberChannels channels) {
+    this.self = self;
+    this.group = group;
+    this.node = node;
+    this.channels = channels;
+  }
+
+  /** Records the build of a server or worker; false if it must not get a lease. */
+  boolean report(String id, Build build) {
+    reports.put(id, new Report(Builds.effective(build), System.nanoTime()));
+    return Builds.mismatch(build, node.level()).isEmpty();
+  }
+
+  /** Fails the call and returns true if the caller does not support the cluster's level. */
+  public boolean rejects(Build caller, StreamObserver<?> call) {
+    Optional<String> mismatch = Builds.mismatch(caller, node.level());
+    mismatch.ifPresent(
+        message -> {
+          if (!message.equals(lastWarning)) {
+            lastWarning = message;
+            LOG.warn("event=join-rejected answer=\"{}\"", message);
+          }
+          call.onError(Status.FAILED_PRECONDITION.withDescription(message).asRuntimeException());
+        });
+    return mismatch.isPresent();
+  }
+
+  private UpgradePlan plan(long reportedSinceNs) {
+    SortedMap<String, Optional<Build>> builds = new TreeMap<>();
+    Stream.concat(
+            group.members().all().map(Group.Member::id),
+            node.workers(0).stream().map(worker -> worker.id().value()))
+        .forEach(
+            id ->
+                builds.put(
+                    id,
+                    Optional.ofNullable(reports.get(id))
+                        .filter(report -> report.atNs() - reportedSinceNs >= 0)
+                        .map(Report::build)));
+    builds.put(self, Optional.of(Builds.OWN));
+    return new UpgradePlan(node.level().number(), builds);
+  }
+
+  private static long recentNs() {
+    return System.nanoTime() - REPORT_TIMEOUT.toNanos();
+  }
+
+  /** Adds the level and the builds to the leader's description of the cluster. */
+  ClusterInfo describe(ClusterInfo cluster) {
+    UpgradePlan plan = plan(recentNs());
+    ClusterInfo.Builder info =
+        cluster.toBuilder().setFeatureLevel(plan.level()).setUpgrade(plan.advice());
+    for (ClusterInfo.Member.Builder member : info.getMembersBuilderList()) {
+      plan.builds().getOrDefault(member.getId(), Optional.empty()).ifPresent(member::setBuild);
+    }
+    for (ClusterInfo.Worker.Builder worker : info.getWorkersBuilderList()) {
+      plan.builds().getOrDefault(worker.getId(), Optional.empty()).ifPresent(worker::setBuild);
+    }
+    return info.build();
+  }
+
+  /** Called every second. A single server finalizes by itself once its workers are upgraded. */
+  public void round() {
+    long recentNs = recentNs();
+    reports.values().removeIf(report -> recentNs - report.atNs() > REPORT_TIMEOUT.toNanos());
+    if (node.level().isBelow(FeatureLevel.CURRENT)
+        && node.leads()
+        && node.alone()
+        && node.refusalHere().isEmpty()
+        && plan(recentNs).blockers().isEmpty()) {
+      finalizeHere().ifPresent(why -> LOG.warn("event=upgrade-not-finalized reason=\"{}\"", why));
+    }
+  }
+
+  /**
+   * Asks the leader to raise the level. Blocks.
+   *
+   * @return the error, or empty if the cluster is at the highest level now
+   */
+  Optional<String> finalizeUpgrade() {
+    Optional<Group.Member> leader = group.leader().filter(member -> !member.id().equals(self));
+    if (leader.isEmpty()) {
+      return finalizeHere();
+    }
+    try {
+      String refusal =
+          channels
+              .member(leader.get().address(), REPORT_TIMEOUT.plus(COMMIT_TIMEOUT).toMillis())
+              .raiseLevel(RaiseLevelRequest.getDefaultInstance())
+              .getRefusal();
+      // The caller's next request to this server may need the new level.
+      node.catchUp(REPORT_TIMEOUT);
+      return Optional.of(refusal).filter(text -> !text.isEmpty());
+    } catch (StatusRuntimeException e) {
+      return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+          ? blocked(
+              "The leader, %s, runs %s. Upgrade it first."
+                  .formatted(leader.get().id(), Builds.UNADVERTISED.getVersion()))
+          : unavailable("the leader does not answer");
+    }
+  }
+
+  /** Like {@link #finalizeUpgrade}, on the leader. */
+  Optional<String> finalizeHere() {
+    if (!node.leads()) {
+      return unavailable("the cluster has no leader");
+    }
+    try {
+      if (!plan(recentNs()).pending()) {
+        return Optional.empty();
+      }
+      UpgradePlan plan = freshPlan();
+      if (plan.pending() && !plan.blockers().isEmpty()) {
+        return blocked(plan.advice());
+      }
+      node.proposeHere(List.of(new Command.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
+          .getFirst()
+          .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return Optional.empty();
+    } catch (ExecutionException | TimeoutException e) {
+      return unavailable(node.refusalHere().orElse("a quorum did not confirm the change"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return unavailable("this server is stopping");
+    }
+  }
+
+  /** Earlier reports do not count: a server may have been stopped for a rollback since. */
+  private UpgradePlan freshPlan() throws InterruptedException {
+    long startNs = System.nanoTime();
+    UpgradePlan plan = plan(startNs);
+    while (!plan.allReported() && System.nanoTime() - startNs < REPORT_TIMEOUT.toNanos()) {
+      Thread.sleep(POLL_MS);
+      plan = plan(startNs);
+    }
+    return plan;
+  }
+
+  private static Optional<String> blocked(String advice) {
+    return Optional.of("SB-UPGRADE-409: the upgrade cannot be finalized yet. " + advice);
+  }
+
+  private static Optional<String> unavailable(String why) {
+    return Optional.of("SB-CLUSTER-503: " + why + "; run the command again");
+  }
+}
