@@ -33,7 +33,10 @@ final class PublicNamesTest {
 
   static List<Path> releases() throws IOException {
     try (Stream<Path> entries = Files.list(ROOT.resolve("compat"))) {
-      return entries.filter(Files::isDirectory).sorted().toList();
+      return entries
+          .filter(path -> path.getFileName().toString().matches("[0-9a-f]{10}"))
+          .sorted()
+          .toList();
     }
   }
 

@@ -20,11 +20,14 @@ final class ServerProcess implements AutoCloseable {
   private final Path dataDir;
   private final List<String> arguments;
   private final String jvmOptions;
+  private Path launcher;
   private int openFiles;
   private Process process;
   private ManagedChannel channel;
 
-  private ServerProcess(Path dataDir, String jvmOptions, List<String> arguments) throws Exception {
+  private ServerProcess(Path launcher, Path dataDir, String jvmOptions, List<String> arguments)
+      throws Exception {
+    this.launcher = launcher;
     this.dataDir = dataDir;
     this.jvmOptions = jvmOptions;
     this.arguments = arguments;
@@ -33,12 +36,24 @@ final class ServerProcess implements AutoCloseable {
   }
 
   static ServerProcess start(Path dataDir, String... arguments) throws Exception {
-    return new ServerProcess(dataDir, "", List.of(arguments));
+    return new ServerProcess(Launcher.path(), dataDir, "", List.of(arguments));
+  }
+
+  static ServerProcess startRelease(Path launcher, Path dataDir, String... arguments)
+      throws Exception {
+    return new ServerProcess(launcher, dataDir, "", List.of(arguments));
+  }
+
+  /** Stops the server cleanly, and starts another release on its data directory. */
+  void switchTo(Path other) throws Exception {
+    close();
+    launcher = other;
+    restart();
   }
 
   /** With more options for its JVM, which win. */
   static ServerProcess startOn(String jvmOptions, Path dataDir) throws Exception {
-    return new ServerProcess(dataDir, jvmOptions, List.of());
+    return new ServerProcess(Launcher.path(), dataDir, jvmOptions, List.of());
   }
 
   /** For a server that comes back where it was. */
@@ -114,7 +129,7 @@ final class ServerProcess implements AutoCloseable {
     if (openFiles > 0) {
       command.addAll(List.of("sh", "-c", "ulimit -n " + openFiles + "; exec \"$@\"", "sh"));
     }
-    command.add(Launcher.path().toString());
+    command.add(launcher.toString());
     command.add("server");
     command.addAll(List.of("--data-dir", dataDir.toString()));
     command.addAll(List.of("--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));

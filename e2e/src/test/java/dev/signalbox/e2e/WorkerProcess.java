@@ -11,9 +11,11 @@ import java.util.concurrent.TimeUnit;
 final class WorkerProcess implements AutoCloseable {
   private final Path dataDir;
   private final List<String> arguments;
+  private Path launcher;
   private Process process;
 
-  private WorkerProcess(Path dataDir, List<String> arguments) throws Exception {
+  private WorkerProcess(Path launcher, Path dataDir, List<String> arguments) throws Exception {
+    this.launcher = launcher;
     this.dataDir = dataDir;
     this.arguments = arguments;
     this.process = spawn();
@@ -21,13 +23,25 @@ final class WorkerProcess implements AutoCloseable {
 
   /** Does not wait until it is ready: tasks do. */
   static WorkerProcess start(Path dataDir, String... arguments) throws Exception {
-    return new WorkerProcess(dataDir, List.of(arguments));
+    return startRelease(Launcher.path(), dataDir, arguments);
+  }
+
+  static WorkerProcess startRelease(Path launcher, Path dataDir, String... arguments)
+      throws Exception {
+    return new WorkerProcess(launcher, dataDir, List.of(arguments));
+  }
+
+  /** Stops the worker cleanly, and starts another release on its data directory. */
+  void switchTo(Path other) throws Exception {
+    process.destroy();
+    process.waitFor();
+    launcher = other;
+    process = spawn();
   }
 
   private Process spawn() throws Exception {
     List<String> command =
-        new ArrayList<>(
-            List.of(Launcher.path().toString(), "worker", "--data-dir", dataDir.toString()));
+        new ArrayList<>(List.of(launcher.toString(), "worker", "--data-dir", dataDir.toString()));
     command.addAll(arguments);
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
     ProcessBuilder builder = new ProcessBuilder(command);

@@ -75,6 +75,7 @@ final class RandomHistory {
       }
       indexes.add(index);
       entries.add(new Entry(timeMs, commands));
+      Scenarios.record(state, index, entries.getLast(), true);
     }
     return this;
   }

@@ -68,6 +68,7 @@ final class Story {
 
   Decision apply(Command command) {
     index++;
+    Scenarios.record(state, index, new Entry(nowMs, List.of(command)), false);
     Decision decision = state.apply(index, nowMs, command);
     if (decision instanceof Decision.Accepted accepted) {
       accepted.ended().forEach(run -> ended.put(run.id(), run));

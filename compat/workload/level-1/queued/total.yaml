@@ -1,0 +1,4 @@
+queue: held
+priority: -1
+tasks:
+  t: {workdir: /, sql: "select sum(n)::int from payments"}

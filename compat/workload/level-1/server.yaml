@@ -1,0 +1,3 @@
+retention: 36500d
+fake: true
+datasources: {scratch: {url: "sqlite::memory:"}}

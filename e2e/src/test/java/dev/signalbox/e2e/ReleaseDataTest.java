@@ -1,0 +1,115 @@
+package dev.signalbox.e2e;
+
+import static dev.signalbox.e2e.ReleaseData.field;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Value;
+import com.google.protobuf.util.Values;
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.GetClusterRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The data directory of every release opens whole. See compat/README.md. */
+@Tag("slow")
+class ReleaseDataTest {
+  private static final String FIRST = "6fc785744f";
+
+  static List<Path> releases() throws IOException {
+    try (Stream<Path> all = Files.list(Launcher.root().resolve("compat"))) {
+      return all.filter(path -> path.getFileName().toString().matches("[0-9a-f]{10}"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void answersAreTheSameAndQueuedRunsDoTheSame(Path release, @TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(release.getFileName().toString(), temp);
+    assertThat(snapshots(data)).hasSize(1);
+    try (ServerProcess server = data.start()) {
+      ClusterInfo cluster = server.api().getCluster(GetClusterRequest.getDefaultInstance());
+      assertThat(cluster.getFeatureLevel())
+          .isEqualTo(cluster.getMembers(0).getBuild().getMaxFeatureLevel());
+      assertThat(data.data().resolve("raft/VERSION"))
+          .hasContent(Integer.toString(cluster.getFeatureLevel()));
+      data.assertServedBy(server);
+      server.kill();
+      server.restart();
+      data.assertServedBy(server);
+
+      Launcher.Result opened =
+          Launcher.run("queue", "set", "held", "--concurrency", "1", "--server", server.address());
+      assertThat(opened.exitCode()).as(opened.err()).isZero();
+      for (ReleaseData.Answer queued : data.answers("queued.jsonl")) {
+        assertEndsAsRecorded(server, queued);
+      }
+    }
+  }
+
+  private static void assertEndsAsRecorded(ServerProcess server, ReleaseData.Answer queued)
+      throws Exception {
+    String end =
+        Client.fetchAll(server, field(ReleaseData.json(queued.body()), "token").getStringValue())
+            .end();
+    assertThat(end)
+        .startsWith(field(field(queued.recorded(), "jobStatus"), "code").getStringValue());
+    List<Value> output =
+        field(queued.from(server), "responses").getListValue().getValuesList().stream()
+            .filter(
+                each ->
+                    field(each, "row").hasStructValue()
+                        || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
+            .toList();
+    ReleaseData.assertContains(
+        queued.body(), Values.of(output), field(queued.recorded(), "responses"));
+  }
+
+  @Test
+  void aServerThatJoinsLaterReadsTheFirstReleasesRunsTheSameWay(@TempDir Path temp)
+      throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    try (ServerProcess first = data.start();
+        ServerProcess second =
+            ServerProcess.start(
+                temp.resolve("second"), "--config", data.config(), "--join", first.address())) {
+      data.assertServedBy(second);
+    }
+  }
+
+  @Test
+  void aReplayByTheWrongRulesStopsUntilAnOperatorAcceptsIt(@TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    List<Path> before = snapshots(data);
+    // With this file, the directory looks like one of the second release.
+    Files.writeString(data.data().resolve("member"), "n1\n");
+    assertThatThrownBy(data::start)
+        .hasMessageContainingAll("SB-UPGRADE-500", "in the history, but", "accept-replay");
+    assertThat(snapshots(data)).isEqualTo(before);
+    assertThat(data.data().resolve("raft/VERSION")).hasContent("1");
+
+    Path accept = Files.createFile(data.data().resolve("accept-replay"));
+    try (ServerProcess server = data.start()) {
+      Await.until("the acceptance is used up", () -> !Files.exists(accept));
+      server.kill();
+      server.restart();
+      assertThat(ThreeServers.info(server).getLeader()).isTrue();
+    }
+  }
+
+  private static List<Path> snapshots(ReleaseData data) throws IOException {
+    try (Stream<Path> files = Files.walk(data.data().resolve("raft"))) {
+      return files.filter(file -> file.endsWith("state.bin")).toList();
+    }
+  }
+}
