@@ -8,7 +8,7 @@ do_image() {
   command -v busybox >/dev/null || { say "image: it needs busybox, for a shell: apt-get install busybox-static" && return 2; }
   [[ -f $dist/stamp ]] || (do_build)
   local file=$root/target/signalbox-sql.tar work name
-  name=signalbox-sql:$(sed -n 's:^  <version>\(.*\)</version>:\1:p' pom.xml)
+  name=signalbox-sql:$(project_version)
   if [[ ! $file -nt $dist/stamp || ! $file -nt build/image.dev.sh ]]; then
     work=$(mktemp -d "$root/target/image.XXXXXX")
     image_files "$work/root"
