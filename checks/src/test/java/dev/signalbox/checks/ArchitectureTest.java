@@ -35,6 +35,7 @@ final class ArchitectureTest {
   private static final JavaClasses PRODUCT =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .withImportOption(location -> !location.contains("/dev/signalbox/testrunner/"))
           .importPackages("dev.signalbox");
 
   /** What each module may use of ours. A module that is not here may be used by nobody. */

@@ -3,7 +3,10 @@ package dev.signalbox.checks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -49,10 +52,9 @@ record Repository(Map<String, String> files) {
 
   static Repository read(Path root) {
     Map<String, String> files = new TreeMap<>();
-    try (Stream<Path> all = Files.walk(root)) {
-      for (Path file :
-          all.filter(f -> isWanted(root.relativize(f)) && Files.isRegularFile(f)).toList()) {
-        files.put(root.relativize(file).toString().replace('\\', '/'), Files.readString(file));
+    try {
+      for (Path file : textFiles(root)) {
+        files.put(root.relativize(file).toString(), Files.readString(file));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -60,13 +62,23 @@ record Repository(Map<String, String> files) {
     return new Repository(files);
   }
 
-  private static boolean isWanted(Path file) {
-    for (Path part : file) {
-      if (SKIPPED.contains(part.toString())) {
-        return false;
+  /** Does not enter build directories: other tests change them at the same time. */
+  private static List<Path> textFiles(Path directory) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> entries = Files.list(directory)) {
+      for (Path entry : entries.toList()) {
+        String name = entry.getFileName().toString();
+        if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && !SKIPPED.contains(name)) {
+          found.addAll(textFiles(entry));
+        } else if (Files.isRegularFile(entry) && isText(name)) {
+          found.add(entry);
+        }
       }
     }
-    String name = file.getFileName().toString();
+    return found;
+  }
+
+  private static boolean isText(String name) {
     return TEXT.contains(name.substring(name.lastIndexOf('.') + 1)) || SCRIPTS.contains(name);
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A large result reaches a client that stops and resumes, across a kill of the server. */
-@Tag("slow")
+@Tag("long")
 class MillionRowsTest {
   private static final int ROWS = 1_000_000;
   private static final int STOPS = 10;

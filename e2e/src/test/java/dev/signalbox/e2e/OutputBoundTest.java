@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A task that never stops talking. {@code -Dsignalbox.outputGb=100} for the whole experiment. */
-@Tag("slow")
+@Tag("long")
 class OutputBoundTest {
   private static final long GIGABYTES = Long.getLong("signalbox.outputGb", 2);
   private static final long KEPT = 4L * 1024 * 1024;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server of three that holds something else than the others, or nothing at all any more. */
-@Tag("slow")
+@Tag("long")
 @Timeout(300)
 class RebuiltServerTest {
   /** So many of them have each member write a snapshot. */

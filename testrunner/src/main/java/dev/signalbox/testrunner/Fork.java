@@ -90,10 +90,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
                 "-Xmx1g",
                 "-XX:+UseSerialGC",
                 // Only the simulator computes long enough to repay the optimizing compiler.
-                "-XX:TieredStopAtLevel="
-                    + (module.name().equals("sim") && options.suites().contains(Suite.LONG)
-                        ? 4
-                        : 1),
+                "-XX:TieredStopAtLevel=" + (module.name().equals("sim") ? 4 : 1),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",

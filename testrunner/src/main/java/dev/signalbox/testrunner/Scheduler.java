@@ -87,16 +87,21 @@ final class Scheduler {
    * End-to-end tests get all slots but one, which works through the other modules. A slot that
    * becomes free at the end joins a module that has classes left.
    */
-  private List<Fork> startOrder() {
+  private List<Fork> startOrder() throws IOException {
     List<Fork> order = new ArrayList<>();
+    List<Fork> joiners = new ArrayList<>();
     for (Fork fork : parallel) {
+      int classes = fork.queue().waiting();
+      if (classes > 1) {
+        joiners.add(fork);
+      }
       if (fork.module().name().equals(TestModule.END_TO_END)) {
-        order.addAll(0, Collections.nCopies(options.forks() - 1, fork));
+        order.addAll(0, Collections.nCopies(Math.clamp(options.forks() - 1L, 1, classes), fork));
       } else {
         order.add(fork);
       }
     }
-    order.addAll(parallel);
+    order.addAll(joiners);
     return order;
   }
 

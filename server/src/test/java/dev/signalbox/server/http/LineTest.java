@@ -29,10 +29,18 @@ final class LineTest {
   private static final String UNSETTLED = "\"end\":false}";
 
   private static final RunId R1 = new RunId(1);
-  private static final Connection.Limits SHORT =
-      new Connection.Limits(Duration.ofMillis(1_500), Duration.ofMillis(3_000));
+  private static final Duration SHORT = Duration.ofMillis(1_500);
+  private static final Duration NEVER = Duration.ofHours(1);
 
-  private final HttpFixture http = new HttpFixture(SHORT);
+  private HttpFixture http = new HttpFixture(new Connection.Limits(NEVER, NEVER));
+
+  /** Only the timeout under test is short. */
+  private void restartWith(Duration request, Duration idle) throws IOException {
+    // Loads the classes that a request needs before any timeout applies.
+    var _ = fetch("0s");
+    http.close();
+    http = new HttpFixture(new Connection.Limits(request, idle));
+  }
 
   @AfterEach
   void stop() {
@@ -140,6 +148,7 @@ final class LineTest {
 
   @Test
   void aConnectionThatSendsNothingIsClosed() throws Exception {
+    restartWith(SHORT, NEVER);
     try (Socket socket = http.connect()) {
       assertThat(socket.getInputStream().read()).isEqualTo(-1);
     }
@@ -147,6 +156,7 @@ final class LineTest {
 
   @Test
   void headsAndBodiesThatDripAreCutOff() throws Exception {
+    restartWith(SHORT, NEVER);
     String head = "POST /v1/runs HTTP/1.1\r\nHost: " + http.host + "\r\n" + JSON;
     for (String start :
         List.of("", head, head + "Content-Length: 1000\r\n\r\n", head + CHUNKED + "\r\n")) {
@@ -159,6 +169,7 @@ final class LineTest {
 
   @Test
   void aRequestWithoutAnEndIsCutOff() throws Exception {
+    restartWith(SHORT, NEVER);
     String head = "POST /v1/runs HTTP/1.1\r\nHost: " + http.host + "\r\n" + JSON + CHUNKED + "\r\n";
     try (Socket socket = http.connect()) {
       HttpFixture.write(socket, head + "0".repeat(33 * 1024 * 1024));
@@ -168,6 +179,7 @@ final class LineTest {
 
   @Test
   void anIdleConnectionIsClosedAndOneThatAsksIsKept() throws Exception {
+    restartWith(NEVER, SHORT.multipliedBy(2));
     try (Socket socket = http.connect()) {
       String request = "GET /healthz HTTP/1.1\r\nHost: " + http.host + "\r\n\r\n";
       for (int i = 0; i < 20; i++) {
@@ -180,14 +192,13 @@ final class LineTest {
 
   @Test
   void theRequestTimeoutDoesNotCloseAnIdleConnection() throws Exception {
-    try (HttpFixture server =
-            new HttpFixture(new Connection.Limits(SHORT.request(), Duration.ofHours(1)));
-        Socket socket = server.connect()) {
-      String request = "GET /healthz HTTP/1.1\r\nHost: " + server.host + "\r\n";
+    restartWith(SHORT, NEVER);
+    try (Socket socket = http.connect()) {
+      String request = "GET /healthz HTTP/1.1\r\nHost: " + http.host + "\r\n";
       HttpFixture.write(socket, request + "\r\n");
       readUntil(socket.getInputStream(), "\r\n\r\nok\n");
       // The request timeout has passed when a later, silent connection is closed.
-      try (Socket silent = server.connect()) {
+      try (Socket silent = http.connect()) {
         assertThat(silent.getInputStream().read()).isEqualTo(-1);
       }
       HttpFixture.write(socket, request + "Connection: close\r\n\r\n");
@@ -197,6 +208,7 @@ final class LineTest {
 
   @Test
   void anAnswerMayTakeLongerThanARequest() throws Exception {
+    restartWith(SHORT, NEVER);
     String body = fetch("2s");
     try (Socket socket = http.open("POST", "/v1/fetch", JSON, body)) {
       readUntil(socket.getInputStream(), UNSETTLED);
