@@ -133,6 +133,11 @@ final class SimOthers implements OtherMembers {
   }
 
   @Override
+  public Optional<String> finalizeUpgrade() {
+    return Optional.of("SB-CLUSTER-409: a simulated cluster is not upgraded");
+  }
+
+  @Override
   public Optional<Run> find(RunId run) {
     return Optional.empty();
   }
