@@ -107,6 +107,21 @@ class RollingUpgradeTest {
     }
   }
 
+  @Test
+  void aLostServerBlocksFinalizingOnlyUntilItIsRemoved(@TempDir Path temp) throws Exception {
+    try (WorkerProcess worker = startOldCluster(temp, 2)) {
+      String lost = ThreeServers.info(servers.getLast()).getNode();
+      servers.getLast().kill();
+      servers.getFirst().switchTo(NEW);
+      worker.switchTo(NEW);
+      assertThat(cli("cluster", "upgrade", "finalize").err()).contains(lost + " does not answer");
+
+      succeeds("cluster", "remove", lost);
+      assertThat(cluster().getUpgrade()).doesNotContain(lost);
+      Await.until("the level rises", () -> cluster().getFeatureLevel() > PREVIOUS_LEVEL);
+    }
+  }
+
   private WorkerProcess startOldCluster(Path temp, int size) throws Exception {
     for (int i = 0; i < size; i++) {
       addresses.add(ServerProcess.freeAddress());

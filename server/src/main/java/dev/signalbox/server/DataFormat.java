@@ -18,13 +18,15 @@ final class DataFormat {
   /** Exists if the log starts at level 1. Every other log starts at level 2. */
   private static final String STARTS_AT_LEVEL_1 = "log-starts-at-level-1";
 
+  /** Written by an operator, with 1 or 2, if the other files do not tell the level. */
+  private static final String REPLAY_LEVEL = "replay-level";
+
   /** Created by an operator to start although the replay contradicts the history. */
   private static final String ACCEPT_REPLAY = "accept-replay";
 
   /** Both early releases write the same entry version, but only the second creates these files. */
   private static final List<String> SINCE_LEVEL_2 =
-      List.of(
-          "raft/group.conf", "clock", "founding", ConfigLoader.MEMBER, ConfigLoader.LAST_ADDRESSES);
+      List.of("clock", "founding", ConfigLoader.MEMBER, ConfigLoader.LAST_ADDRESSES);
 
   private final DataDir dataDir;
   private final boolean hadLog;
@@ -49,19 +51,54 @@ final class DataFormat {
 
   /** Call before the log opens, which creates files of level 2. */
   Replay replay() throws IOException {
-    if (hadLog && SINCE_LEVEL_2.stream().noneMatch(this::has)) {
-      dataDir.mark(STARTS_AT_LEVEL_1);
-    }
     return new Replay(
-        has(STARTS_AT_LEVEL_1) ? FeatureLevel.L1 : FeatureLevel.L2,
+        has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(),
         accepting
             ? difference -> LOG.warn("event=replay-accepted difference=\"{}\"", difference)
             : this::stop);
   }
 
+  private FeatureLevel chosenLevel() throws IOException {
+    return switch (read(REPLAY_LEVEL)) {
+      case "1" -> FeatureLevel.L1;
+      case "2" -> FeatureLevel.L2;
+      default -> throw unknownLevel();
+    };
+  }
+
+  private FeatureLevel detectedLevel() throws IOException {
+    boolean neverRaised = hadLog && read("raft/VERSION").equals("1");
+    if (has(STARTS_AT_LEVEL_1)) {
+      // This release raises the level before it serves, so the second one may have served since.
+      if (neverRaised && dataDir.founded() && has(ConfigLoader.LAST_ADDRESSES)) {
+        throw unknownLevel();
+      }
+      return FeatureLevel.L1;
+    }
+    if (!neverRaised || SINCE_LEVEL_2.stream().anyMatch(this::has)) {
+      return FeatureLevel.L2;
+    }
+    // The second release has opened the log, but nothing shows that it ever served.
+    if (has("raft/group.conf")) {
+      throw unknownLevel();
+    }
+    dataDir.mark(STARTS_AT_LEVEL_1);
+    return FeatureLevel.L1;
+  }
+
+  private IOException unknownLevel() {
+    return new IOException(
+        "SB-UPGRADE-300: cannot tell which release last accepted runs in this data directory. Write 1 (for 6fc785744f) or 2 (for c5d4f715a7) to the file %s, and start again"
+            .formatted(dataDir.root().resolve(REPLAY_LEVEL)));
+  }
+
+  private String read(String name) throws IOException {
+    return Files.readString(dataDir.root().resolve(name)).strip();
+  }
+
   private void stop(String difference) {
     throw new IllegalStateException(
-        "SB-UPGRADE-500: replaying the log contradicts the recorded history: %s. The server has started no work. Run the release that last used %s, or restore the directory from one backup. To start anyway, at the risk of running finished work again, create the file %s"
+        "SB-UPGRADE-500: replaying the log contradicts the recorded history: %s. The server has started no work. Run the release that last used %s, or restore the directory from one backup. To start anyway, at the risk of running finished work again, create the file %s. See docs/upgrade.md first"
             .formatted(difference, dataDir.root(), dataDir.root().resolve(ACCEPT_REPLAY)));
   }
 

@@ -25,10 +25,10 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     customSynopsis = {
       "signalbox cluster status [OPTIONS]",
-      "signalbox cluster remove SERVER [OPTIONS]",
-      "signalbox cluster upgrade status|finalize [OPTIONS]"
+      "       signalbox cluster remove SERVER [OPTIONS]",
+      "       signalbox cluster upgrade status|finalize [OPTIONS]"
     },
-    description = {"Shows the servers of a cluster, and what the loss of one more would do.", ""},
+    description = {"Shows the health of a cluster, removes servers, finalizes upgrades.", ""},
     footer = {
       "",
       "Examples:",
@@ -81,7 +81,9 @@ final class ClusterCommand implements Callable<Integer> {
     boolean remove = action.equals("remove");
     if (!remove && !action.equals("status")) {
       throw CliException.usage(
-          "SB-CLI-402: cluster has no \"" + action + "\"; use: signalbox cluster status");
+          "SB-CLI-402: cluster has no \""
+              + action
+              + "\"; use: signalbox cluster status, remove SERVER, upgrade status or upgrade finalize");
     }
     if (remove == server.isEmpty()) {
       throw CliException.usage(

@@ -10,6 +10,7 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
+import dev.signalbox.core.queue.Labels;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -41,11 +42,11 @@ record ClusterUpgrade(ProcessContext context, TargetOptions target) {
       """;
     }
     Table table = new Table(List.of("ID", "KIND", "VERSION", "FEATURE LEVELS"));
-    List<String> servers = info.getMembersList().stream().map(ClusterInfo.Member::getId).toList();
+
     info.getMembersList()
         .forEach(server -> table.add(row(server.getId(), "server", server.getBuild())));
     info.getWorkersList().stream()
-        .filter(worker -> !servers.contains(worker.getId()))
+        .filter(worker -> !worker.getLabelsList().contains(Labels.SERVER))
         .forEach(worker -> table.add(row(worker.getId(), "worker", worker.getBuild())));
     Terminal terminal = context.terminal();
     int width = terminal.outIsTerminal() ? terminal.size().columns() : 0;

@@ -99,11 +99,11 @@ public final class OldServer implements ClientInterceptor {
   static CliException tooOld(String server, String detail, Exception cause) {
     return new CliException(
         ExitCode.USAGE,
-        "SB-CLI-426: the server at "
+        "SB-CLI-426: the server ("
             + server
-            + " is too old for this client and refused the request ("
+            + ") is too old for this client and refused the request ("
             + detail
-            + "). Upgrade and restart the server, or use the client of its version",
+            + "). Upgrade and restart the server. For a local node: kill $(cat DIR/server.pid)",
         cause);
   }
 }

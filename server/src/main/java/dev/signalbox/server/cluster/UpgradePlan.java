@@ -63,6 +63,7 @@ record UpgradePlan(int level, SortedMap<String, Optional<Build>> builds) {
             shown < blockers.size() ? ", and " + (blockers.size() - shown) + " more" : "",
             allReported()
                 ? ""
-                : " Remove a permanently lost server with: signalbox cluster remove SERVER");
+                : " A stopped worker counts until its lease expires."
+                    + " Remove a permanently lost server with: signalbox cluster remove SERVER");
   }
 }

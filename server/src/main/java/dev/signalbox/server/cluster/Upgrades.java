@@ -4,6 +4,7 @@ import dev.signalbox.api.members.v1.RaiseLevelRequest;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
@@ -80,7 +81,11 @@ public final class Upgrades {
     SortedMap<String, Optional<Build>> builds = new TreeMap<>();
     Stream.concat(
             group.members().all().map(Group.Member::id),
-            node.workers(0).stream().map(worker -> worker.id().value()))
+
+            // The worker of a removed server stays registered until its lease expires.
+            node.workers(0).stream()
+                .filter(worker -> !worker.labels().contains(Labels.SERVER))
+                .map(worker -> worker.id().value()))
         .forEach(
             id ->
                 builds.put(
@@ -154,7 +159,7 @@ public final class Upgrades {
   /** Like {@link #finalizeUpgrade}, on the leader. */
   Optional<String> finalizeHere() {
     if (!node.leads()) {
-      return unavailable("the cluster has no leader");
+      return unavailable("the cluster has no leader. Check that all servers are running");
     }
     try {
       if (!plan(recentNs()).pending()) {

@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.FinalizeUpgradeRequest;
 import dev.signalbox.api.v1.GetAssetsRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.InputRequest;
@@ -146,7 +147,7 @@ final class Calls {
         get("/v1/cluster", "cluster", "Its servers", CLUSTER).by(this::cluster),
         new Draft("DELETE", SERVER, "removeServer", "Let go of a dead server", null, NONE, CLUSTER)
             .by(this::removeServer),
-        FINALIZE.by(visit -> send(visit, service.finalizeUpgrade(visit.caller()))),
+        FINALIZE.by(this::finalizeUpgrade),
         get("/healthz", "health", "Whether it lives", TEXT).by(this::health),
         get("/readyz", "ready", "Whether it serves", TEXT).by(this::ready),
         get("/metrics", "metrics", "Numbers for Prometheus", TEXT).by(this::metrics),
@@ -279,6 +280,14 @@ final class Calls {
 
   private void cluster(Visit visit) {
     send(visit, service.cluster(visit.caller()));
+  }
+
+  private void finalizeUpgrade(Visit visit) throws Exception {
+    if (visit.request().content().hasEntity()) {
+      // This step is irreversible, so an option such as "dryRun" must not be ignored.
+      bodies.read(visit.request(), FinalizeUpgradeRequest.newBuilder());
+    }
+    send(visit, service.finalizeUpgrade(visit.caller()));
   }
 
   private void removeServer(Visit visit) {
