@@ -92,6 +92,7 @@ final class Server implements AutoCloseable {
     Server server = new Server(config, dataDir);
     server.closing.add("data directory", dataDir);
     try {
+      dataDir.writePid();
       server.open(local);
       return server;
     } catch (IOException | RuntimeException e) {
@@ -110,7 +111,6 @@ final class Server implements AutoCloseable {
   }
 
   private void open(boolean local) throws IOException {
-    dataDir.writePid();
     join();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     Listeners listeners = new Listeners(config.listen(), gate, blocking);
