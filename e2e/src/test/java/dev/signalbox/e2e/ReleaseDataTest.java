@@ -101,6 +101,9 @@ class ReleaseDataTest {
     Path accept = Files.createFile(data.data().resolve("accept-replay"));
     try (ServerProcess server = data.start()) {
       Await.until("the acceptance is used up", () -> !Files.exists(accept));
+      // The history must be ahead of the snapshot, or the next start compares nothing.
+      String token = server.api().run(Client.command("later", "true")).getToken();
+      Client.fetchAll(server, token);
       server.kill();
       server.restart();
       assertThat(ThreeServers.info(server).getLeader()).isTrue();
