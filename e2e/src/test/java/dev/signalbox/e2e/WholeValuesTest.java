@@ -12,6 +12,7 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -70,7 +71,8 @@ class WholeValuesTest {
   void everyValueArrivesWholeInEveryForm() throws Exception {
     MariaDbServer mariaDb = MariaDbServer.start();
     try (ServerProcess server = ServerProcess.start(temp.resolve("data"));
-        EmbeddedPostgres postgres = EmbeddedPostgres.builder().start()) {
+        EmbeddedPostgres postgres =
+            EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
       for (int round = 0; round < ROUNDS; round++) {
         check(server, SqlDialect.DUCKDB, "duckdb::memory:");
         check(server, SqlDialect.SQLITE, "sqlite:" + temp.resolve("values.sqlite"));
