@@ -42,9 +42,15 @@ class ClusterDiskFullTest {
   void aMemberThatHadNoRoomForItsVoteComesBack() throws Exception {
     List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
     try (ThreeServers servers = ThreeServers.start(dataDirs)) {
-      servers.submit(Client.command("before", "true"), "before");
+      String before = servers.submit(Client.command("before", "true"), "before").getToken();
       ServerProcess leader = servers.leader();
-      disks.forEach(SmallDisk::fill);
+      Client.fetchAll(leader, before);
+      // A leader with a full disk would step down before it is stopped.
+      for (int i = 0; i < disks.size(); i++) {
+        if (servers.get(i) != leader) {
+          disks.get(i).fill();
+        }
+      }
       leader.signal("STOP");
       List<ServerProcess> cut = new ArrayList<>();
       Await.until(

@@ -73,8 +73,9 @@ class ClusterCommandTest extends ServerFixture {
   }
 
   @Test
-  void anythingButStatusIsRefused() {
+  void anUnknownSubcommandIsRejected() {
     assertThat(sessions.run("cluster", "stauts").err())
-        .isEqualTo("SB-CLI-402: cluster has no \"stauts\"; use: signalbox cluster status\n");
+        .isEqualTo(
+            "SB-CLI-402: cluster has no \"stauts\"; use: signalbox cluster status, remove SERVER, upgrade status or upgrade finalize\n");
   }
 }
