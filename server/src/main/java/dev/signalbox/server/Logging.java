@@ -37,6 +37,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     context.getLogger("dev.signalbox").setLevel(Level.INFO);
     // It would tell of the bean that the log is started without.
     context.getLogger("org.apache.ratis.util.JmxRegister").setLevel(Level.OFF);
+    // It would warn of each malformed request.
+    context.getLogger("org.eclipse.jetty.http").setLevel(Level.ERROR);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

@@ -23,7 +23,7 @@ final class AlertRoutes {
   List<Route> routes() {
     return List.of(
         Calls.get("/v1/alerts", "listAlertChannels", "Alert channels, and how they stand", LIST)
-            .by(visit -> answers.send(visit.response(), alerts.list(visit.caller()))),
+            .by(visit -> answers.send(visit.exchange(), alerts.list(visit.caller()))),
         Calls.post(
                 "/v1/alerts/{channel}:test",
                 "testAlertChannel",
@@ -36,6 +36,6 @@ final class AlertRoutes {
   private void test(Visit visit) throws Exception {
     TestAlertChannelRequest request =
         TestAlertChannelRequest.newBuilder().setChannel(visit.named()).build();
-    answers.send(visit.response(), alerts.test(visit.caller(), request));
+    answers.send(visit.exchange(), alerts.test(visit.caller(), request));
   }
 }

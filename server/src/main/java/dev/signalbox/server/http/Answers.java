@@ -3,14 +3,13 @@ package dev.signalbox.server.http;
 import com.google.protobuf.MessageOrBuilder;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.server.access.ServiceException;
-import io.helidon.http.DirectHandler;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.ServerResponseHeaders;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
 
 /** How answers and errors look in HTTP. */
 final class Answers {
@@ -31,25 +30,25 @@ final class Answers {
     return JsonForm.print(message);
   }
 
-  void send(ServerResponse response, MessageOrBuilder message) {
+  void send(Exchange response, MessageOrBuilder message) {
     send(response, json(message).getBytes(StandardCharsets.UTF_8));
   }
 
-  void send(ServerResponse response, byte[] json) {
+  void send(Exchange response, byte[] json) {
     guard(response);
-    response.header(HeaderNames.CONTENT_TYPE, JSON);
+    response.setHeader("Content-Type", JSON);
     response.send(json);
   }
 
-  void refuse(ServerResponse response, ServiceException e) {
-    response.status(status(e));
+  void refuse(Exchange response, ServiceException e) {
+    response.setStatus(status(e));
     send(response, Error.newBuilder().setCode(e.code()).setMessage(e.text()).build());
   }
 
-  /** Without a body, which the answer to HEAD must not have. */
-  void refuseBriefly(ServerResponse response, ServiceException e) {
-    guard(response);
-    response.status(status(e)).send();
+  /** Sends status 204. */
+  void sendNothing(Exchange response) {
+    response.setStatus(204);
+    response.send(new byte[0]);
   }
 
   /** The bytes of the answer to a request that takes too long to come in. */
@@ -70,60 +69,47 @@ final class Answers {
   }
 
   /** Headers that every answer has: it is not kept, not guessed about, not framed, maybe old. */
-  void guard(ServerResponse response) {
-    response.header(HeaderNames.CACHE_CONTROL, "no-store");
-    response.header("X-Content-Type-Options", "nosniff");
-    response.header("X-Frame-Options", "DENY");
-    response.header("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
-    response.header("Cross-Origin-Resource-Policy", "same-origin");
-    response.header("Referrer-Policy", "no-referrer");
+  void guard(Exchange response) {
+    response.setHeader("Cache-Control", "no-store");
+    response.setHeader("X-Content-Type-Options", "nosniff");
+    response.setHeader("X-Frame-Options", "DENY");
+    response.setHeader("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
+    response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
+    response.setHeader("Referrer-Policy", "no-referrer");
     if (stale.getAsBoolean()) {
-      response.header(STALE, "true");
+      response.setHeader(STALE, "true");
     }
   }
 
-  /** The answer to what the web server itself refuses; its own words may tell too much. */
-  DirectHandler.TransportResponse direct(
-      DirectHandler.TransportRequest request,
-      DirectHandler.EventType type,
-      Status status,
-      ServerResponseHeaders headers,
-      String message) {
+  /** Responds to a request that never reached a route. Jetty's own text may reveal too much. */
+  boolean rejectedByJetty(Request request, Response response, Callback callback) {
     Error.Builder error = Error.newBuilder();
-    // Some malformed lines throw what the web server takes for its own fault; of those it knows no
-    // path yet.
-    boolean unread = type == DirectHandler.EventType.INTERNAL_ERROR && request.path().isEmpty();
-    if (status.code() == Status.REQUEST_ENTITY_TOO_LARGE_413.code()) {
-      error.setCode("SB-HTTP-413").setMessage("the body is larger than the server takes");
-    } else if (type == DirectHandler.EventType.HTTP_VERSION_NOT_SUPPORTED) {
-      error.setCode("SB-HTTP-505").setMessage("the server speaks HTTP/1.1 only");
-    } else if (status.code() >= 500 && !unread) {
+    int status = response.getStatus();
+    if (status == 503) {
+      error.setCode("SB-NODE-503").setMessage("this server is stopping");
+    } else if (status == 500) {
       error.setCode("SB-INTERNAL-500").setMessage("something is wrong inside the server");
     } else {
-      error.setCode("SB-HTTP-400").setMessage("this is not a request that the server understands");
+      error.setCode("SB-HTTP-400").setMessage("this is not a valid HTTP/1.1 or HTTP/1.0 request");
+      response.setStatus(status == 414 || status == 431 ? status : 400);
     }
-    return DirectHandler.TransportResponse.builder()
-        .status(unread ? Status.BAD_REQUEST_400 : status)
-        .header(HeaderNames.CONTENT_TYPE, JSON)
-        .header(HeaderNames.CACHE_CONTROL, "no-store")
-        .keepAlive(false)
-        .entity(json(error))
-        .build();
+    response.getHeaders().put("Content-Type", JSON).put("Cache-Control", "no-store");
+    Content.Sink.write(response, true, json(error), callback);
+    return true;
   }
 
-  private static Status status(ServiceException e) {
-    return Status.create(
-        switch (e.kind()) {
-          case INVALID -> e.code().equals("SB-HTTP-415") ? 415 : 400;
-          case FORBIDDEN -> 403;
-          case NOT_FOUND -> e.code().equals("SB-HTTP-405") ? 405 : 404;
-          case CONFLICT -> 409;
-          case TOO_LARGE -> 413;
-          case EXHAUSTED -> 429;
-          case UNAVAILABLE -> 503;
-          case OUTCOME_UNKNOWN -> 504;
-          case DISK_FULL -> 507;
-          case INTERNAL -> 500;
-        });
+  private static int status(ServiceException e) {
+    return switch (e.kind()) {
+      case INVALID -> e.code().equals("SB-HTTP-415") ? 415 : 400;
+      case FORBIDDEN -> 403;
+      case NOT_FOUND -> e.code().equals("SB-HTTP-405") ? 405 : 404;
+      case CONFLICT -> 409;
+      case TOO_LARGE -> 413;
+      case EXHAUSTED -> 429;
+      case UNAVAILABLE -> 503;
+      case OUTCOME_UNKNOWN -> 504;
+      case DISK_FULL -> 507;
+      case INTERNAL -> 500;
+    };
   }
 }

@@ -7,10 +7,6 @@ import dev.signalbox.arrow.ArrowStream.Typing;
 import dev.signalbox.arrow.PackedBytes;
 import dev.signalbox.arrow.UnfitValueException;
 import dev.signalbox.server.fetch.RowPage;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.Status;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -47,7 +43,7 @@ final class ArrowPages {
 
   private static final Set<String> STATIC_DATABASES =
       Set.of("duckdb", "postgres", "postgresql", "mysql", "mariadb");
-  private static final Status UNPROCESSABLE = Status.create(422, "Unprocessable Content");
+  private static final int UNPROCESSABLE = 422;
   private static final int NOTICE_CHARS_MAX = 2_000;
 
   private final Answers answers;
@@ -57,15 +53,15 @@ final class ArrowPages {
   }
 
   /** Whether the client asks for Arrow. */
-  static boolean wanted(ServerRequest request) {
-    return request.headers().value(HeaderNames.ACCEPT).orElse("").contains(MEDIA_TYPE);
+  static boolean wanted(Exchange request) {
+    return request.header("Accept").orElse("").contains(MEDIA_TYPE);
   }
 
-  void send(ServerResponse response, RowPage page) throws IOException {
+  void send(Exchange response, RowPage page) throws IOException {
     RowPage.Result result = page.result();
     if (result == null) {
       head(response, page);
-      response.status(Status.NO_CONTENT_204).send();
+      answers.sendNothing(response);
       return;
     }
     // A value that does not fit is told before any byte: the bytes of a row come when all of it do.
@@ -73,12 +69,15 @@ final class ArrowPages {
         new BufferedBody(
             () -> {
               head(response, page, result);
-              return response.outputStream();
+              return response.stream();
             });
     try {
       write(result, body);
     } catch (UnfitValueException e) {
-      response.status(UNPROCESSABLE);
+      if (response.committed()) {
+        throw new Exchange.Aborted(e.text());
+      }
+      response.setStatus(UNPROCESSABLE);
       answers.send(
           response, Error.newBuilder().setCode(UnfitValueException.CODE).setMessage(e.text()));
       return;
@@ -90,22 +89,22 @@ final class ArrowPages {
     }
   }
 
-  private void head(ServerResponse response, RowPage page) {
+  private void head(Exchange response, RowPage page) {
     answers.guard(response);
-    response.header(TOKEN, page.token());
-    response.header(END, String.valueOf(page.end()));
-    response.header(STATUS, page.status().name());
+    response.setHeader(TOKEN, page.token());
+    response.setHeader(END, String.valueOf(page.end()));
+    response.setHeader(STATUS, page.status().name());
     if (!page.notices().isEmpty()) {
-      response.header(NOTICE, ascii(String.join("; ", page.notices())));
+      response.setHeader(NOTICE, ascii(String.join("; ", page.notices())));
     }
   }
 
-  private void head(ServerResponse response, RowPage page, RowPage.Result result) {
+  private void head(Exchange response, RowPage page, RowPage.Result result) {
     head(response, page);
-    response.header(TASK, result.task());
-    response.header(ATTEMPT, String.valueOf(result.attempt()));
-    response.header(STATEMENT, String.valueOf(result.head().getStatement()));
-    response.header(HeaderNames.CONTENT_TYPE, MEDIA_TYPE);
+    response.setHeader(TASK, result.task());
+    response.setHeader(ATTEMPT, String.valueOf(result.attempt()));
+    response.setHeader(STATEMENT, String.valueOf(result.head().getStatement()));
+    response.setHeader("Content-Type", MEDIA_TYPE);
   }
 
   private static void write(RowPage.Result result, BufferedBody body)

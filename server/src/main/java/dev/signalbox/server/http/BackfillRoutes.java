@@ -50,27 +50,27 @@ final class BackfillRoutes {
   }
 
   private void begin(Visit visit) throws Exception {
-    BackfillRequest.Builder request = bodies.read(visit.request(), BackfillRequest.newBuilder());
+    BackfillRequest.Builder request = bodies.read(visit.exchange(), BackfillRequest.newBuilder());
     answers.send(
-        visit.response(), backfills.begin(visit.caller(), request.setJob(visit.named()).build()));
+        visit.exchange(), backfills.begin(visit.caller(), request.setJob(visit.named()).build()));
   }
 
   private void list(Visit visit) {
     answers.send(
-        visit.response(),
+        visit.exchange(),
         backfills.list(visit.caller(), ListBackfillsRequest.getDefaultInstance()));
   }
 
   private void get(Visit visit) {
     GetBackfillRequest request = GetBackfillRequest.newBuilder().setBackfill(visit.named()).build();
-    answers.send(visit.response(), backfills.get(visit.caller(), request));
+    answers.send(visit.exchange(), backfills.get(visit.caller(), request));
   }
 
   private Work control(String action) {
     return visit -> {
       ControlBackfillRequest request =
           ControlBackfillRequest.newBuilder().setBackfill(visit.named()).setAction(action).build();
-      answers.send(visit.response(), backfills.control(visit.caller(), request));
+      answers.send(visit.exchange(), backfills.control(visit.caller(), request));
     };
   }
 }

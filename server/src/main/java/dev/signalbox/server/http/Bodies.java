@@ -10,12 +10,6 @@ import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.InboundBytes;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
-import io.helidon.common.buffers.DataReader;
-import io.helidon.http.DirectHandler;
-import io.helidon.http.HeaderNames;
-import io.helidon.http.RequestException;
-import io.helidon.webserver.CloseConnectionException;
-import io.helidon.webserver.http.ServerRequest;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,8 +46,8 @@ final class Bodies {
   }
 
   /** Reads the body into the builder. */
-  <B extends Message.Builder> B read(ServerRequest request, B into) throws IOException {
-    String type = request.headers().value(HeaderNames.CONTENT_TYPE).orElse("");
+  <B extends Message.Builder> B read(Exchange request, B into) throws IOException {
+    String type = request.header("Content-Type").orElse("");
     if (!isJson(type)) {
       throw new ServiceException(
           Kind.INVALID, "SB-HTTP-415", "send JSON, with the header Content-Type: application/json");
@@ -67,8 +61,8 @@ final class Bodies {
   }
 
   /** The body as text: a job's document. */
-  String document(ServerRequest request) throws IOException {
-    String type = request.headers().value(HeaderNames.CONTENT_TYPE).orElse("");
+  String document(Exchange request) throws IOException {
+    String type = request.header("Content-Type").orElse("");
     if (!isJson(type) && !type.toLowerCase(Locale.ROOT).startsWith("application/yaml")) {
       throw new ServiceException(
           Kind.INVALID,
@@ -80,16 +74,16 @@ final class Bodies {
   }
 
   /** What is made of it is made while it still counts as coming in. */
-  private <T> T body(ServerRequest request, Function<byte[], T> made) throws IOException {
-    if (request.headers().contentLength().orElse(0) > bytesMax) {
+  private <T> T body(Exchange request, Function<byte[], T> made) throws IOException {
+    if (request.contentLength() > bytesMax) {
       throw tooLarge();
     }
     try (InboundBytes.Request coming = inbound.begin()) {
-      byte[] bytes = request.content().hasEntity() ? bytes(request, coming) : new byte[0];
+      byte[] bytes = request.hasBody() ? bytes(request, coming) : new byte[0];
       if (bytes.length > bytesMax) {
         throw tooLarge();
       }
-      Connection.of(request).answering();
+      request.received();
       return made.apply(bytes);
     }
   }
@@ -108,21 +102,13 @@ final class Bodies {
   }
 
   /** Leaves the stream open: to close it means to read on, past what was malformed. */
-  @SuppressWarnings("MustBeClosedChecker")
-  private byte[] bytes(ServerRequest request, InboundBytes.Request coming) throws IOException {
+  private byte[] bytes(Exchange request, InboundBytes.Request coming) {
     try {
-      return new Counted(request.content().inputStream(), coming).readNBytes(bytesMax + 1);
-    } catch (DataReader.InsufficientDataAvailableException e) {
-      throw new CloseConnectionException("the client has left before the end of its body", e);
-    } catch (CloseConnectionException | RequestException | ServiceException e) {
+      return new Counted(request.body(), coming).readNBytes(bytesMax + 1);
+    } catch (ServiceException e) {
       throw e;
-    } catch (RuntimeException e) {
-      // So do some lengths of chunks end.
-      throw RequestException.builder()
-          .type(DirectHandler.EventType.BAD_REQUEST)
-          .message("the body cannot be read")
-          .cause(e)
-          .build();
+    } catch (IOException | RuntimeException e) {
+      throw request.unreadable(e);
     }
   }
 

@@ -36,9 +36,6 @@ import dev.signalbox.server.http.Route.Visit;
 import dev.signalbox.server.http.Route.Work;
 import dev.signalbox.server.service.Following;
 import dev.signalbox.server.service.RunService;
-import io.helidon.http.HeaderName;
-import io.helidon.http.HeaderNames;
-import io.helidon.webserver.CloseConnectionException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What each path does. Each request's thread is its own and may wait. */
 final class Calls {
-  private static final HeaderName LAST_EVENT_ID = HeaderNames.create("Last-Event-ID");
+  private static final String LAST_EVENT_ID = "Last-Event-ID";
   private static final String NDJSON = "application/x-ndjson";
 
   private final RunService service;
@@ -104,7 +101,7 @@ final class Calls {
             visit -> {
               Message.Builder request = call.request().newBuilderForType();
               if (call.method().equals("POST")) {
-                bodies.read(visit.request(), request);
+                bodies.read(visit.exchange(), request);
               }
               send(visit, call.work().answer(request.build()));
             });
@@ -213,23 +210,23 @@ final class Calls {
   // ---- submitting and stopping ---------------------------------------------------------------
 
   private void run(Visit visit) throws Exception {
-    RunRequest request = bodies.read(visit.request(), RunRequest.newBuilder()).build();
+    RunRequest request = bodies.read(visit.exchange(), RunRequest.newBuilder()).build();
     send(visit, await(service.run(visit.caller(), request)));
   }
 
   private void runMany(Visit visit) throws Exception {
-    RunManyRequest request = bodies.read(visit.request(), RunManyRequest.newBuilder()).build();
+    RunManyRequest request = bodies.read(visit.exchange(), RunManyRequest.newBuilder()).build();
     send(visit, await(service.runMany(visit.caller(), request)));
   }
 
   private void cancel(Visit visit) throws Exception {
-    CancelRequest.Builder request = bodies.read(visit.request(), CancelRequest.newBuilder());
+    CancelRequest.Builder request = bodies.read(visit.exchange(), CancelRequest.newBuilder());
     request.setRun(idOf(visit, request.getRun()));
     send(visit, await(service.control().cancel(visit.caller(), request.build())));
   }
 
   private void mark(Visit visit) throws Exception {
-    MarkRequest.Builder request = bodies.read(visit.request(), MarkRequest.newBuilder());
+    MarkRequest.Builder request = bodies.read(visit.exchange(), MarkRequest.newBuilder());
     request.setRun(idOf(visit, request.getRun()));
     send(visit, await(service.control().mark(visit.caller(), request.build())));
   }
@@ -240,7 +237,7 @@ final class Calls {
   }
 
   private void input(Visit visit) throws Exception {
-    InputRequest.Builder request = bodies.read(visit.request(), InputRequest.newBuilder());
+    InputRequest.Builder request = bodies.read(visit.exchange(), InputRequest.newBuilder());
     request.setRun(idOf(visit, request.getRun()));
     send(visit, service.input(visit.caller(), request.build(), client(visit)));
   }
@@ -248,10 +245,10 @@ final class Calls {
   // ---- reading -------------------------------------------------------------------------------
 
   private void list(Visit visit) throws IOException {
-    Query query = new Query(visit.request().query());
+    Query query = new Query(visit.exchange().query());
     PrintedPage page = new PrintedPage(answers);
     ListResponse list = service.list(visit.caller(), query.list(), page);
-    answers.send(visit.response(), page.take(list));
+    answers.send(visit.exchange(), page.take(list));
   }
 
   private void get(Visit visit) {
@@ -283,15 +280,15 @@ final class Calls {
   }
 
   private void finalizeUpgrade(Visit visit) throws Exception {
-    if (visit.request().content().hasEntity()) {
+    if (visit.exchange().hasBody()) {
       // This step is irreversible, so an option such as "dryRun" must not be ignored.
-      bodies.read(visit.request(), FinalizeUpgradeRequest.newBuilder());
+      bodies.read(visit.exchange(), FinalizeUpgradeRequest.newBuilder());
     }
     send(visit, service.finalizeUpgrade(visit.caller()));
   }
 
   private void removeServer(Visit visit) {
-    RemoveServerRequest request = RemoveServerRequest.newBuilder().setId(visit.named()).build();
+    RemoveExchange request = RemoveServerRequest.newBuilder().setId(visit.named()).build();
     send(visit, service.removeServer(visit.caller(), request));
   }
 
@@ -325,19 +322,19 @@ final class Calls {
   }
 
   private void openApi(Visit visit) {
-    answers.guard(visit.response());
-    visit.response().header(HeaderNames.CONTENT_TYPE, Answers.JSON);
-    visit.response().send(openApi.document());
+    answers.guard(visit.exchange());
+    visit.exchange().setHeader("Content-Type", Answers.JSON);
+    visit.exchange().send(openApi.document());
   }
 
   // ---- following -----------------------------------------------------------------------------
 
   private void fetch(Visit visit) throws Exception {
-    FetchRequest request = bodies.read(visit.request(), FetchRequest.newBuilder()).build();
+    FetchRequest request = bodies.read(visit.exchange(), FetchRequest.newBuilder()).build();
     Presence client = client(visit);
     try {
-      if (ArrowPages.wanted(visit.request())) {
-        arrow.send(visit.response(), service.fetchRows(visit.caller(), request, client));
+      if (ArrowPages.wanted(visit.exchange())) {
+        arrow.send(visit.exchange(), service.fetchRows(visit.caller(), request, client));
       } else {
         PrintedPage page = new PrintedPage(answers);
         FetchResponse fetched = service.fetch(visit.caller(), request, client, page);
@@ -350,19 +347,19 @@ final class Calls {
 
   private void send(Visit visit, FetchResponse fetched, PrintedPage page) throws IOException {
     if (!PrintedPage.isLong(fetched)) {
-      answers.send(visit.response(), page.take(fetched));
+      answers.send(visit.exchange(), page.take(fetched));
       return;
     }
-    answers.guard(visit.response());
-    visit.response().header(HeaderNames.CONTENT_TYPE, Answers.JSON);
+    answers.guard(visit.exchange());
+    visit.exchange().setHeader("Content-Type", Answers.JSON);
     // Closed only at the end: to close it is to say that this was all.
-    OutputStream out = visit.response().outputStream();
+    OutputStream out = visit.exchange().stream();
     page.write(fetched, out);
     out.close();
   }
 
   private void watch(Visit visit) throws Exception {
-    FetchRequest.Builder request = bodies.read(visit.request(), FetchRequest.newBuilder());
+    FetchRequest.Builder request = bodies.read(visit.exchange(), FetchRequest.newBuilder());
     Optional<String> last = lastEvent(visit);
     last.ifPresent(request::setToken);
     follow(visit, request.build(), last.isPresent());
@@ -384,17 +381,15 @@ final class Calls {
   }
 
   private void logs(Visit visit) throws Exception {
-    Query query = new Query(visit.request().query());
+    Query query = new Query(visit.exchange().query());
     LogReading reading = service.logs(visit.caller(), query.logs(idOf(visit)));
     Presence client = client(visit);
     Optional<List<LogChunk>> chunks = reading.next(client);
-    boolean json = visit.request().headers().value(HeaderNames.ACCEPT).orElse("").contains("json");
-    answers.guard(visit.response());
-    visit
-        .response()
-        .header(HeaderNames.CONTENT_TYPE, json ? NDJSON : Answer.TEXT + "; charset=utf-8");
+    boolean json = visit.exchange().header("Accept").orElse("").contains("json");
+    answers.guard(visit.exchange());
+    visit.exchange().setHeader("Content-Type", json ? NDJSON : Answer.TEXT + "; charset=utf-8");
     // Closed only at the end: to close it is to say that this was all.
-    OutputStream out = visit.response().outputStream();
+    OutputStream out = visit.exchange().stream();
     while (chunks.isPresent()) {
       for (LogChunk chunk : chunks.get()) {
         out.write(json ? line(chunk) : plain(chunk));
@@ -404,7 +399,7 @@ final class Calls {
     }
     if (client.left()) {
       // Nothing could be written that would show whether it still reads.
-      throw new CloseConnectionException("the client has left");
+      throw new Exchange.Aborted("the client has left");
     }
     out.close();
   }
@@ -420,13 +415,13 @@ final class Calls {
   }
 
   private static Presence client(Visit visit) {
-    return Connection.of(visit.request()).client();
+    return visit.exchange().client();
   }
 
   // ---- common --------------------------------------------------------------------------------
 
   private static Optional<String> lastEvent(Visit visit) {
-    return visit.request().headers().value(LAST_EVENT_ID);
+    return visit.exchange().header(LAST_EVENT_ID);
   }
 
   /** URLs end up in logs and histories, which is no place for a token. */
@@ -449,13 +444,14 @@ final class Calls {
   }
 
   private void send(Visit visit, Message message) {
-    answers.send(visit.response(), message);
+    answers.send(visit.exchange(), message);
   }
 
   private void text(Visit visit, int status, String text) {
-    answers.guard(visit.response());
-    visit.response().status(status).header(HeaderNames.CONTENT_TYPE, Answer.TEXT);
-    visit.response().send(text.getBytes(StandardCharsets.UTF_8));
+    answers.guard(visit.exchange());
+    visit.exchange().setStatus(status);
+    visit.exchange().setHeader("Content-Type", Answer.TEXT);
+    visit.exchange().send(text.getBytes(StandardCharsets.UTF_8));
   }
 
   static <T> T await(CompletionStage<T> stage) throws Exception {

@@ -7,8 +7,6 @@ import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.Presence;
 import dev.signalbox.server.http.Route.Visit;
 import dev.signalbox.server.service.Following;
-import io.helidon.http.HeaderNames;
-import io.helidon.webserver.http.ServerResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -42,16 +40,16 @@ final class EventStream {
    */
   void send(Visit visit, Following following, PrintedPage printed, boolean resumed)
       throws IOException, InterruptedException {
-    ServerResponse response = visit.response();
-    Presence client = Connection.of(visit.request()).client();
+    Exchange response = visit.exchange();
+    Presence client = response.client();
     FetchResponse page = following.first(client);
     answers.guard(response);
     if (resumed && page.getEnd() && page.getResponsesCount() == 0) {
-      response.status(204).send();
+      answers.sendNothing(response);
       return;
     }
-    response.header(HeaderNames.CONTENT_TYPE, MEDIA_TYPE);
-    OutputStream out = response.outputStream();
+    response.setHeader("Content-Type", MEDIA_TYPE);
+    OutputStream out = response.stream();
     boolean end = page.getEnd();
     write(out, page, printed);
     while (!end) {

@@ -1,46 +1,45 @@
 package dev.signalbox.server.http;
 
+import com.google.common.base.Suppliers;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.service.RunService;
-import io.helidon.common.LazyValue;
-import io.helidon.common.mapper.DefaultMapperProvider__ServiceDescriptor;
-import io.helidon.common.mapper.MappersImpl__ServiceDescriptor;
-import io.helidon.http.DirectHandler.EventType;
-import io.helidon.service.registry.GlobalServiceRegistry;
-import io.helidon.service.registry.ServiceRegistryConfig;
-import io.helidon.service.registry.ServiceRegistryManager;
-import io.helidon.webserver.ListenerConfig;
-import io.helidon.webserver.WebServer;
-import io.helidon.webserver.http.DirectHandlers;
-import io.helidon.webserver.http1.Http1Config;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.GracefulHandler;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The HTTP server. Each request has a virtual thread of its own. */
+/** The HTTP server, on Jetty. Each request has its own virtual thread. */
 public final class HttpServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
   private static final int CONNECTIONS_MAX = 10_000;
+  private static final int BACKLOG = 1024;
   private static final int HEADERS_BYTES_MAX = 32 * 1024;
-  private static final int LINE_BYTES_MAX = 8 * 1024;
-  private static final Duration DRAIN_MAX = Duration.ofMillis(500);
+  private static final int PLATFORM_THREADS_MAX = 16;
+  private static final long DRAIN_MS_MAX = 500;
 
-  private final WebServer server;
-  private final Lines lines;
-
-  /** Held, because the JDK forgets the level of a logger that nobody holds. */
-  private final Logger quiet;
-
-  private HttpServer(WebServer server, Lines lines, Logger quiet) {
-    this.server = server;
-    this.lines = lines;
-    this.quiet = quiet;
-  }
+  private final Server jetty = new Server(threads());
+  private final GracefulHandler requests = new GracefulHandler();
+  private final ServerConnector connector = connector(jetty);
+  private final Connections connections;
 
   /**
    * What is served.
@@ -51,18 +50,22 @@ public final class HttpServer implements AutoCloseable {
   public record Served(
       Supplier<RunService> api, Supplier<List<JsonCall>> more, Supplier<List<Metric>> metrics) {}
 
+  private HttpServer(Connections connections) {
+    this.connections = connections;
+  }
+
   /**
    * Starts to serve.
    *
    * @param address where to listen; port 0 takes a free one
    * @param served asked for with the first request that the gate lets in
-   * @param hostNames names for this host, besides its addresses and localhost, that clients may use
-   * @throws BindException if the address cannot be listened at
+   * @param hostNames names for this host, besides IP addresses and localhost, that clients may use
+   * @throws IOException if the address cannot be listened at
    */
   public static HttpServer start(
       InetSocketAddress address, List<String> hostNames, Served served, Gate gate)
-      throws BindException {
-    return start(address, hostNames, served, gate, Connection.Limits.DEFAULT);
+      throws IOException {
+    return start(address, hostNames, served, gate, Connections.Limits.DEFAULT);
   }
 
   static HttpServer start(
@@ -70,108 +73,99 @@ public final class HttpServer implements AutoCloseable {
       List<String> hostNames,
       Served served,
       Gate gate,
-      Connection.Limits limits)
-      throws BindException {
-    Logger quiet = Logger.getLogger("io.helidon");
-    // It would tell of a failed start with its whole stack, and then come back as if it had
-    // started.
-    quiet.setLevel(Level.OFF);
-    withoutDiscovery();
+      Connections.Limits limits)
+      throws IOException {
     Answers answers = new Answers(() -> gate.isOpen() && served.api().get().stale());
-    Router reception =
+    // The routes need all protobuf descriptors, so they wait for the first request.
+    Supplier<List<Route>> routes =
+        Suppliers.memoize(
+            () -> new Calls(served, answers, new Bodies(gate), gate.limits()).routes());
+    Router router =
         new Router(
-            new OriginCheck(hostNames),
-            gate,
-            () -> served.api().get().pages(),
-            routes(served, answers, gate),
-            answers);
-    Lines lines = new Lines(http1(), limits, () -> answers.tooSlow(limits.request()));
-    // A server of which this is not told adds its own selector to ours, and reads before both.
-    ListenerConfig listener =
-        ListenerConfig.builder()
-            // Its channels drop what a client does not take at once.
-            .useNio(false)
-            .protocolsDiscoverServices(false)
-            .addConnectionSelector(lines)
-            .address(address.getAddress())
-            .port(address.getPort())
-            .maxTcpConnections(CONNECTIONS_MAX)
-            .maxPayloadSize(gate.limits().requestBytesMax())
-            .shutdownGracePeriod(DRAIN_MAX)
-            .connectionOptions(options -> options.tcpNoDelay(true).socketKeepAlive(true))
-            .directHandlers(refusals(answers))
-            .routing(routing -> routing.any(reception::handle))
-            .build();
-    WebServer server = started(listener);
-    // It tells of every start and stop; its warnings are enough.
-    quiet.setLevel(Level.WARNING);
-    if (!server.isRunning()) {
-      lines.close();
-      throw refusal(address);
-    }
-    return new HttpServer(server, lines, quiet);
-  }
-
-  private static WebServer started(ListenerConfig listener) {
-    return WebServer.builder()
-        .from(listener)
-        .shutdownHook(false)
-        .featuresDiscoverServices(false)
-        .build()
-        .start();
-  }
-
-  /**
-   * The web server would look for parts of itself in every jar of the class path, which is a tenth
-   * of a start's work. Of these, only what reads numbers in headers is needed.
-   */
-  private static void withoutDiscovery() {
-    if (!GlobalServiceRegistry.configured()) {
-      ServiceRegistryConfig few =
-          ServiceRegistryConfig.builder()
-              .discoverServices(false)
-              .discoverServicesFromServiceLoader(false)
-              .addServiceDescriptor(MappersImpl__ServiceDescriptor.INSTANCE)
-              .addServiceDescriptor(DefaultMapperProvider__ServiceDescriptor.INSTANCE)
-              .build();
-      GlobalServiceRegistry.registry(ServiceRegistryManager.create(few).registry());
+            new OriginCheck(hostNames), gate, () -> served.api().get().pages(), routes, answers);
+    HttpServer server =
+        new HttpServer(new Connections(limits, () -> answers.tooSlow(limits.request())));
+    try {
+      server.listen(address, router, answers);
+      return server;
+    } catch (Exception e) {
+      server.close();
+      throw e.getCause() instanceof BindException taken ? taken : new IOException(e);
     }
   }
 
-  /** With the first request: all descriptors are made for them. */
-  private static LazyValue<List<Route>> routes(Served served, Answers answers, Gate gate) {
-    return LazyValue.create(
-        () -> new Calls(served, answers, new Bodies(gate), gate.limits()).routes());
+  private static QueuedThreadPool threads() {
+    QueuedThreadPool threads = new QueuedThreadPool(PLATFORM_THREADS_MAX, 1);
+    threads.setName("http");
+    threads.setDaemon(true);
+    threads.setReservedThreads(0);
+    threads.setVirtualThreadsExecutor(
+        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("http-call-", 0).factory()));
+    return threads;
   }
 
-  private static Http1Config http1() {
-    return Http1Config.builder()
-        .maxHeadersSize(HEADERS_BYTES_MAX)
-        .maxPrologueLength(LINE_BYTES_MAX)
-        .build();
+  private static ServerConnector connector(Server jetty) {
+    HttpConfiguration http = new HttpConfiguration();
+    http.setSendServerVersion(false);
+    http.setRequestHeaderSize(HEADERS_BYTES_MAX);
+    http.setMaxResponseHeaderSize(HEADERS_BYTES_MAX);
+    // A job name in a path has %2F for its slash. Routes match the path before it is decoded.
+    http.setUriCompliance(UriCompliance.LEGACY);
+    ServerConnector connector = new ServerConnector(jetty, 1, 1, new HttpConnectionFactory(http));
+    connector.setAcceptQueueSize(BACKLOG);
+    // Connections has the timeouts.
+    connector.setIdleTimeout(0);
+    return connector;
   }
 
-  /** Asks the system again, since the server keeps to itself what it answered. */
-  private static BindException refusal(InetSocketAddress address) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(address);
-      return new BindException("the HTTP server does not start");
-    } catch (IOException e) {
-      return new BindException(e.getMessage());
+  private void listen(InetSocketAddress address, Router router, Answers answers) throws Exception {
+    connector.setHost(address.getHostString());
+    connector.setPort(address.getPort());
+    connector.open();
+    connector.addEventListener(
+        new Connection.Listener() {
+          @Override
+          public void onOpened(Connection connection) {
+            var _ = connections.of(connection.getEndPoint());
+          }
+        });
+    requests.setHandler(
+        new Handler.Abstract() {
+          @Override
+          public boolean handle(Request request, Response response, Callback callback) {
+            serve(router, request, response, callback);
+            return true;
+          }
+        });
+    jetty.addConnector(connector);
+    jetty.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
+    jetty.setHandler(requests);
+    jetty.setErrorHandler(answers::rejectedByJetty);
+    jetty.start();
+    connections.start();
+  }
+
+  private void serve(Router router, Request request, Response response, Callback callback) {
+    Connections.Connection connection =
+        connections.of(request.getConnectionMetaData().getConnection().getEndPoint());
+    Exchange exchange = new Exchange(request, response, connection);
+    try {
+      router.handle(exchange);
+    } catch (Exchange.Aborted e) {
+      LOG.debug("event=http-aborted reason=\"{}\"", e.getMessage());
+    } finally {
+      connection.responded();
     }
-  }
-
-  /** What is refused before it comes to the reception looks like everything else that is. */
-  private static DirectHandlers refusals(Answers answers) {
-    DirectHandlers.Builder handlers = DirectHandlers.builder();
-    for (EventType type : EventType.values()) {
-      handlers.addHandler(type, answers::direct);
+    if (exchange.complete()) {
+      callback.succeeded();
+    } else {
+      exchange.abort();
+      callback.failed(new EofException());
     }
-    return handlers.build();
   }
 
   public int port() {
-    return server.port();
+    return connector.getLocalPort();
   }
 
   /**
@@ -180,8 +174,16 @@ public final class HttpServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    server.stop();
-    lines.close();
-    quiet.setLevel(null);
+    try (connections) {
+      requests
+          .shutdown()
+          .copy()
+          .completeOnTimeout(null, DRAIN_MS_MAX, TimeUnit.MILLISECONDS)
+          .join();
+      jetty.stop();
+      connector.close();
+    } catch (Exception e) {
+      LOG.warn("event=http-not-stopped", e);
+    }
   }
 }

@@ -70,32 +70,32 @@ final class JobRoutes {
 
   private void keep(Visit visit) throws Exception {
     JobDocument document =
-        JobDocument.newBuilder().setText(bodies.document(visit.request())).build();
+        JobDocument.newBuilder().setText(bodies.document(visit.exchange())).build();
     ApplyJobsRequest request = ApplyJobsRequest.newBuilder().addDocuments(document).build();
     send(visit, Calls.await(jobs.apply(visit.caller(), request)));
   }
 
   private void sendEvent(Visit visit) throws Exception {
-    SendEventRequest request = bodies.read(visit.request(), SendEventRequest.newBuilder()).build();
+    SendEventRequest request = bodies.read(visit.exchange(), SendEventRequest.newBuilder()).build();
     send(visit, runs.events().send(visit.caller(), request));
   }
 
   private void apply(Visit visit) throws Exception {
-    ApplyJobsRequest request = bodies.read(visit.request(), ApplyJobsRequest.newBuilder()).build();
+    ApplyJobsRequest request = bodies.read(visit.exchange(), ApplyJobsRequest.newBuilder()).build();
     send(visit, Calls.await(jobs.apply(visit.caller(), request)));
   }
 
   private void plan(Visit visit) throws Exception {
-    ApplyJobsRequest request = bodies.read(visit.request(), ApplyJobsRequest.newBuilder()).build();
+    ApplyJobsRequest request = bodies.read(visit.exchange(), ApplyJobsRequest.newBuilder()).build();
     send(visit, jobs.plan(visit.caller(), request));
   }
 
   private void list(Visit visit) {
-    send(visit, jobs.list(visit.caller(), new Query(visit.request().query()).jobs()));
+    send(visit, jobs.list(visit.caller(), new Query(visit.exchange().query()).jobs()));
   }
 
   private void get(Visit visit) {
-    int version = new Query(visit.request().query()).version();
+    int version = new Query(visit.exchange().query()).version();
     GetJobRequest request =
         GetJobRequest.newBuilder().setJob(visit.named()).setVersion(version).build();
     send(visit, jobs.get(visit.caller(), request));
@@ -107,7 +107,7 @@ final class JobRoutes {
   }
 
   private void run(Visit visit) throws Exception {
-    RunRequest.Builder request = bodies.read(visit.request(), RunRequest.newBuilder());
+    RunRequest.Builder request = bodies.read(visit.exchange(), RunRequest.newBuilder());
     send(visit, Calls.await(runs.run(visit.caller(), request.setJob(visit.named()).build())));
   }
 
@@ -126,6 +126,6 @@ final class JobRoutes {
   }
 
   private void send(Visit visit, Message message) {
-    answers.send(visit.response(), message);
+    answers.send(visit.exchange(), message);
   }
 }

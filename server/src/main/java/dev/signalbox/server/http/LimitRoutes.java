@@ -52,35 +52,35 @@ final class LimitRoutes {
                 Answer.json(QUEUE))
             .by(this::delete),
         Calls.get("/v1/namespaces", "listNamespaces", "Namespaces, and how they stand", NAMESPACES)
-            .by(visit -> answers.send(visit.response(), limits.listNamespaces(visit.caller()))),
+            .by(visit -> answers.send(visit.exchange(), limits.listNamespaces(visit.caller()))),
         Calls.post("/v1/namespaces", "setNamespace", "Say how many turns it has", WEIGH, NAMESPACE)
             .by(this::weigh));
   }
 
   private void list(Visit visit) {
-    ListJobsRequest page = new Query(visit.request().query()).jobs();
+    ListJobsRequest page = new Query(visit.exchange().query()).jobs();
     ListQueuesRequest request =
         ListQueuesRequest.newBuilder()
             .setNamespace(page.getNamespace())
             .setPageSize(page.getPageSize())
             .setPageToken(page.getPageToken())
             .build();
-    answers.send(visit.response(), limits.listQueues(visit.caller(), request));
+    answers.send(visit.exchange(), limits.listQueues(visit.caller(), request));
   }
 
   private void set(Visit visit) throws Exception {
-    SetQueueRequest request = bodies.read(visit.request(), SetQueueRequest.newBuilder()).build();
-    answers.send(visit.response(), limits.setQueue(visit.caller(), request));
+    SetQueueRequest request = bodies.read(visit.exchange(), SetQueueRequest.newBuilder()).build();
+    answers.send(visit.exchange(), limits.setQueue(visit.caller(), request));
   }
 
   private void weigh(Visit visit) throws Exception {
     SetNamespaceRequest request =
-        bodies.read(visit.request(), SetNamespaceRequest.newBuilder()).build();
-    answers.send(visit.response(), limits.setNamespace(visit.caller(), request));
+        bodies.read(visit.exchange(), SetNamespaceRequest.newBuilder()).build();
+    answers.send(visit.exchange(), limits.setNamespace(visit.caller(), request));
   }
 
   private void delete(Visit visit) {
     DeleteQueueRequest request = DeleteQueueRequest.newBuilder().setName(visit.named()).build();
-    answers.send(visit.response(), limits.deleteQueue(visit.caller(), request));
+    answers.send(visit.exchange(), limits.deleteQueue(visit.caller(), request));
   }
 }

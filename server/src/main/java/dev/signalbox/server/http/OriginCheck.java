@@ -8,72 +8,56 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
- * Keeps out what a web page could make a browser send. A page of another site comes with a foreign
- * Origin; one whose name was bent to this address (DNS rebinding) comes with a foreign Host.
+ * Rejects requests that a foreign web page could make a browser send: cross-site requests by their
+ * Origin, and DNS rebinding by its Host. Rebinding needs a name, so any IP address is accepted. The
+ * port is ignored, because a load balancer has its own.
  */
 final class OriginCheck {
-  private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
+  private static final Pattern IP_ADDRESS =
+      Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-f:.]+\\]");
 
   /** What a browser says of its own address bar, and of pages of this very server. */
   private static final Set<String> FETCH_SITES = Set.of("none", "same-origin");
 
   private final Set<String> names = new TreeSet<>();
 
-  /** Knows the names besides localhost and the address that a request came to. */
+  /** Knows these names besides localhost. */
   OriginCheck(List<String> hostNames) {
     hostNames.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
   }
 
-  /**
-   * What of a request tells where it is from.
-   *
-   * @param host the header; empty if there is none
-   * @param origin the header, if there is one
-   * @param fetchSite the header Sec-Fetch-Site, if there is one
-   */
-  record Signs(String host, Optional<String> origin, Optional<String> fetchSite) {}
-
-  /**
-   * Lets a request pass or refuses it.
-   *
-   * @param localHost the address it came to
-   * @param localPort the port it came to
-   */
-  void check(Signs signs, String localHost, int localPort) {
-    if (!ours(signs.host(), localHost, localPort)) {
-      throw refused("Host", signs.host());
+  /** Only HTTP/1.0 clients, such as health checks, can omit the host. Browsers never do. */
+  void check(Optional<String> host, Optional<String> origin, Optional<String> fetchSite) {
+    if (host.isPresent() && !isOurs(host.get())) {
+      throw rejected(
+          "Host", host.get(), "use an IP address, or add the name to the setting http-hosts");
     }
-    if (signs.origin().isPresent() && !signs.origin().get().equals("http://" + signs.host())) {
-      throw refused("Origin", signs.origin().get());
+    if (origin.isPresent() && !isSameOrigin(origin.get(), host.orElse(""))) {
+      throw rejected("Origin", origin.get(), "cross-origin requests are not allowed");
     }
-    if (signs.fetchSite().isPresent() && !FETCH_SITES.contains(signs.fetchSite().get())) {
-      throw refused("Sec-Fetch-Site", signs.fetchSite().get());
+    if (fetchSite.isPresent() && !FETCH_SITES.contains(fetchSite.get())) {
+      throw rejected("Sec-Fetch-Site", fetchSite.get(), "cross-site requests are not allowed");
     }
   }
 
-  private boolean ours(String authority, String localHost, int localPort) {
-    int colon = authority.lastIndexOf(':');
-    boolean hasPort = colon > authority.lastIndexOf(']');
-    String host = (hasPort ? authority.substring(0, colon) : authority).toLowerCase(Locale.ROOT);
-    String port = hasPort ? authority.substring(colon + 1) : "80";
-    return port.equals(Integer.toString(localPort))
-        && (LOOPBACK.contains(host) || names.contains(host) || host.equals(literal(localHost)));
+  private boolean isOurs(String authority) {
+    String host = authority.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
+    return host.equals("localhost") || names.contains(host) || IP_ADDRESS.matcher(host).matches();
   }
 
-  private static String literal(String address) {
-    return address.indexOf(':') >= 0 ? "[" + address + "]" : address;
+  /** A proxy may terminate TLS, and may replace the Host header with its upstream's name. */
+  private boolean isSameOrigin(String origin, String host) {
+    String authority = origin.replaceFirst("^https?://", "");
+    return !authority.equals(origin) && (authority.equals(host) || names.contains(authority));
   }
 
-  private static ServiceException refused(String header, String value) {
+  private static ServiceException rejected(String header, String value, String advice) {
     return new ServiceException(
         Kind.FORBIDDEN,
         "SB-HTTP-403",
-        header
-            + " "
-            + SpecCheck.quote(value)
-            + " is not this server's; use the address it listens on, or have the name added to its"
-            + " config");
+        header + " " + SpecCheck.quote(value) + " is not this server's; " + advice);
   }
 }

@@ -11,11 +11,11 @@ import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.http.Route.QueryParameter;
 import dev.signalbox.server.service.ListQueries;
-import io.helidon.common.uri.UriQuery;
 import java.text.ParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.eclipse.jetty.util.Fields;
 
 /** Reads the parameters of queries. Unknown ones have been refused before. */
 final class Query {
@@ -79,17 +79,15 @@ final class Query {
           new QueryParameter(
               "version", "integer", false, Map.of("minimum", 0), "the newest if not given"));
 
-  private final UriQuery query;
+  private final Fields query;
 
-  Query(UriQuery query) {
+  Query(Fields query) {
     this.query = query;
   }
 
   ListRequest list() {
     ListRequest.Builder request = ListRequest.newBuilder();
-    if (query.contains("states")) {
-      query.all("states").forEach(request::addStates);
-    }
+    request.addAllStates(query.getValuesOrEmpty("states"));
     text("namespace").ifPresent(request::setNamespace);
     text("name").ifPresent(request::setName);
     text("queue").ifPresent(request::setQueue);
@@ -124,13 +122,11 @@ final class Query {
   }
 
   private Optional<String> text(String name) {
-    if (!query.contains(name)) {
-      return Optional.empty();
-    }
-    if (query.all(name).size() > 1) {
+    List<String> values = query.getValuesOrEmpty(name);
+    if (values.size() > 1) {
       throw bad(name, "is there more than once");
     }
-    return Optional.of(query.get(name));
+    return values.stream().findFirst();
   }
 
   private static int number(String name, String value) {

@@ -2,8 +2,6 @@ package dev.signalbox.server.http;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import dev.signalbox.server.access.Caller;
-import io.helidon.webserver.http.ServerRequest;
-import io.helidon.webserver.http.ServerResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +72,7 @@ record Route(
    *
    * @param named what stands for the variable; empty if the path has none
    */
-  record Visit(Caller caller, String named, ServerRequest request, ServerResponse response) {}
+  record Visit(Caller caller, String named, Exchange exchange) {}
 
   /** The name of the variable; empty if there is none. */
   String variable() {

@@ -53,23 +53,23 @@ final class ValueRoutes {
   }
 
   private void list(Visit visit) {
-    ListJobsRequest page = new Query(visit.request().query()).jobs();
+    ListJobsRequest page = new Query(visit.exchange().query()).jobs();
     ListValuesRequest request =
         ListValuesRequest.newBuilder()
             .setNamespace(page.getNamespace())
             .setPageSize(page.getPageSize())
             .setPageToken(page.getPageToken())
             .build();
-    answers.send(visit.response(), values.list(visit.caller(), request));
+    answers.send(visit.exchange(), values.list(visit.caller(), request));
   }
 
   private void set(Visit visit) throws Exception {
-    SetValueRequest request = bodies.read(visit.request(), SetValueRequest.newBuilder()).build();
-    answers.send(visit.response(), values.set(visit.caller(), request));
+    SetValueRequest request = bodies.read(visit.exchange(), SetValueRequest.newBuilder()).build();
+    answers.send(visit.exchange(), values.set(visit.caller(), request));
   }
 
   private void delete(Visit visit) {
     DeleteValueRequest request = DeleteValueRequest.newBuilder().setName(visit.named()).build();
-    answers.send(visit.response(), values.delete(visit.caller(), request));
+    answers.send(visit.exchange(), values.delete(visit.caller(), request));
   }
 }

@@ -14,7 +14,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -40,22 +39,22 @@ final class HttpFixture implements AutoCloseable {
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
   HttpFixture() {
-    this(Connection.Limits.DEFAULT);
+    this(Connections.Limits.DEFAULT);
   }
 
-  HttpFixture(Connection.Limits limits) {
+  HttpFixture(Connections.Limits limits) {
     server = start(0, gate, limits);
     host = "127.0.0.1:" + server.port();
   }
 
   /** One more server before the same node. */
-  HttpServer start(int port, Gate at, Connection.Limits limits) {
+  HttpServer start(int port, Gate at, Connections.Limits limits) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     RunService service = engine.service(ServiceLimits.DEFAULT, threads);
     try {
       HttpServer.Served served = new HttpServer.Served(() -> service, List::of, List::of);
       return HttpServer.start(address, List.of("box.example"), served, at, limits);
-    } catch (BindException e) {
+    } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }

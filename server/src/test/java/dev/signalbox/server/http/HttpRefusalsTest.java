@@ -132,7 +132,7 @@ final class HttpRefusalsTest {
     InboundBytes inbound = new InboundBytes(300_000);
     Gate narrow = new Gate(ServiceLimits.DEFAULT, inbound).open();
     String large = "{\"requestId\":\"" + "x".repeat(250_000) + "\"}";
-    try (HttpServer server = http.start(0, narrow, Connection.Limits.DEFAULT);
+    try (HttpServer server = http.start(0, narrow, Connections.Limits.DEFAULT);
         Socket slow = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
       String head = "POST /v1/runs HTTP/1.1\r\nHost: 127.0.0.1:" + server.port() + "\r\n" + JSON;
       head += CLOSE + "Content-Length: ";
@@ -217,9 +217,18 @@ final class HttpRefusalsTest {
 
   @Test
   void headHasNoBody() throws Exception {
-    for (String path : List.of("/healthz", "/v1/runs", "/v1/runs/r9", "/nothing")) {
+    http.post("/v1/runs", SPEC).json(200);
+    Map<String, Integer> statuses =
+        Map.of(
+            "/healthz", 200,
+            "/v1/runs", 200,
+            "/v1/runs/r1/events", 200,
+            "/v1/runs/r9", 404,
+            "/v1/fetch", 405,
+            "/nothing", 404);
+    for (String path : statuses.keySet()) {
       Answer answer = http.request("HEAD", path, "", "");
-      assertThat(answer.status()).as(path).isIn(404, 405);
+      assertThat(answer.status()).as(path).isEqualTo(statuses.get(path));
       assertThat(answer.body()).as(path).isEmpty();
     }
     Answer foreign = http.raw("HEAD / HTTP/1.1\r\nHost: evil.example\r\n" + CLOSE + "\r\n");
@@ -229,9 +238,12 @@ final class HttpRefusalsTest {
 
   @Test
   void otherVersionsOfHttpAreAnswered() throws Exception {
-    Answer old = http.raw("GET /healthz HTTP/1.0\r\nHost: " + http.host + "\r\n\r\n");
-    assertThat(old.json(505).get("code").asText()).isEqualTo("SB-HTTP-505");
-    for (String version : List.of("HTTP/2.0", "HTTP/1.2", "http/1.1", "FTP/1.1", "")) {
+    for (String host : List.of("", "Host: " + http.host + "\r\n")) {
+      Answer old = http.raw("GET /readyz HTTP/1.0\r\n" + host + "\r\n");
+      assertThat(old.status()).as(host).isEqualTo(200);
+      assertThat(old.body()).isEqualTo("ready\n");
+    }
+    for (String version : List.of("HTTP/2.0", "HTTP/1.2", "FTP/1.1", "")) {
       Answer answer = http.raw("GET /healthz " + version + "\r\nHost: " + http.host + "\r\n\r\n");
       assertThat(answer.status()).as(version).isEqualTo(400);
     }

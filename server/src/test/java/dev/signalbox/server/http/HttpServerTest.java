@@ -74,7 +74,7 @@ final class HttpServerTest {
 
   @Test
   void aTakenPortIsAnError() {
-    assertThatThrownBy(() -> http.start(http.server.port(), http.gate, Connection.Limits.DEFAULT))
+    assertThatThrownBy(() -> http.start(http.server.port(), http.gate, Connections.Limits.DEFAULT))
         .hasRootCauseInstanceOf(BindException.class)
         .hasMessageContaining("in use");
   }
@@ -144,7 +144,7 @@ final class HttpServerTest {
   @Test
   void aServerThatStartsLivesButDoesNotServe() throws Exception {
     Gate closed = new Gate(ServiceLimits.DEFAULT);
-    try (HttpServer starting = http.start(0, closed, Connection.Limits.DEFAULT)) {
+    try (HttpServer starting = http.start(0, closed, Connections.Limits.DEFAULT)) {
       String rest = " HTTP/1.1\r\nHost: 127.0.0.1:" + starting.port() + "\r\n" + CLOSE + "\r\n";
       assertThat(http.rawAt(starting.port(), "GET /healthz" + rest).status()).isEqualTo(200);
       assertThat(http.rawAt(starting.port(), "GET /readyz" + rest).status()).isEqualTo(503);
@@ -235,7 +235,7 @@ final class HttpServerTest {
   void foreignHostsAreRefused() throws Exception {
     for (String foreign :
         List.of(
-            "evil.example", "evil.example:" + http.server.port(), "127.0.0.1:1", "localhost", "")) {
+            "evil.example", "evil.example:" + http.server.port(), "127.0.0.1.evil.example", "")) {
       Answer answer =
           http.raw("GET /v1/server HTTP/1.1\r\nHost: " + foreign + "\r\n" + CLOSE + "\r\n");
       assertThat(answer.status()).as(foreign).isIn(400, 403);
@@ -251,12 +251,24 @@ final class HttpServerTest {
   }
 
   @Test
+  void aLoadBalancerMayPassItsOwnNameAddressAndPort() throws Exception {
+    for (String host : List.of("box.example", "box.example:443", "localhost:1", "192.0.2.7:80")) {
+      String head = "GET /healthz HTTP/1.1\r\nHost: " + host + "\r\n" + CLOSE;
+      for (String origin :
+          List.of("", "Origin: https://" + host + "\r\n", "Origin: https://box.example\r\n")) {
+        assertThat(http.raw(head + origin + "\r\n").status()).as(host + origin).isEqualTo(200);
+      }
+    }
+  }
+
+  @Test
   void foreignOriginsAndSitesAreRefused() throws Exception {
     for (String header :
         List.of(
             "Origin: http://evil.example",
             "Origin: null",
-            "Origin: https://" + http.host,
+            "Origin: https://box.example:8443",
+            "Origin: http://localhost",
             "Origin: http://127.0.0.1:1",
             "Sec-Fetch-Site: cross-site",
             "Sec-Fetch-Site: same-site")) {

@@ -32,14 +32,14 @@ final class LineTest {
   private static final Duration SHORT = Duration.ofMillis(1_500);
   private static final Duration NEVER = Duration.ofHours(1);
 
-  private HttpFixture http = new HttpFixture(new Connection.Limits(NEVER, NEVER));
+  private HttpFixture http = new HttpFixture(new Connections.Limits(NEVER, NEVER));
 
   /** Only the timeout under test is short. */
   private void restartWith(Duration request, Duration idle) throws IOException {
     // Loads the classes that a request needs before any timeout applies.
     var _ = fetch("0s");
     http.close();
-    http = new HttpFixture(new Connection.Limits(request, idle));
+    http = new HttpFixture(new Connections.Limits(request, idle));
   }
 
   @AfterEach
@@ -159,7 +159,7 @@ final class LineTest {
     restartWith(SHORT, NEVER);
     String head = "POST /v1/runs HTTP/1.1\r\nHost: " + http.host + "\r\n" + JSON;
     for (String start :
-        List.of("", head, head + "Content-Length: 1000\r\n\r\n", head + CHUNKED + "\r\n")) {
+        List.of("", head, head + "Content-Length: 1000\r\n\r\n", head + CHUNKED + "\r\n1000\r\n")) {
       try (Socket socket = http.connect()) {
         HttpFixture.write(socket, start);
         assertThat(dripped(socket)).as(start).startsWith("HTTP/1.1 408 ").contains("SB-HTTP-408");
@@ -173,7 +173,7 @@ final class LineTest {
     String head = "POST /v1/runs HTTP/1.1\r\nHost: " + http.host + "\r\n" + JSON + CHUNKED + "\r\n";
     try (Socket socket = http.connect()) {
       HttpFixture.write(socket, head + "0".repeat(33 * 1024 * 1024));
-      assertThat(Answer.read(socket).status()).isIn(-1, 408);
+      assertThat(Answer.read(socket).status()).isIn(-1, 400, 408);
     }
   }
 
