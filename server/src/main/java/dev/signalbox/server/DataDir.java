@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * lies in it is named here.
  */
 final class DataDir implements AutoCloseable {
+  /** Exists if the cluster was founded here although the configuration may have {@code join}. */
+  static final String FOUNDED_WITH_JOIN = "founded-with-join";
+
   private static final int KEY_BYTES = 32;
   private static final long START_BYTES_MIN = 1024 * 1024;
   private static final String WORKER_KEY = "worker.key";
@@ -153,6 +156,22 @@ final class DataDir implements AutoCloseable {
     Path dir = root.resolve(name);
     Files.createDirectories(dir, OWNERS_ONLY);
     return dir;
+  }
+
+  Path defaultDatabase() throws IOException {
+    return dir("duckdb").resolve("default.duckdb");
+  }
+
+  void writeKey(byte[] clusterKey) throws IOException {
+    write("server.key", clusterKey, true);
+  }
+
+  /** Completes a restore or a recovery: the directory is now that of a cluster's first server. */
+  void becomeFounder() throws IOException {
+    Files.deleteIfExists(root.resolve(ConfigLoader.MEMBER));
+    // Its configuration may still name the old servers.
+    mark(FOUNDED_WITH_JOIN);
+    Files.delete(root.resolve(CONDEMNED));
   }
 
   /** Says who runs here; a server that was killed may have left its addresses. */

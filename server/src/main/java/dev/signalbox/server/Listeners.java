@@ -5,6 +5,8 @@ import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.grpc.GrpcServer;
 import dev.signalbox.server.http.HttpServer;
+import dev.signalbox.server.http.Metric;
+import dev.signalbox.server.service.BackupWriter;
 import dev.signalbox.server.service.RunService;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -25,8 +28,10 @@ final class Listeners implements AutoCloseable {
   private final CompletableFuture<Supplier<List<ServerServiceDefinition>>> members =
       new CompletableFuture<>();
   private final CompletableFuture<ArmadaServices> armada = new CompletableFuture<>();
+  private final CompletableFuture<BackupWriter> backups = new CompletableFuture<>();
   private final CompletableFuture<HttpServer> http;
   private final CompletableFuture<GrpcServer> grpc;
+  private final List<Supplier<List<Metric>>> metrics = new CopyOnWriteArrayList<>();
   private boolean closed;
 
   Listeners(ServerConfig.Listen config, Gate gate, Executor blocking) {
@@ -37,8 +42,7 @@ final class Listeners implements AutoCloseable {
             () -> {
               Logging.quietJdk();
               HttpServer.Served served =
-                  new HttpServer.Served(
-                      service::join, () -> armada.join().http(), () -> armada.join().metrics());
+                  new HttpServer.Served(service::join, () -> armada.join().http(), this::metrics);
               return listen(
                   config.http(),
                   "http",
@@ -50,7 +54,10 @@ final class Listeners implements AutoCloseable {
             first -> {
               GrpcServer.Served served =
                   new GrpcServer.Served(
-                      service::join, () -> members.join().get(), () -> armada.join().grpc());
+                      service::join,
+                      () -> members.join().get(),
+                      () -> armada.join().grpc(),
+                      (request, client) -> backups.join().write(request, client));
               return listen(
                   config.grpc(),
                   "listen",
@@ -60,9 +67,22 @@ final class Listeners implements AutoCloseable {
 
   /** What is behind the ports, without which they do not come up. */
   void lead(RunService to, Supplier<List<ServerServiceDefinition>> others, ArmadaServices more) {
+    addMetrics(more::metrics);
     armada.complete(more);
     members.complete(others);
     service.complete(to);
+  }
+
+  void serveBackups(BackupWriter writer) {
+    backups.complete(writer);
+  }
+
+  void addMetrics(Supplier<List<Metric>> source) {
+    metrics.add(source);
+  }
+
+  private List<Metric> metrics() {
+    return metrics.stream().flatMap(source -> source.get().stream()).toList();
   }
 
   private interface Opening<S> {

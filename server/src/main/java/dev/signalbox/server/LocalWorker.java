@@ -71,7 +71,7 @@ final class LocalWorker implements AutoCloseable {
     SqlEngine.Child child =
         new SqlEngine.Child(
             launcher("sql-program"),
-            dataDir.dir("duckdb").resolve("default.duckdb"),
+            dataDir.defaultDatabase(),
             sqlEnvironment(dataDir),
             config.sql().memory().value(),
             sources::connection);

@@ -42,6 +42,9 @@ public final class Main {
     if (!given.isEmpty() && given.getFirst().equals("worker")) {
       System.exit(WorkerProgram.run(given.subList(1, given.size())));
     }
+    if (!given.isEmpty() && List.of("restore", "cluster").contains(given.getFirst())) {
+      System.exit(RecoveryProgram.run(given));
+    }
     if (given.contains("--help") || given.contains("-h") || given.contains("help")) {
       System.out.print(HELP);
       return;

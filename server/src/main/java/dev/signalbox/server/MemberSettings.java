@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.leader.LeaderClock;
 import dev.signalbox.server.leader.NodeClock;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Derives the settings of a server's log, state machine and worker from its configuration. */
 record MemberSettings(ServerConfig config, DataDir dataDir, String member) {
@@ -51,6 +53,17 @@ record MemberSettings(ServerConfig config, DataDir dataDir, String member) {
     labels.addAll(Containers.labels(config.worker()));
     config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
     return new Command.RegisterWorker(new WorkerId(member), config.worker().slots(), labels);
+  }
+
+  /** Reported to the leader, which warns of differences. Values of data sources may be secret. */
+  Map<String, String> shared() {
+    return Map.of(
+        "lease", Spans.text(config.cluster().lease().toMillis()),
+        "compare-every", Integer.toString(config.cluster().compareEvery()),
+        "retention", Spans.text(config.retention().toMillis()),
+        "queues", config.queues().toString(),
+        "datasources", config.dataSources().keySet().toString(),
+        "alerts", config.alerts().keySet().toString());
   }
 
   static NodeClock clock() {

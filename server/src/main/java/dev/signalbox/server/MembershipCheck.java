@@ -2,6 +2,7 @@ package dev.signalbox.server;
 
 import dev.signalbox.server.cluster.Cluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 
 /** Whether this server is a member of the cluster that its people think it belongs to. */
@@ -41,7 +42,7 @@ final class MembershipCheck {
   }
 
   private Optional<String> removed() {
-    return cluster.isRemoved()
+    return cluster.membership().isRemoved()
         ? Optional.of(
             "SB-CLUSTER-412: this server was removed from its cluster, which goes on without it. To bring it back, move %s away, and start it with --join"
                 .formatted(dataDir.root()))
@@ -50,7 +51,9 @@ final class MembershipCheck {
 
   /** Only a new directory can join: what another has would be lost. */
   static void refuseFounder(Cluster cluster, DataDir dataDir) throws IOException {
-    if (dataDir.founded() && cluster.alone()) {
+    if (dataDir.founded()
+        && cluster.alone()
+        && !Files.exists(dataDir.root().resolve(DataDir.FOUNDED_WITH_JOIN))) {
       throw new IOException(
           "SB-CLUSTER-410: %s has a cluster of its own, and cannot join another. Leave --join out, or choose a new --data-dir"
               .formatted(dataDir.root()));

@@ -1,18 +1,20 @@
 package dev.signalbox.server;
 
-import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.armada.Peers;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceLimits;
+import dev.signalbox.server.backup.BackupSource;
+import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.ClusterOutput;
+import dev.signalbox.server.cluster.ClusterWatch;
 import dev.signalbox.server.cluster.EarlierRuns;
-import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.MembersCalls;
+import dev.signalbox.server.cluster.SignOff;
 import dev.signalbox.server.cluster.StateCheck;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
@@ -111,7 +113,8 @@ final class Server implements AutoCloseable {
   }
 
   private void open(boolean local) throws IOException {
-    join();
+    new ClusterEntry(config, dataDir, format).enter(blocking);
+    member = dataDir.member();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     Listeners listeners = new Listeners(config.listen(), gate, blocking);
     closing.add("listeners of a start that failed", listeners);
@@ -148,6 +151,9 @@ final class Server implements AutoCloseable {
     listeners.lead(service, () -> forMembers(members, workers, armada), armada);
     closing.add("listeners", listeners);
     closing.add("sessions of workers", workers);
+    watch(cluster, node, loop, listeners);
+    var backup = new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase());
+    listeners.serveBackups(new Backups(member, log.group(), channels, backup));
     log.start();
     node.begin();
     rounds(cluster, outputs, workers, states);
@@ -158,7 +164,15 @@ final class Server implements AutoCloseable {
     sendAlerts(receivers, node);
     fetchEarlier(new EarlierRuns(node, cluster, outputs, archive));
     ready(local, worker);
+    closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
+    ClusterWatch watch = new ClusterWatch(cluster, node, config.cluster().lease());
+    loop.onWorkerLost(watch::workerLost);
+    ticker.every(MEMBER_ROUND_MS, watch::round);
+    listeners.addMetrics(() -> ClusterMetrics.of(watch.counts()));
   }
 
   private void followLevel(StateApplier loop, Node node, RatisLog log) throws IOException {
@@ -246,37 +260,13 @@ final class Server implements AutoCloseable {
     return new ClusterOutput(cluster, node, channels, own, parts);
   }
 
-  /** A new directory becomes that of a member, if there is a cluster to join. */
-  private void join() throws IOException {
-    if (dataDir.worker().isPresent()) {
-      throw new IOException(
-          "SB-WORKER-409: "
-              + dataDir.root()
-              + " belongs to a worker; choose another --data-dir for the server");
-    }
-    Optional<String> condemned = dataDir.condemned();
-    if (condemned.isPresent()) {
-      throw new IOException(condemned.get());
-    }
-    if (dataDir.isNew() && config.cluster().join().isEmpty()) {
-      dataDir.founding(true);
-    }
-    List<String> members = config.cluster().join().stream().map(Address::toString).toList();
-    if (!members.isEmpty() && dataDir.isNew()) {
-      JoinResponse cluster = JoiningServer.join(members, blocking);
-      format.joins(cluster.getFirstFeatureLevel());
-      dataDir.join(JoiningServer.newId("n"), cluster.getKey().toByteArray());
-    }
-    member = dataDir.member();
-  }
-
   private Cluster.Self self(Listeners listeners) {
     ServerConfig.ClusterConfig cluster = config.cluster();
     return new Cluster.Self(
         settings().ownWorker(),
         () -> cluster.advertise().orElseGet(listeners::grpcAddress).toString(),
-        cluster.lease(),
-        cluster.join().stream().map(Address::toString).toList());
+        cluster.join().stream().map(Address::toString).toList(),
+        settings().shared());
   }
 
   private WorkerContext.Copies copies(Cluster cluster, ClusterOutput outputs) {
@@ -293,7 +283,7 @@ final class Server implements AutoCloseable {
     Ticker lease = new Ticker("signalbox-lease");
     closing.add("membership", membership);
     closing.add("lease", lease);
-    membership.every(MEMBER_ROUND_MS, cluster::stayMember);
+    membership.every(MEMBER_ROUND_MS, cluster.membership()::round);
     membership.every(MEMBER_ROUND_MS, cluster.handOver()::check);
     membership.every(MEMBER_ROUND_MS, states::compare);
     membership.every(MEMBER_ROUND_MS, cluster.upgrades()::round);

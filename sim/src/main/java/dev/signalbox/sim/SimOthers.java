@@ -1,6 +1,5 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -120,21 +119,6 @@ final class SimOthers implements OtherMembers {
   @Override
   public boolean led() {
     return true;
-  }
-
-  @Override
-  public ClusterInfo describe() {
-    return ClusterInfo.getDefaultInstance();
-  }
-
-  @Override
-  public Optional<String> remove(String id) {
-    return Optional.of("SB-CLUSTER-409: members of a simulation stay");
-  }
-
-  @Override
-  public Optional<String> finalizeUpgrade() {
-    return Optional.of("SB-CLUSTER-409: a simulated cluster is not upgraded");
   }
 
   @Override

@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code signalbox cluster status}: the servers of a cluster. */
@@ -25,15 +27,20 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     customSynopsis = {
       "signalbox cluster status [OPTIONS]",
+      "       signalbox cluster drain SERVER [--wait] [OPTIONS]",
+      "       signalbox cluster undrain SERVER [OPTIONS]",
+      "       signalbox cluster transfer-leader [SERVER] [OPTIONS]",
       "       signalbox cluster remove SERVER [OPTIONS]",
+      "       signalbox cluster recover --data-dir DIR [--confirm]",
       "       signalbox cluster upgrade status|finalize [OPTIONS]"
     },
-    description = {"Shows the health of a cluster, removes servers, finalizes upgrades.", ""},
+    description = {"Shows the health of a cluster, and maintains its servers.", ""},
     footer = {
       "",
       "Examples:",
       "  signalbox cluster status --server 127.0.0.1:7070",
       "  signalbox cluster status --json | jq -e .survivesLoss    for a monitor",
+      "  signalbox cluster drain npmb7s --wait                    before a reboot",
       "  signalbox cluster remove npmb7s                          it will not come back",
       "  signalbox cluster upgrade finalize                       after a rolling upgrade"
     })
@@ -46,7 +53,8 @@ final class ClusterCommand implements Callable<Integer> {
     private static final long serialVersionUID = 1L;
 
     Actions() {
-      super(List.of("status", "remove", "upgrade"));
+      super(
+          List.of("status", "drain", "undrain", "transfer-leader", "remove", "recover", "upgrade"));
     }
   }
 
@@ -58,14 +66,25 @@ final class ClusterCommand implements Callable<Integer> {
       completionCandidates = Actions.class,
       description = {
         "status: which leads, which vote, how far each is behind.",
+        "drain: gives a server or worker no new tasks, until undrain.",
+        "transfer-leader: makes another server the leader.",
         "remove: removes a permanently lost server.",
+        "recover: after quorum is permanently lost, makes a stopped",
+        "  survivor a new cluster. Without --confirm it changes nothing.",
         "upgrade status: shows the feature level and all versions.",
         "upgrade finalize: raises the feature level. No rollback after this."
       })
   private String action = "";
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "SERVER", description = "Which to remove.")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "SERVER",
+      description = "The id of a server, or for drain of a worker.")
   private String server = "";
+
+  @Option(names = "--wait", description = "With drain: wait until its running tasks have ended.")
+  private boolean wait;
 
   @Mixin private TargetOptions target = new TargetOptions();
 
@@ -75,37 +94,56 @@ final class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (wait && !action.equals("drain")) {
+      throw CliException.usage("SB-CLI-402: --wait is an option of: signalbox cluster drain");
+    }
     if (action.equals("upgrade")) {
       return new ClusterUpgrade(context, target).run(server);
     }
-    boolean remove = action.equals("remove");
-    if (!remove && !action.equals("status")) {
-      throw CliException.usage(
-          "SB-CLI-402: cluster has no \""
-              + action
-              + "\"; use: signalbox cluster status, remove SERVER, upgrade status or upgrade finalize");
-    }
-    if (remove == server.isEmpty()) {
-      throw CliException.usage(
-          remove
-              ? "SB-CLI-402: remove which? Use: signalbox cluster remove SERVER"
-              : "SB-CLI-402: cluster status takes no \"" + server + "\"");
-    }
+    checkArguments();
     try (Session session = Session.open(context, target)) {
-      ClusterInfo info =
-          session
-              .call(
-                  stub ->
-                      remove
-                          ? stub.removeServer(
-                              RemoveServerRequest.newBuilder().setId(server).build())
-                          : stub.getCluster(GetClusterRequest.getDefaultInstance()))
-              .toBuilder()
-              .clearWorkers()
-              .build();
-      context.terminal().printOut(target.json ? ProtoJson.document(info) + "\n" : text(info));
+      ClusterInfo info = perform(session);
+      String shown = text(info);
+      if (action.equals("drain")) {
+        int running = ClusterMaintenance.running(info, server);
+        shown += "Tasks still running on " + server + ": " + running + "\n";
+      }
+      ClusterInfo json = action.endsWith("drain") ? info : info.toBuilder().clearWorkers().build();
+      context.terminal().printOut(target.json ? ProtoJson.document(json) + "\n" : shown);
       return ExitCode.SUCCEEDED;
     }
+  }
+
+  private void checkArguments() {
+    if (!new Actions().contains(action)) {
+      throw CliException.usage(
+          "SB-CLI-402: cluster has no \"%s\"; use one of: %s"
+              .formatted(action, String.join(", ", new Actions())));
+    }
+    if (action.equals("recover")) {
+      throw CliException.usage(
+          "SB-CLI-406: recover is part of the server's program; run it with: bin/signalbox cluster recover --data-dir DIR");
+    }
+    if (action.equals("status") && !server.isEmpty()) {
+      throw CliException.usage("SB-CLI-402: cluster status takes no \"" + server + "\"");
+    }
+    if (server.isEmpty() && (action.equals("remove") || action.endsWith("drain"))) {
+      throw CliException.usage(
+          "SB-CLI-402: %s which? Use: signalbox cluster %s SERVER".formatted(action, action));
+    }
+  }
+
+  private ClusterInfo perform(Session session) {
+    ClusterMaintenance maintenance = new ClusterMaintenance(session);
+    return switch (action) {
+      case "drain" -> maintenance.drain(server, wait);
+      case "undrain" -> maintenance.undrain(server);
+      case "transfer-leader" -> maintenance.transferLeader(server);
+      case "remove" ->
+          session.call(
+              stub -> stub.removeServer(RemoveServerRequest.newBuilder().setId(server).build()));
+      default -> session.call(stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+    };
   }
 
   private String text(ClusterInfo info) {
@@ -127,6 +165,7 @@ final class ClusterCommand implements Callable<Integer> {
         + "\n"
         + outlook
         + "\n"
+        + info.getWarningsList().stream().map(line -> line + "\n").collect(Collectors.joining())
         + (info.getUpgrade().isEmpty() ? "" : info.getUpgrade() + "\n");
   }
 

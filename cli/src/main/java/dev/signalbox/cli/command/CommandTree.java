@@ -68,6 +68,8 @@ final class CommandTree {
     commands.put("worker", WorkerCommand::new);
     commands.put("cluster", ClusterCommand::new);
     commands.put("workers", WorkersCommand::new);
+    commands.put("backup", BackupCommand::new);
+    commands.put("restore", RestoreCommand::new);
     commands.put("armada", ArmadaCommand::new);
     commands.put("version", VersionCommand::new);
     commands.put("completion", CompletionCommand::new);

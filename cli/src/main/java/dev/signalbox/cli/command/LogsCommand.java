@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command;
 
+import dev.signalbox.api.v1.LogChunk;
 import dev.signalbox.api.v1.LogsRequest;
 import dev.signalbox.api.v1.Stream;
 import dev.signalbox.cli.connect.RetryPeriod;
@@ -9,6 +10,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Screen;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,11 @@ import picocli.CommandLine.Parameters;
 final class LogsCommand implements Callable<Integer> {
   /** A whole copy may take long; a connection that is lost is noticed by other means. */
   private static final Duration COPY_TIME = Duration.ofDays(7);
+
+  private static final int HEARTBEAT_SECONDS = 10;
+
+  /** After a lost stream, which may have been a proxy's short idle timeout. */
+  private static final int SHORT_HEARTBEAT_SECONDS = 2;
 
   /** For the shell's completion. */
   static final class Streams extends ArrayList<String> {
@@ -87,14 +94,14 @@ final class LogsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    LogsRequest request =
+    LogsRequest.Builder request =
         LogsRequest.newBuilder()
             .setRun(namespace.run(context, run))
             .setTask(task == null ? "" : task)
             .setAttempt(attempt)
             .setFollow(follow)
             .setStream(stream())
-            .build();
+            .setHeartbeatSeconds(follow ? HEARTBEAT_SECONDS : 0);
     Screen screen = Screen.plain(context.terminal());
     LogCopy copy = new LogCopy(screen, target.json);
     try (Session session = Session.open(context, target)) {
@@ -106,7 +113,13 @@ final class LogsCommand implements Callable<Integer> {
               COPY_TIME,
               stub -> {
                 copy.again();
-                stub.logs(request).forEachRemaining(copy::chunk);
+                Iterator<LogChunk> chunks = stub.logs(request.build());
+                request.setHeartbeatSeconds(follow ? SHORT_HEARTBEAT_SECONDS : 0);
+                while (chunks.hasNext()) {
+                  if (copy.chunk(chunks.next()) && follow) {
+                    session.link().progressed();
+                  }
+                }
                 return true;
               });
       screen.settle();

@@ -58,7 +58,7 @@ final class WorkersCommand implements Callable<Integer> {
           List.of(
               Cell.left(worker.getId()),
               Cell.right(Integer.toString(worker.getRunning())),
-              Cell.right(Integer.toString(worker.getSlots())),
+              Cell.right(worker.getDrained() ? "drained" : Integer.toString(worker.getSlots())),
               Cell.left(worker.hasSilent() ? ClusterCommand.heard(worker.getSilent()) : "?"),
               Cell.left(labels(worker)),
               Cell.left(attempts(worker))));

@@ -29,9 +29,11 @@ public final class Failures {
   static boolean isConnection(StatusRuntimeException failure) {
     Status status = failure.getStatus();
     String description = description(status);
-    // A server that stops in the middle of a call may reset its stream instead of the connection.
+    // A server that stops, or a proxy at its idle timeout, may end a stream but not the connection.
     boolean reset =
-        status.getCode() == Status.Code.CANCELLED && description.startsWith("RST_STREAM");
+        description.startsWith("RST_STREAM")
+            || description.startsWith("Received unexpected EOS")
+            || description.startsWith("Encountered end-of-stream mid-frame");
     // What gRPC says when the connection ends at the moment at which a call begins.
     boolean closed = status.getCause() instanceof ClosedChannelException;
     boolean noAnswer =

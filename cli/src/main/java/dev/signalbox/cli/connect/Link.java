@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class Link implements AutoCloseable {
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
   private static final Duration CHECK_TIME = Duration.ofSeconds(4);
+
+  /** If no server has a leader, looking for one before every call would only cost time. */
+  private static final Duration SEARCH_PAUSE = Duration.ofSeconds(10);
+
   private static final long BACKOFF_FIRST_MS = 50;
   private static final long BACKOFF_MAX_MS = 1_000;
 
@@ -33,6 +37,8 @@ public final class Link implements AutoCloseable {
   private final LongSupplier nanoTime;
   private @Nullable ManagedChannel channel;
   private boolean answered;
+  private long nextSearchNs;
+  private volatile boolean progressed;
 
   /**
    * A link that connects when it is first used.
@@ -49,6 +55,7 @@ public final class Link implements AutoCloseable {
     this.notices = notices;
     this.stale = new StaleNotice(notices);
     this.nanoTime = nanoTime;
+    this.nextSearchNs = nanoTime.getAsLong();
   }
 
   /** Calls with the usual deadline. */
@@ -74,6 +81,14 @@ public final class Link implements AutoCloseable {
         }
         return answer;
       } catch (StatusRuntimeException e) {
+        if (progressed) {
+          // A stream that has worked for hours gets the whole retry period.
+          progressed = false;
+          waited = Duration.ZERO;
+          backoffMs = BACKOFF_FIRST_MS;
+          tries = 0;
+          startedAt = nanoTime.getAsLong();
+        }
         tries++;
         Duration limit = hasAnswered() ? patience.after() : patience.beforeFirst();
         Duration took = Duration.ofNanos(nanoTime.getAsLong() - startedAt);
@@ -107,6 +122,9 @@ public final class Link implements AutoCloseable {
                   .withInterceptors(stale, new OldServer())
                   .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
       answered();
+      if (stale.takeSeen()) {
+        leave(used);
+      }
       return answer;
     } catch (StatusRuntimeException e) {
       if (Failures.isConnection(e)) {
@@ -116,6 +134,12 @@ public final class Link implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /** The stream of the current call has delivered something new, or a heartbeat. */
+  public void progressed() {
+    progressed = true;
+    answered();
   }
 
   /** Prints a notice, unless the command is quiet. */
@@ -136,7 +160,38 @@ public final class Link implements AutoCloseable {
     return current;
   }
 
+  private record Opened(ManagedChannel channel, boolean stale) {}
+
+  /** Prefers a server that has a leader. */
   private ManagedChannel connect() {
+    Opened first = open();
+    for (int i = 1; first.stale() && i < endpoint.servers(); i++) {
+      try {
+        Opened other = open();
+        if (!other.stale()) {
+          first.channel().shutdownNow();
+          return other.channel();
+        }
+        other.channel().shutdownNow();
+      } catch (StatusRuntimeException e) {
+        // That one is down. A stale answer is better than none.
+      }
+    }
+    if (first.stale()) {
+      nextSearchNs = nanoTime.getAsLong() + SEARCH_PAUSE.toNanos();
+    }
+    return first.channel();
+  }
+
+  /** The next call goes to another server, or to the load balancer anew. */
+  private synchronized void leave(ManagedChannel used) {
+    if (used.equals(channel) && nanoTime.getAsLong() - nextSearchNs >= 0) {
+      used.shutdown();
+      channel = null;
+    }
+  }
+
+  private Opened open() {
     InetSocketAddress address = endpoint.address();
     if (address.isUnresolved()) {
       throw new CliException(
@@ -146,20 +201,20 @@ public final class Link implements AutoCloseable {
               + " is not known; check --server or SIGNALBOX_SERVER");
     }
     ManagedChannel fresh = channels.open(address);
-    if (endpoint.mustBeChecked()) {
-      try {
-        check(fresh);
-      } catch (StatusRuntimeException e) {
-        fresh.shutdownNow();
-        throw e;
-      }
+    try {
+      return new Opened(fresh, endpoint.mustBeChecked() && check(fresh));
+    } catch (StatusRuntimeException e) {
+      fresh.shutdownNow();
+      throw e;
     }
-    return fresh;
   }
 
-  private void check(ManagedChannel fresh) {
+  /** Returns whether the server's answers are stale. */
+  private boolean check(ManagedChannel fresh) {
+    StaleNotice header = new StaleNotice(notice -> {});
     var info =
         SignalboxGrpc.newBlockingStub(fresh)
+            .withInterceptors(header)
             .withDeadlineAfter(CHECK_TIME.toMillis(), TimeUnit.MILLISECONDS)
             .getServerInfo(GetServerInfoRequest.getDefaultInstance());
     if (!endpoint.accepts(info.getDataDir())) {
@@ -167,6 +222,7 @@ public final class Link implements AutoCloseable {
           .withDescription("another server answers at the address")
           .asRuntimeException();
     }
+    return header.takeSeen();
   }
 
   /** Another call may have connected again in the meantime, which is left alone. */

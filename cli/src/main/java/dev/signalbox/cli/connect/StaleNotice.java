@@ -19,8 +19,15 @@ final class StaleNotice implements ClientInterceptor {
   private final Consumer<String> notices;
   private final AtomicBoolean told = new AtomicBoolean();
 
+  private final AtomicBoolean seen = new AtomicBoolean();
+
   StaleNotice(Consumer<String> notices) {
     this.notices = notices;
+  }
+
+  /** Whether an answer was stale since the last call of this. */
+  boolean takeSeen() {
+    return seen.getAndSet(false);
   }
 
   @Override
@@ -33,6 +40,7 @@ final class StaleNotice implements ClientInterceptor {
             new SimpleForwardingClientCallListener<>(listener) {
               @Override
               public void onHeaders(Metadata answer) {
+                seen.compareAndSet(false, answer.containsKey(STALE));
                 if (answer.containsKey(STALE) && told.compareAndSet(false, true)) {
                   notices.accept(
                       "this may be old: the server cannot reach one that leads; see signalbox"

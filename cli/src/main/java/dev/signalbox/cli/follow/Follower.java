@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.text.Times;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,10 +17,15 @@ import java.util.concurrent.CompletionException;
  */
 public final class Follower {
   private static final Duration WAIT = Duration.ofSeconds(20);
+
+  /** After a failed call, which may have been a proxy's short idle timeout. */
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
+
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private final Link link;
   private final FollowView view;
   private volatile String token;
+  private volatile Duration wait = WAIT;
 
   /** Whether nothing was fetched yet: the token may stand within a result. */
   private boolean first = true;
@@ -53,15 +59,23 @@ public final class Follower {
   }
 
   private FetchResponse fetch(String from) {
-    FetchRequest request =
+    FetchRequest.Builder request =
         FetchRequest.newBuilder()
             .setToken(from)
-            .setWait(Times.duration(WAIT))
             .setPackedRows(view.takesPackedRows())
-            .setRepeatHeads(first && view.takesPackedRows())
-            .build();
+            .setRepeatHeads(first && view.takesPackedRows());
     first = false;
-    return link.call(RetryPeriod.FOLLOW, DEADLINE, stub -> stub.fetch(request));
+    return link.call(
+        RetryPeriod.FOLLOW,
+        DEADLINE,
+        stub -> {
+          try {
+            return stub.fetch(request.setWait(Times.duration(wait)).build());
+          } catch (StatusRuntimeException e) {
+            wait = SHORT_WAIT;
+            throw e;
+          }
+        });
   }
 
   private static FetchResponse await(CompletableFuture<FetchResponse> next) {

@@ -32,14 +32,19 @@ public final class LogCopy {
     noticesRead = 0;
   }
 
-  public void chunk(LogChunk chunk) {
+  /** Returns false if the chunk was written before. An empty chunk is a heartbeat. */
+  public boolean chunk(LogChunk chunk) {
+    if (chunk.getTask().isEmpty() && chunk.getData().isEmpty() && !chunk.hasNotice()) {
+      return true;
+    }
     if (chunk.hasNotice()) {
       noticesRead++;
       if (noticesRead > noticesShown) {
         noticesShown = noticesRead;
         notice(chunk);
+        return true;
       }
-      return;
+      return false;
     }
     Source source = new Source(chunk.getTask(), chunk.getAttempt(), chunk.getStream());
     long from =
@@ -47,10 +52,11 @@ public final class LogCopy {
     long known = written.getOrDefault(source, 0L);
     int skip = Math.clamp(known - from, 0, chunk.getData().size());
     if (skip == chunk.getData().size()) {
-      return;
+      return false;
     }
     written.put(source, from + chunk.getData().size());
     bytes(chunk.toBuilder().setData(chunk.getData().substring(skip)).build());
+    return true;
   }
 
   private void bytes(LogChunk chunk) {

@@ -49,6 +49,8 @@ class HelpTest {
         "validate",
         "test",
         "cluster",
+        "backup",
+        "restore",
         "armada",
         "version",
         "completion"

@@ -128,6 +128,29 @@ public final class Alerts {
         List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job.alerts(), nowMs);
   }
 
+  /** The ids of the servers whose failure has been reported, and whose recovery has not. */
+  public List<String> serversDown() {
+    return failing.after(Incident.SERVER).stream()
+        .map(Failing::job)
+        .takeWhile(name -> name.startsWith(Incident.SERVER))
+        .map(name -> name.substring(Incident.SERVER.length()))
+        .toList();
+  }
+
+  /** A server has failed or recovered. A repeated report changes nothing. */
+  public Alerts server(Incident incident, long nowMs) {
+    String name = incident.job();
+    boolean down = incident.event() == AlertEvent.FAILURE;
+    if (outboxes.isEmpty() || down == (failing.get(name) != null)) {
+      return this;
+    }
+    ByName<Failing> after =
+        down
+            ? failing.with(Map.of(name, Failing.first(name, incident.timeMs())), List.of())
+            : failing.with(Map.of(), List.of(name));
+    return new Alerts(outboxes, after).told(List.of(incident), JobAlerts.NONE, nowMs);
+  }
+
   /** Only some channels tell of runs of no kept job. */
   private Alerts ofNoJob(Incident incident, long nowMs) {
     return told(

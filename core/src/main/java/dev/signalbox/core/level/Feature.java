@@ -16,7 +16,11 @@ public enum Feature {
   EXACT_SQL_VARIABLES(FeatureLevel.L3, "SQL strings that look like variables"),
   /** Ids with the prefix {@code cli-} expire early only when there are very many ids. */
   FULL_DAY_REQUEST_IDS(FeatureLevel.L3, "request ids that all last a day"),
-  RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots");
+  RECORDED_LEVEL(FeatureLevel.L3, "the feature level in snapshots"),
+  WORKER_POLICY(FeatureLevel.L3, "draining"),
+  SERVER_ALERTS(FeatureLevel.L3, "alerts for servers"),
+  /** Before, a token could read another run that got its id after a restore. */
+  DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time");
 
   private final FeatureLevel since;
   private final String description;

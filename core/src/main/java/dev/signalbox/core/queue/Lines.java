@@ -35,6 +35,7 @@ public final class Lines {
   private final TreeMap<String, RunGroup> groups = new TreeMap<>();
 
   private DefaultEngines engines = DefaultEngines.NONE;
+  private volatile WorkerPolicy policy = WorkerPolicy.NONE;
   private final Namespaces namespaces = new Namespaces();
 
   public Lines() {
@@ -76,6 +77,20 @@ public final class Lines {
     return Optional.ofNullable(workers.get(id.value()));
   }
 
+  /** May be read by any thread. */
+  public WorkerPolicy policy() {
+    return policy;
+  }
+
+  public void configure(WorkerPolicy other) {
+    policy = other;
+  }
+
+  /** Whether the worker may get new tasks when it has a free slot. */
+  boolean takesTasks(WorkerSlots worker) {
+    return worker.slots() > 0 && !policy.isDrained(worker.id());
+  }
+
   /** What waits for workers that there are. */
   Collection<Demand> demands() {
     return open.values();
@@ -97,7 +112,7 @@ public final class Lines {
   public Optional<String> lacking(TaskSpec task) {
     Requirements asked = Requirements.of(task);
     Demand demand = new Demand(asked);
-    return workers.values().stream().anyMatch(w -> w.slots() > 0 && demand.metBy(w))
+    return workers.values().stream().anyMatch(w -> takesTasks(w) && demand.metBy(w))
         ? Optional.empty()
         : Optional.of(asked.labels());
   }

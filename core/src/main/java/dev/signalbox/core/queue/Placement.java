@@ -43,7 +43,7 @@ public final class Placement {
   public static Optional<Choice> next(Lines lines, List<WorkerId> workers) {
     List<WorkerSlots> able = new ArrayList<>(workers.size());
     for (WorkerId id : workers) {
-      lines.worker(id).filter(worker -> worker.slots() > 0).ifPresent(able::add);
+      lines.worker(id).filter(lines::takesTasks).ifPresent(able::add);
     }
     Namespaces namespaces = lines.namespaces();
     Candidate first = null;

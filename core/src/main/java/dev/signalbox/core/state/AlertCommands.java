@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.alert.Incident;
 import java.util.List;
 
 /** What is to be told to people, and what became of it. */
@@ -29,6 +30,17 @@ final class AlertCommands {
             .alerts()
             .tried(tried.channel(), tried.number(), tried.error(), step.state.clockMs());
     step.emit(new Event.AlertsChanged(after));
+    return step.accepted();
+  }
+
+  static Decision server(Step step, Command.ReportServer report) {
+    State state = step.state;
+    Incident incident =
+        Incident.ofServer(report.server(), report.down(), state.clockMs(), report.detail());
+    Alerts after = state.alerts().server(incident, state.timeMs());
+    if (!after.equals(state.alerts())) {
+      step.emit(new Event.AlertsChanged(after));
+    }
     return step.accepted();
   }
 }

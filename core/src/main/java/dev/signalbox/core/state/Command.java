@@ -219,4 +219,17 @@ public sealed interface Command {
 
   /** Every server and worker supports this level: it applies from the next command on. */
   record RaiseLevel(FeatureLevel level) implements Command {}
+
+  /** A server or worker is to get no new tasks, or to get them again. */
+  record DrainWorker(WorkerId worker, boolean drained) implements Command {}
+
+  /** The leader records the longest lease that a worker may hold. */
+  record SetLease(long leaseMs) implements Command {}
+
+  /** The leader finds that a server is down, or no longer down. */
+  record ReportServer(String server, boolean down, String detail) implements Command {
+    public ReportServer {
+      detail = Bounds.message(detail);
+    }
+  }
 }

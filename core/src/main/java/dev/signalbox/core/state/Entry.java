@@ -7,6 +7,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunCodec;
@@ -62,6 +63,9 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int LOSE_AND_HAND_OVER = 31;
   private static final int ENGINES = 32;
   private static final int RAISE_LEVEL = 33;
+  private static final int DRAIN_WORKER = 34;
+  private static final int SET_LEASE = 35;
+  private static final int REPORT_SERVER = 36;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -151,20 +155,10 @@ public record Entry(long timeMs, List<Command> commands) {
   private static void write(Command command, ByteWriter out) {
     switch (command) {
       case Command.SubmitRun c -> RunCodec.writeSubmission(c.submission(), out.u8(SUBMIT));
-      case Command.MarkTask c ->
-          out.u8(MARK_TASK)
-              .varint(c.run().value())
-              .string(c.task())
-              .u8(c.state().ordinal())
-              .string(c.message());
+      case Command.MarkTask c -> writeMark(c, out);
       case Command.CancelRun c ->
           out.u8(CANCEL).varint(c.run().value()).u8(c.cause().ordinal()).string(c.message());
-      case Command.AssignAttempt c ->
-          out.u8(ASSIGN)
-              .varint(c.run().value())
-              .varint(c.task())
-              .varint(c.attempt())
-              .string(c.worker().value());
+      case Command.AssignAttempt c -> writeAssignment(c, out);
       case Command.FillSlots c -> writeFill(c, out);
       case Command.ReportWaiting c -> writeKey(c.key(), out.u8(WAITING)).string(c.why());
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
@@ -173,6 +167,16 @@ public record Entry(long timeMs, List<Command> commands) {
         out.varint(c.startedMs()).f64(c.random());
       }
       case Command.RaiseLevel c -> out.u8(RAISE_LEVEL).varint(c.level().number());
+      case Command.DrainWorker c ->
+          out.uses(Feature.WORKER_POLICY)
+              .u8(DRAIN_WORKER)
+              .string(c.worker().value())
+              .bool(c.drained());
+      case Command.SetLease c -> out.uses(Feature.WORKER_POLICY).u8(SET_LEASE).varint(c.leaseMs());
+      case Command.ReportServer c -> {
+        out.uses(Feature.SERVER_ALERTS).u8(REPORT_SERVER);
+        out.string(c.server()).bool(c.down()).string(c.detail());
+      }
       case Command.PassTime c -> out.u8(PASS_TIME);
       case Command.ChangeJobs c ->
           JobCodec.writeChanges(c.changes(), out.u8(CHANGE_JOBS).string(c.author()));
@@ -196,6 +200,16 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeMark(Command.MarkTask c, ByteWriter out) {
+    out.u8(MARK_TASK).varint(c.run().value()).string(c.task());
+    out.u8(c.state().ordinal()).string(c.message());
+  }
+
+  private static void writeAssignment(Command.AssignAttempt c, ByteWriter out) {
+    out.u8(ASSIGN).varint(c.run().value()).varint(c.task());
+    out.varint(c.attempt()).string(c.worker().value());
   }
 
   private static void writeFill(Command.FillSlots c, ByteWriter out) {
@@ -239,6 +253,9 @@ public record Entry(long timeMs, List<Command> commands) {
       case ENDED ->
           new Command.ReportEnded(readKey(in), RunCodec.readOutcome(in), in.varint(), in.f64());
       case RAISE_LEVEL -> new Command.RaiseLevel(LevelHistory.readLevel(in));
+      case DRAIN_WORKER -> new Command.DrainWorker(new WorkerId(in.string()), in.bool());
+      case SET_LEASE -> new Command.SetLease(in.varint());
+      case REPORT_SERVER -> new Command.ReportServer(in.string(), in.bool(), in.string());
       case PASS_TIME -> new Command.PassTime();
       case CHANGE_JOBS -> readChanges(in);
       case PLAN_TICKS -> readTicks(in, TickCodec::read);

@@ -5,6 +5,7 @@ import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
@@ -65,4 +66,6 @@ public sealed interface Event {
   record RequestsForgotten(long nowMs) implements Event {}
 
   record LevelRaised(FeatureLevel level) implements Event {}
+
+  record PolicyChanged(WorkerPolicy policy) implements Event {}
 }

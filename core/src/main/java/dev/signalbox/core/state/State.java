@@ -263,6 +263,7 @@ public final class State {
       case Event.WorkerRegistered(WorkerId worker, int slots, List<String> labels) ->
           lines.register(worker, slots, labels);
       case Event.WorkerLost(WorkerId worker) -> lines.remove(worker);
+      case Event.PolicyChanged e -> lines.configure(e.policy());
       case Event.LevelRaised(FeatureLevel level) -> levels = levels.raised(level, nextRun);
       case Event.ClockSet(long ahead) -> setClock(ahead);
       case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());

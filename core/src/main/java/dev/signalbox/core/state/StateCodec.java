@@ -18,6 +18,7 @@ import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
@@ -59,6 +60,7 @@ public final class StateCodec {
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
 
   private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
+  private static final Extensions.Field POLICY = new Extensions.Field(2, Feature.WORKER_POLICY);
 
   /** Its jobs had no files that go with them. */
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -221,7 +223,7 @@ public final class StateCodec {
     }
     ByteReader small = new ByteReader(block(in));
     FeatureLevel implied = version == VERSION_WITH_TEXTS ? first : FeatureLevel.L2;
-    State state = State.blank(readLevels(small, implied));
+    State state = readExtensions(small, implied);
     List<Event.QueueConfigured> queues = readSmall(small, state);
     UnaryOperator<Assets> known = version > VERSION_WITHOUT_ASSETS ? readAssets(in) : part -> part;
     if (version > VERSION_WITHOUT_JOBS) {
@@ -254,11 +256,13 @@ public final class StateCodec {
     return state;
   }
 
-  private static LevelHistory readLevels(ByteReader in, FeatureLevel implied) {
-    return Extensions.read(in, List.of(LEVELS))
-        .get(LEVELS)
-        .map(LevelHistory::read)
-        .orElse(LevelHistory.startingAt(implied));
+  private static State readExtensions(ByteReader in, FeatureLevel implied) {
+    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY));
+    State state =
+        State.blank(
+            fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
+    state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
+    return state;
   }
 
   private static void readRequests(DataInputStream in, State state, int version)
@@ -363,7 +367,11 @@ public final class StateCodec {
   private static byte[] writeSmall(State state, int version) {
     ByteWriter out = new ByteWriter(1024);
     if (version > VERSION_WITHOUT_EXTENSIONS) {
-      new Extensions().put(LEVELS, state.levels()::write).write(out);
+      Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
+      if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
+        fields.put(POLICY, state.lines().policy()::write);
+      }
+      fields.write(out);
     }
     out.varint(state.index()).varint(state.timeMs());
     out.varint(state.nextRun()).varint(state.nextFence());

@@ -15,6 +15,9 @@ final class StateMachine {
       case Command.ReportEnded c -> WorkerCommands.ended(step, c);
       case Command.RegisterWorker c -> WorkerCommands.register(step, c);
       case Command.LoseWorker c -> WorkerCommands.lose(step, c);
+      case Command.DrainWorker c -> WorkerCommands.drain(step, c);
+      case Command.SetLease c -> WorkerCommands.setLease(step, c.leaseMs());
+      case Command.ReportServer c -> AlertCommands.server(step, c);
       case Command.AssignAttempt c -> LeaderCommands.assign(step, c);
       case Command.FillSlots c -> LeaderCommands.fillSlots(step, c.workers());
       case Command.PassTime c -> LeaderCommands.passTime(step);

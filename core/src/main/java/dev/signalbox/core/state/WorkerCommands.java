@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.queue.TaskRef;
+import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
@@ -22,6 +23,21 @@ final class WorkerCommands {
   static Decision register(Step step, Command.RegisterWorker worker) {
     if (!step.state.registered(worker)) {
       step.emit(new Event.WorkerRegistered(worker.worker(), worker.slots(), worker.labels()));
+    }
+    return step.accepted();
+  }
+
+  static Decision drain(Step step, Command.DrainWorker drain) {
+    return change(step, step.state.lines().policy().withDrained(drain.worker(), drain.drained()));
+  }
+
+  static Decision setLease(Step step, long leaseMs) {
+    return change(step, step.state.lines().policy().withLeaseMs(leaseMs));
+  }
+
+  private static Decision change(Step step, WorkerPolicy policy) {
+    if (!policy.equals(step.state.lines().policy())) {
+      step.emit(new Event.PolicyChanged(policy));
     }
     return step.accepted();
   }

@@ -1,5 +1,8 @@
 package dev.signalbox.core.token;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 
 /**
@@ -9,12 +12,30 @@ import dev.signalbox.core.run.RunId;
  * @param index of the log entry that submitted it: a node that has not applied it yet must wait
  *     before it may say that there is no such run
  * @param cursor how far the client has fetched
+ * @param createdMs of the run, or 0. After a restore from a backup, another run can get the same id
+ *     and the same index.
  */
-public record Token(RunId run, long index, Cursor cursor) {
+public record Token(RunId run, long index, Cursor cursor, long createdMs) {
   public Token {
     if (index < 0) {
       throw new IllegalArgumentException("index " + index);
     }
+  }
+
+  public Token(RunId run, long index, Cursor cursor) {
+    this(run, index, cursor, 0);
+  }
+
+  /** The first token of a run that was submitted at this level. */
+  public static Token start(Run run, FeatureLevel level) {
+    long createdMs = level.has(Feature.DATED_TOKENS) ? run.createdMs() : 0;
+    return new Token(run.id(), run.index(), Cursor.START, createdMs);
+  }
+
+  /** Whether this token was issued for that run, and not for an earlier one with its id. */
+  public boolean isOf(Run found) {
+    return (index == 0 || index == found.index())
+        && (createdMs == 0 || createdMs == found.createdMs());
   }
 
   /** At the start of the story. */
@@ -23,6 +44,6 @@ public record Token(RunId run, long index, Cursor cursor) {
   }
 
   public Token at(Cursor place) {
-    return new Token(run, index, place);
+    return new Token(run, index, place, createdMs);
   }
 }

@@ -3,6 +3,8 @@ package dev.signalbox.core.token;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.run.RunId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * same, so that it tells nothing to who tries.
  */
 public final class TokenCodec {
-  /** No token is longer; a usual one has about 50 characters. */
+  /** No token is longer; a usual one has about 60 characters. */
   public static final int CHARS_MAX = 6 * 1024;
 
   /** A key has at least so many bytes. */
@@ -31,6 +33,7 @@ public final class TokenCodec {
   private static final String PREFIX = "sb1_";
   private static final int VERSION = 1;
   private static final int MAC_BYTES = 16;
+  private static final Extensions.Field CREATED = new Extensions.Field(1, Feature.DATED_TOKENS);
 
   private final byte[] key;
 
@@ -64,6 +67,9 @@ public final class TokenCodec {
   public String encode(Token token) {
     ByteWriter out = new ByteWriter(64);
     Cursor cursor = token.cursor();
+    if (token.createdMs() != 0) {
+      new Extensions().put(CREATED, value -> value.varint(token.createdMs())).write(out);
+    }
     out.u8(VERSION).varint(token.run().value()).varint(token.index());
     out.varint(cursor.changes()).varint(cursor.turn()).varint(cursor.positions().size());
     cursor.positions().forEach(position -> write(position, out));
@@ -105,6 +111,8 @@ public final class TokenCodec {
 
   private static Optional<Token> read(ByteReader in) {
     try {
+      long createdMs =
+          Extensions.read(in, List.of(CREATED)).get(CREATED).map(ByteReader::varint).orElse(0L);
       if (in.u8() != VERSION) {
         return Optional.empty();
       }
@@ -118,7 +126,7 @@ public final class TokenCodec {
         positions.add(readPosition(in));
       }
       return in.remaining() == 0
-          ? Optional.of(new Token(run, index, new Cursor(changes, turn, positions)))
+          ? Optional.of(new Token(run, index, new Cursor(changes, turn, positions), createdMs))
           : Optional.empty();
     } catch (MalformedException | IllegalArgumentException e) {
       // Signed, yet not ours to read: made by a later version.

@@ -341,6 +341,9 @@ class DiskFormatTest {
     all.put("state with assets", StateBytes.of(withAssets().state));
     story.accept(new Command.RaiseLevel(FeatureLevel.L3));
     all.put("state at level 3", StateBytes.of(story.state));
+    story.accept(new Command.DrainWorker(WORKER, true));
+    story.accept(new Command.SetLease(30_000));
+    all.put("state with a worker policy", StateBytes.of(story.state));
     return all;
   }
 
@@ -428,6 +431,9 @@ class DiskFormatTest {
 
   private static void addWaitsAndLosses(Map<String, Command> all) {
     all.put("RaiseLevel", new Command.RaiseLevel(FeatureLevel.L3));
+    all.put("DrainWorker", new Command.DrainWorker(WORKER, true));
+    all.put("SetLease", new Command.SetLease(30_000));
+    all.put("ReportServer", new Command.ReportServer("n1", true, "why"));
     all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
     all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
     all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));

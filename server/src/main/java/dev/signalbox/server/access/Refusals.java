@@ -267,6 +267,13 @@ public final class Refusals {
     };
   }
 
+  public static ServiceException cutOff() {
+    return new ServiceException(
+        Kind.UNAVAILABLE,
+        "SB-NODE-503",
+        "this server cannot reach a leader; try another server, or see signalbox cluster status");
+  }
+
   private static ServiceException notFinalized(String detail) {
     return new ServiceException(
         Kind.CONFLICT,

@@ -2,6 +2,7 @@ package dev.signalbox.server.cluster;
 
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Group.Members;
 import dev.signalbox.server.log.Group.Progress;
@@ -89,7 +90,7 @@ final class ClusterDescription {
   }
 
   /** With the workers. */
-  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers) {
+  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, WorkerPolicy policy) {
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {
       ClusterInfo.Worker.Builder each =
@@ -97,6 +98,7 @@ final class ClusterDescription {
               .setId(worker.id().value())
               .setSlots(worker.slots())
               .addAllLabels(worker.labels())
+              .setDrained(policy.isDrained(worker.id()))
               .setRunning(worker.running());
       worker.attempts().forEach(attempt -> each.addAttempts(attempt.toString()));
       worker.silentNs().ifPresent(silent -> each.setSilent(Durations.fromNanos(silent)));

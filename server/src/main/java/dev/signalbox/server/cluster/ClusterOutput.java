@@ -152,7 +152,7 @@ public final class ClusterOutput implements OutputSource {
    *
    * @throws OutputAway if one is on a server that does not answer
    */
-  void fetchEnded(Run run) {
+  public void fetchEnded(Run run) {
     for (int task = 0; task < run.tasks().size(); task++) {
       for (Attempt attempt : run.task(task).attempts()) {
         boolean has = attempt.state().terminal() && !attempt.silent();

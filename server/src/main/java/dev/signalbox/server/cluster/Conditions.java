@@ -1,40 +1,83 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Group.Members;
 import dev.signalbox.server.log.Group.Progress;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** What members tell the one that leads about themselves. Thread-safe. */
 final class Conditions {
-  private static final Condition GOOD = new Condition("", false);
+  private static final Condition GOOD = new Condition("", false, false, Map.of(), 0);
+  private static final long LATELY_NS = 3_000_000_000L;
 
   /**
    * How a member is.
    *
    * @param refusal why it can write nothing new; empty if it can
    * @param lacksRuns whether it has yet to fetch runs that ended before it came
+   * @param settings empty from a worker, or from a release that does not report them
+   * @param toldNs monotonic time
    */
-  record Condition(String refusal, boolean lacksRuns) {}
+  record Condition(
+      String refusal,
+      boolean lacksRuns,
+      boolean stopping,
+      Map<String, String> settings,
+      long toldNs) {}
 
   private final Map<String, Condition> told = new ConcurrentHashMap<>();
 
-  void tell(String member, String refusal, boolean lacksRuns) {
-    told.put(member, new Condition(refusal, lacksRuns));
+  void tell(RenewRequest renewal) {
+    told.put(
+        renewal.getWorker(),
+        new Condition(
+            renewal.getRefusal(),
+            renewal.getLacksRuns(),
+            renewal.getStopping(),
+            renewal.getSettingsMap(),
+            System.nanoTime()));
+  }
+
+  boolean renewedLately(String member) {
+    return told.containsKey(member) && System.nanoTime() - of(member).toldNs() < LATELY_NS;
+  }
+
+  /** A sentence for each setting of a server that differs from the leader's. */
+  List<String> differences(Members members, String leader) {
+    List<String> differences = new ArrayList<>();
+    new TreeMap<>(of(leader).settings())
+        .forEach(
+            (key, own) ->
+                members
+                    .all()
+                    .forEach(
+                        member -> {
+                          String other = of(member.id()).settings().getOrDefault(key, own);
+                          if (!other.equals(own)) {
+                            differences.add(
+                                "The setting %s is %s on %s, but %s on the leader %s. Make it the same on all servers."
+                                    .formatted(key, other, member.id(), own, leader));
+                          }
+                        }));
+    return differences;
   }
 
   Condition of(String member) {
     return told.getOrDefault(member, GOOD);
   }
 
-  /** Who should lead in place of one that can write nothing; empty if nobody is better off. */
-  Optional<Member> successor(Members members, String leader, List<Progress> progress) {
+  /** Of the eligible voters that are fit to lead, the one that is furthest in the log. */
+  Optional<Member> successor(Members members, Predicate<String> eligible, List<Progress> progress) {
     return members.voters().stream()
-        .filter(member -> !member.id().equals(leader))
+        .filter(member -> eligible.test(member.id()) && !of(member.id()).stopping())
         .filter(member -> told.containsKey(member.id()) && of(member.id()).refusal().isEmpty())
         .filter(member -> !ClusterDescription.silent(member.id(), progress))
         .max(Comparator.comparingLong(member -> index(member, progress)));

@@ -1,14 +1,20 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.job.SpecCheck;
 import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Group.Progress;
 import dev.signalbox.server.replica.Node;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets another member lead when this one's disk would hold up all: it is full, or slow. */
+/**
+ * Transfers leadership: on request, or when this server is drained, has moved, or has a full or
+ * slow disk.
+ */
 public final class HandOver {
   private static final Logger LOG = LoggerFactory.getLogger(HandOver.class);
 
@@ -16,9 +22,11 @@ public final class HandOver {
   private final Group group;
   private final Node node;
   private final Conditions conditions;
+  private final Membership membership;
   private final SlowDisk disk = new SlowDisk();
 
-  HandOver(String self, Group group, Node node, Conditions conditions) {
+  HandOver(String self, Group group, Node node, Conditions conditions, Membership membership) {
+    this.membership = membership;
     this.self = self;
     this.group = group;
     this.node = node;
@@ -29,16 +37,61 @@ public final class HandOver {
   public void check() {
     List<Progress> progress = node.leads() ? group.progress() : List.of();
     boolean slow = disk.isSlow(self, progress);
-    Optional<String> reason =
-        node.refusalHere().or(() -> slow ? Optional.of("slow disk") : Optional.empty());
-    if (node.leads() && reason.isPresent()) {
-      conditions
-          .successor(group.members(), self, progress)
+    Optional<String> reason = node.leads() ? reasonToStepDown(slow) : Optional.empty();
+    if (reason.isPresent()) {
+      successor("")
           .ifPresent(
               next -> {
                 LOG.warn("event=hand-over to={} reason=\"{}\"", next.id(), reason.get());
                 var _ = group.handOver(next);
               });
+    }
+  }
+
+  private Optional<String> reasonToStepDown(boolean slowDisk) {
+    if (slowDisk) {
+      return Optional.of("slow disk");
+    }
+    if (node.policy().drained().contains(self)) {
+      return Optional.of("drained");
+    }
+    return membership.hasMoved() ? Optional.of("new address") : node.refusalHere();
+  }
+
+  private Optional<Member> successor(String wanted) {
+    List<String> drained = node.policy().drained();
+    return conditions.successor(
+        group.members(),
+        id -> !id.equals(self) && !drained.contains(id) && (wanted.isEmpty() || wanted.equals(id)),
+        group.progress());
+  }
+
+  /** See {@link dev.signalbox.server.replica.ClusterAdmin#transferLeader}; on the leader. */
+  Optional<String> transfer(String id) {
+    if (!node.leads()) {
+      return Optional.of("SB-CLUSTER-503: the cluster has no leader; run the command again");
+    }
+    if (id.equals(self)) {
+      return Optional.empty();
+    }
+    if (!id.isEmpty() && group.members().find(id).isEmpty()) {
+      return Optional.of(
+          "SB-CLUSTER-404: there is no server %s; see signalbox cluster status"
+              .formatted(SpecCheck.quote(id)));
+    }
+    Optional<Member> next = successor(id);
+    if (next.isEmpty()) {
+      return Optional.of(
+          "SB-CLUSTER-409: %s lead now. A leader must be a voter that answers, has free disk space and is not drained"
+              .formatted(id.isEmpty() ? "no other server can" : id + " cannot"));
+    }
+    try {
+      group.handOver(next.get()).toCompletableFuture().join();
+      return Optional.empty();
+    } catch (CompletionException e) {
+      return Optional.of(
+          "SB-CLUSTER-503: %s did not take over in time; run the command again"
+              .formatted(next.get().id()));
     }
   }
 

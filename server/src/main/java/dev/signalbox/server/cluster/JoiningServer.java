@@ -10,13 +10,16 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,13 +52,20 @@ public final class JoiningServer {
    * Asks for the cluster's key. The members may be starting themselves, so it asks for a while.
    *
    * @param members addresses of which one must answer
-   * @throws IOException if none does
+   * @param founds decides from the failure at each address whether to found a cluster instead
+   * @return empty if so
+   * @throws IOException if none answers
    */
-  public static JoinResponse join(List<String> members, Executor blocking) throws IOException {
+  public static Optional<JoinResponse> join(
+      List<String> members,
+      Predicate<Map<String, StatusRuntimeException>> founds,
+      Executor blocking)
+      throws IOException {
     JoinRequest request =
         JoinRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
     return firstOf(
         members,
+        founds,
         blocking,
         channel ->
             MembersGrpc.newBlockingStub(channel)
@@ -73,34 +83,46 @@ public final class JoiningServer {
         EnrollRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
     return firstOf(
             members,
+            failures -> false,
             blocking,
             channel ->
                 WorkersGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ASK_MS_MAX, TimeUnit.MILLISECONDS)
                     .enroll(request))
+        .orElseThrow()
         .getKey();
   }
 
-  private static <T> T firstOf(
-      List<String> members, Executor blocking, Function<ManagedChannel, T> question)
+  private static <T> Optional<T> firstOf(
+      List<String> members,
+      Predicate<Map<String, StatusRuntimeException>> giveUp,
+      Executor blocking,
+      Function<ManagedChannel, T> question)
       throws IOException {
     long deadlineNs = System.nanoTime() + PATIENCE_NS;
-    String failures;
+    String failures = "";
     do {
+      Map<String, StatusRuntimeException> answers = new HashMap<>();
       StringJoiner failed = new StringJoiner("; ");
       for (String address : members) {
         try {
-          return ask(address, blocking, question);
+          return Optional.of(ask(address, blocking, question));
         } catch (StatusRuntimeException e) {
           Optional<String> mismatch = Builds.mismatchIn(e);
           if (mismatch.isPresent()) {
             throw new IOException(mismatch.get(), e);
           }
-          failed.add(address + ": " + e.getStatus().getCode());
+          answers.put(address, e);
+          failed.add(address + ": " + (Founding.isNew(e) ? "also new" : e.getStatus().getCode()));
         }
       }
-      failures = failed.toString();
-      LOG.info("event=no-member-answers reasons=\"{}\"", failures);
+      if (giveUp.test(answers)) {
+        return Optional.empty();
+      }
+      if (!failures.equals(failed.toString())) {
+        failures = failed.toString();
+        LOG.info("event=no-member-answers reasons=\"{}\"", failures);
+      }
       LockSupport.parkNanos(PAUSE_NS);
     } while (System.nanoTime() - deadlineNs < 0);
     throw new IOException(

@@ -7,6 +7,7 @@ import dev.signalbox.api.members.v1.AdmitResponse;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.members.v1.FindRequest;
 import dev.signalbox.api.members.v1.FindResponse;
+import dev.signalbox.api.members.v1.Identity;
 import dev.signalbox.api.members.v1.InputRequest;
 import dev.signalbox.api.members.v1.InputResponse;
 import dev.signalbox.api.members.v1.JoinRequest;
@@ -31,7 +32,9 @@ import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.members.v1.StateHashesRequest;
 import dev.signalbox.api.members.v1.StateHashesResponse;
+import dev.signalbox.api.members.v1.TransferLeaderResponse;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.TransferLeaderRequest;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
@@ -120,7 +123,7 @@ public final class MembersCalls extends MembersGrpc.MembersImplBase {
     answer(
         observer,
         () -> {
-          cluster.admit(request.getId(), request.getAddress());
+          cluster.membership().admit(request.getId(), request.getAddress());
           return AdmitResponse.getDefaultInstance();
         });
   }
@@ -131,7 +134,7 @@ public final class MembersCalls extends MembersGrpc.MembersImplBase {
         observer,
         () ->
             RemoveResponse.newBuilder()
-                .setRefusal(cluster.removeHere(request.getId()).orElse(""))
+                .setRefusal(cluster.membership().removeHere(request.getId()).orElse(""))
                 .build());
   }
 
@@ -143,6 +146,22 @@ public final class MembersCalls extends MembersGrpc.MembersImplBase {
             RaiseLevelResponse.newBuilder()
                 .setRefusal(cluster.upgrades().finalizeHere().orElse(""))
                 .build());
+  }
+
+  @Override
+  public void transferLeader(
+      TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> observer) {
+    answer(
+        observer,
+        () ->
+            TransferLeaderResponse.newBuilder()
+                .setRefusal(cluster.handOver().transfer(request.getId()).orElse(""))
+                .build());
+  }
+
+  @Override
+  public void identify(Identity request, StreamObserver<Identity> observer) {
+    answer(observer, () -> cluster.membership().identify(request));
   }
 
   @Override

@@ -55,6 +55,11 @@ public final class Fetching {
     return replica.wakeups().closed();
   }
 
+  /** See {@link ReplicatedState#cutOff}. */
+  public boolean cutOff() {
+    return replica.cutOff();
+  }
+
   public FetchResponse fetch(FetchRequest request, Presence client, Sizing sizing)
       throws InterruptedException {
     return fetch(request, client, sizing, () -> PageRule.ALL, CpuPermits.AT_ONCE);
@@ -156,7 +161,7 @@ public final class Fetching {
   }
 
   private FetchResponse once(Token token, Filling how) throws InterruptedException {
-    Optional<Run> found = RunLookup.find(replica, token.run(), token.index());
+    Optional<Run> found = RunLookup.find(replica, token);
     if (found.isEmpty()) {
       return FetchResponse.newBuilder()
           .setJobStatus(RunMessages.gone())

@@ -40,6 +40,7 @@ public final class LogReading {
   private final OutputSource output;
   private final PageShare pages;
   private final Map<Integer, Long> offsets = new HashMap<>();
+  private final long openedNs = System.nanoTime();
   private Run run;
   private boolean ended;
 
@@ -95,12 +96,26 @@ public final class LogReading {
       if (!chunks.isEmpty()) {
         return Optional.of(chunks);
       }
-      if (over || replica.wakeups().closed() || client.left()) {
+      if (over || client.left()) {
         return Optional.empty();
       }
-      waiter.await(PATIENCE);
+      failIfNothingCanArrive();
+      long heartbeatS = request.getHeartbeatSeconds();
+      waiter.await(heartbeatS > 0 ? Duration.ofSeconds(heartbeatS) : PATIENCE);
       run = replica.live(run.id()).or(() -> replica.find(run.id())).orElse(run);
       return Optional.of(read());
+    }
+  }
+
+  /** Ending normally would tell the client that it has the whole log. */
+  private void failIfNothingCanArrive() {
+    if (replica.wakeups().closed()) {
+      throw new ServiceException(
+          Kind.UNAVAILABLE, "SB-NODE-503", "this server is stopping; the log is incomplete");
+    }
+    // Not at once: if no server has a leader, a client would read the log again and again.
+    if (replica.cutOff() && System.nanoTime() - openedNs > PATIENCE.toNanos()) {
+      throw Refusals.cutOff();
     }
   }
 

@@ -66,7 +66,7 @@ public final class Reading implements AutoCloseable {
    * @return whether nothing can follow
    */
   public boolean read(PageRule taker) {
-    run = RunLookup.find(sources.replica, token.run(), token.index());
+    run = RunLookup.find(sources.replica, token);
     if (run.isEmpty()) {
       return true;
     }

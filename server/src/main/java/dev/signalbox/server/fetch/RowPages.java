@@ -67,8 +67,7 @@ public final class RowPages {
     Response first = found.get();
     Token from = tokens.decode(token).orElseThrow(Refusals::badToken);
     Run run =
-        RunLookup.find(replica, from.run(), from.index())
-            .orElseThrow(() -> Refusals.noSuchRun(from.run().toString()));
+        RunLookup.find(replica, from).orElseThrow(() -> Refusals.noSuchRun(from.run().toString()));
     int task = run.spec().indexOf(first.getTask());
     Head head = first.hasHead() ? first.getHead() : headBefore(run, task, first, from);
     List<Response> rows = responses.stream().filter(OneResult::hasRows).toList();

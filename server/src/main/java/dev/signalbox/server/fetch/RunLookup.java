@@ -2,6 +2,7 @@ package dev.signalbox.server.fetch;
 
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.token.Token;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.time.Duration;
@@ -16,7 +17,11 @@ public final class RunLookup {
   private RunLookup() {}
 
   /** Finds a run; a node that lags behind its submission is given time to catch up. */
-  public static Optional<Run> find(ReplicatedState replica, RunId id, long index) {
+  public static Optional<Run> find(ReplicatedState replica, Token token) {
+    return find(replica, token.run(), token.index()).filter(token::isOf);
+  }
+
+  private static Optional<Run> find(ReplicatedState replica, RunId id, long index) {
     Optional<Run> run = replica.live(id).or(() -> replica.find(id));
     if (run.isPresent() || index == 0) {
       return run;

@@ -123,7 +123,8 @@ public final class RunMessages {
   /** The status of a run that a good token names and nobody knows any more. */
   public static JobStatus gone() {
     return status(
-        JobStatus.Code.UNKNOWN, "nothing is known of this run any more: its retention is over");
+        JobStatus.Code.UNKNOWN,
+        "nothing is known of this run any more: its retention is over, or it is newer than a restored backup");
   }
 
   private static JobStatus.Code code(RunState state) {

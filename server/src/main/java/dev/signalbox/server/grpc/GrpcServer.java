@@ -3,6 +3,7 @@ package dev.signalbox.server.grpc;
 import dev.signalbox.api.sqlflow.SQLFlowGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.server.access.Gate;
+import dev.signalbox.server.service.BackupWriter;
 import dev.signalbox.server.service.RunService;
 import dev.signalbox.server.sqlflow.SqlFlowLimits;
 import dev.signalbox.server.sqlflow.SqlFlowService;
@@ -58,7 +59,8 @@ public final class GrpcServer implements AutoCloseable {
   public record Served(
       Supplier<RunService> api,
       Supplier<List<ServerServiceDefinition>> members,
-      Supplier<More> more) {}
+      Supplier<More> more,
+      BackupWriter backups) {}
 
   /**
    * What a module of its own serves.
@@ -129,6 +131,7 @@ public final class GrpcServer implements AutoCloseable {
             .maxConnectionAge(1, TimeUnit.HOURS)
             .addServices(calls(service, answering, gate))
             .addService(guarded(new SqlFlowCalls(sqlFlow, answering), gate))
+            .addService(maintenance(served, answering, gate))
             .addServices(served.members().get())
             .addService(health.getHealthService())
             .addService(ProtoReflectionServiceV1.newInstance())
@@ -157,6 +160,13 @@ public final class GrpcServer implements AutoCloseable {
         guarded(new VariableCalls(service.values().variables(), answering), gate),
         marked(guarded(new AlertCalls(service.alerts(), answering), gate), service),
         marked(guarded(new LimitCalls(service.queues(), answering), gate), service));
+  }
+
+  private static ServerServiceDefinition maintenance(
+      Served served, CallDispatcher answering, Gate gate) {
+    RunService service = served.api().get();
+    var calls = new MaintenanceCalls(service.cluster(), served.backups(), answering);
+    return marked(guarded(calls, gate), service);
   }
 
   @SuppressWarnings("deprecation") // It has the name that its clients know.

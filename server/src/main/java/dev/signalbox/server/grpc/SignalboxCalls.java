@@ -126,20 +126,20 @@ final class SignalboxCalls extends SignalboxGrpc.SignalboxImplBase {
   @Override
   public void getCluster(GetClusterRequest request, StreamObserver<ClusterInfo> observer) {
     Caller caller = GateInterceptor.caller();
-    answering.onBlocking(observer, () -> service.cluster(caller));
+    answering.onBlocking(observer, () -> service.cluster().describe(caller));
   }
 
   @Override
   public void finalizeUpgrade(
       FinalizeUpgradeRequest request, StreamObserver<ClusterInfo> observer) {
     Caller caller = GateInterceptor.caller();
-    answering.onBlocking(observer, () -> service.finalizeUpgrade(caller));
+    answering.onBlocking(observer, () -> service.cluster().finalizeUpgrade(caller));
   }
 
   @Override
   public void removeServer(RemoveServerRequest request, StreamObserver<ClusterInfo> observer) {
     Caller caller = GateInterceptor.caller();
-    answering.onBlocking(observer, () -> service.removeServer(caller, request));
+    answering.onBlocking(observer, () -> service.cluster().removeServer(caller, request));
   }
 
   // ---- what may read a disk or wait ----------------------------------------------------------
@@ -202,7 +202,10 @@ final class SignalboxCalls extends SignalboxGrpc.SignalboxImplBase {
           LogReading reading = service.logs(caller, request);
           Optional<List<LogChunk>> chunks = reading.next(outlet.client());
           while (chunks.isPresent() && !outlet.client().left()) {
-            for (LogChunk chunk : chunks.get()) {
+            boolean heartbeat =
+                chunks.get().isEmpty() && request.getFollow() && request.getHeartbeatSeconds() > 0;
+            for (LogChunk chunk :
+                heartbeat ? List.of(LogChunk.getDefaultInstance()) : chunks.get()) {
               if (!outlet.put(chunk)) {
                 return;
               }

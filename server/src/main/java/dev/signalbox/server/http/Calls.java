@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
-import dev.signalbox.api.v1.FinalizeUpgradeRequest;
 import dev.signalbox.api.v1.GetAssetsRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.InputRequest;
@@ -16,7 +15,6 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.LogChunk;
 import dev.signalbox.api.v1.MarkRequest;
-import dev.signalbox.api.v1.RemoveServerRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunAssets;
 import dev.signalbox.api.v1.RunManyRequest;
@@ -81,6 +79,7 @@ final class Calls {
             new BackfillRoutes(service.backfills(), answers, bodies).routes().stream(),
             new ValueRoutes(service.values().secrets(), answers, bodies).ofSecrets().stream(),
             new ValueRoutes(service.values().variables(), answers, bodies).ofVariables().stream(),
+            new ClusterRoutes(service.cluster(), answers, bodies).routes().stream(),
             new AlertRoutes(service.alerts(), answers).routes().stream(),
             new LimitRoutes(service.queues(), answers, bodies).routes().stream(),
             more.stream().map(this::route))
@@ -141,10 +140,6 @@ final class Calls {
             .by(this::watch),
         get("/v1/server", "server", "About the server", Answer.json(ServerInfo.getDescriptor()))
             .by(this::server),
-        get("/v1/cluster", "cluster", "Its servers", CLUSTER).by(this::cluster),
-        new Draft("DELETE", SERVER, "removeServer", "Let go of a dead server", null, NONE, CLUSTER)
-            .by(this::removeServer),
-        FINALIZE.by(this::finalizeUpgrade),
         get("/healthz", "health", "Whether it lives", TEXT).by(this::health),
         get("/readyz", "ready", "Whether it serves", TEXT).by(this::ready),
         get("/metrics", "metrics", "Numbers for Prometheus", TEXT).by(this::metrics),
@@ -164,17 +159,6 @@ final class Calls {
   private static final Descriptor WHY = WhyResponse.getDescriptor();
   private static final Answer STATUS = Answer.json(JobStatus.getDescriptor());
   private static final List<QueryParameter> NONE = List.of();
-  private static final String SERVER = "/v1/cluster/{server}";
-  private static final Answer CLUSTER = Answer.json(ClusterInfo.getDescriptor());
-  private static final Draft FINALIZE =
-      new Draft(
-          "POST",
-          "/v1/cluster/upgrade/finalize",
-          "finalizeUpgrade",
-          "Raise the feature level after an upgrade",
-          null,
-          NONE,
-          CLUSTER);
   private static final Answer PAGES = new Answer(Answers.JSON, PAGE, ArrowPages.MEDIA_TYPE);
   private static final Answer EVENTS = new Answer(EventStream.MEDIA_TYPE, PAGE, null);
   private static final Answer LOGS = new Answer(NDJSON, LogChunk.getDescriptor(), Answer.TEXT);
@@ -275,23 +259,6 @@ final class Calls {
     send(visit, service.serverInfo(visit.caller()));
   }
 
-  private void cluster(Visit visit) {
-    send(visit, service.cluster(visit.caller()));
-  }
-
-  private void finalizeUpgrade(Visit visit) throws Exception {
-    if (visit.exchange().hasBody()) {
-      // This step is irreversible, so an option such as "dryRun" must not be ignored.
-      bodies.read(visit.exchange(), FinalizeUpgradeRequest.newBuilder());
-    }
-    send(visit, service.finalizeUpgrade(visit.caller()));
-  }
-
-  private void removeServer(Visit visit) {
-    RemoveExchange request = RemoveServerRequest.newBuilder().setId(visit.named()).build();
-    send(visit, service.removeServer(visit.caller(), request));
-  }
-
   private void health(Visit visit) {
     text(visit, 200, "ok\n");
   }
@@ -299,7 +266,7 @@ final class Calls {
   private void ready(Visit visit) {
     // Any server takes every call, as long as one of them leads.
     boolean ready =
-        service.cluster(visit.caller()).getMembersList().stream()
+        service.cluster().describe(visit.caller()).getMembersList().stream()
             .anyMatch(ClusterInfo.Member::getLeads);
     text(visit, ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
   }

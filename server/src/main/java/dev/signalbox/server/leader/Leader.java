@@ -15,8 +15,10 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.ScheduleTimes;
 import dev.signalbox.server.log.Log.Origin;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,6 +47,7 @@ public final class Leader {
   private final Consumer<Command> lost;
   private final FetchLeases fetchLeases = new FetchLeases();
   private final WorkerLeases workerLeases;
+  private final LeaseLength leaseLength;
   private volatile Command.FillSlots fillSlots;
   private boolean timePasses;
 
@@ -52,6 +55,7 @@ public final class Leader {
   private boolean inVain;
 
   private boolean settingClock;
+  private boolean settingLease;
   private boolean filling;
   private boolean configured;
 
@@ -78,6 +82,7 @@ public final class Leader {
             settings.lease().toNanos(),
             state.workers().stream().map(WorkerSlots::id).toList(),
             clock.nanos());
+    this.leaseLength = new LeaseLength(state, settings.lease(), clock.nanos());
     this.fillSlots = new Command.FillSlots(List.of(settings.workerId()));
   }
 
@@ -101,6 +106,7 @@ public final class Leader {
         inVain = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
       }
       case Command.SetClock set -> settingClock = false;
+      case Command.SetLease set -> settingLease = false;
       case Command.FillSlots fill -> filling = false;
       case Command.PlanTicks plan -> finding.remove(plan.job());
       case Command.SubmitRun submitted -> {
@@ -145,6 +151,7 @@ public final class Leader {
       case Command.FillSlots fill -> filling = false;
       case Command.PassTime passed -> timePasses = false;
       case Command.SetClock set -> settingClock = false;
+      case Command.SetLease set -> settingLease = false;
       // The lease told of its end only once: it begins anew, and tells again.
       case Command.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
       case Command.LoseWorker worker -> workerLeases.renew(worker.worker(), true, clock.nanos());
@@ -152,6 +159,8 @@ public final class Leader {
       case Command.ConfigureQueue configure -> configured = false;
       case Command.ConfigureEngines configure -> configured = false;
       case Command.RaiseLevel raise -> {}
+      case Command.DrainWorker drain -> {}
+      case Command.ReportServer report -> {}
       case Command.SetQueue set -> {}
       case Command.WeighNamespace weigh -> {}
       case Command.SubmitRun submit -> {}
@@ -188,16 +197,32 @@ public final class Leader {
     for (RunId run : fetchLeases.expired(nowNs)) {
       state.run(run).ifPresent(r -> propose(notFetched(r)));
     }
+    expireLeases(nowNs);
+    chooseWorkers(nowNs);
+    fill();
+  }
+
+  private void expireLeases(long nowNs) {
+    if (!settingLease) {
+      Optional<Command> record = leaseLength.due(nowNs);
+      settingLease = record.isPresent();
+      record.ifPresent(this::propose);
+    }
+    if (leaseLength.inheritedMayLast(nowNs)) {
+      return;
+    }
     for (WorkerId worker : workerLeases.over(nowNs)) {
       if (state.worker(worker).isPresent()) {
         propose(new Command.LoseWorker(worker, 0.5, true));
       }
     }
+  }
+
+  private void chooseWorkers(long nowNs) {
     List<WorkerId> working = workerLeases.working(nowNs);
     if (!working.equals(fillSlots.workers())) {
       fillSlots = new Command.FillSlots(working);
     }
-    fill();
   }
 
   /** For how long nothing will be due, but not longer than this; at least a moment. */
@@ -281,6 +306,17 @@ public final class Leader {
     }
     workerLeases.renew(worker.worker(), takesNew, clock.nanos());
     return true;
+  }
+
+  /** The length of the leases that {@link #renew} grants now. */
+  public Duration lease() {
+    return leaseLength.granted();
+  }
+
+  /** No entry from now on assigns a task to the worker, until it asks for new ones again. */
+  public void signOff(WorkerId worker) {
+    workerLeases.signOff(worker);
+    chooseWorkers(clock.nanos());
   }
 
   /** For how long a worker has not been heard of; empty if it is not known. */

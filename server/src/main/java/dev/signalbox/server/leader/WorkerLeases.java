@@ -51,6 +51,11 @@ final class WorkerLeases {
     }
   }
 
+  /** The worker gets nothing new until its next renewal. */
+  void signOff(WorkerId worker) {
+    ready.remove(worker);
+  }
+
   /** For how long it has not been heard of; empty if it is not known. */
   OptionalLong silentNs(WorkerId worker, long nowNs) {
     Long sinceNs = renewedNs.get(worker);
@@ -74,7 +79,7 @@ final class WorkerLeases {
     List<WorkerId> over = new ArrayList<>();
     renewedNs.forEach(
         (worker, sinceNs) -> {
-          if (nowNs - sinceNs > leaseNs + marginNs()) {
+          if (nowNs - sinceNs > withMarginNs(leaseNs)) {
             over.add(worker);
           }
         });
@@ -83,7 +88,7 @@ final class WorkerLeases {
   }
 
   /** For clocks that run unlike, and for the time that it takes to end a process. */
-  private long marginNs() {
-    return leaseNs / 10 + 1_000_000_000L;
+  static long withMarginNs(long leaseNs) {
+    return leaseNs + leaseNs / 10 + 1_000_000_000L;
   }
 }

@@ -46,6 +46,14 @@ public interface Group {
 
   Members members();
 
+  /** As {@link #members()}, with the addresses that the log has. */
+  default Members stored() {
+    return members();
+  }
+
+  /** Uses this address for a member until the log has another one. */
+  default void relocate(Member member) {}
+
   /** Who leads, as far as this member knows; empty while nobody does. */
   Optional<Member> leader();
 

@@ -46,7 +46,7 @@ final class AlertText {
     List<String> lines = new ArrayList<>();
     for (Incident incident : digest.incidents()) {
       lines.add(line(incident));
-      if (incident.event() == AlertEvent.FAILURE) {
+      if (incident.event() == AlertEvent.FAILURE && incident.run() > 0) {
         lines.add("  signalbox logs " + new RunId(incident.run()));
       }
     }

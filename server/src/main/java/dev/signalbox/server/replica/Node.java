@@ -1,19 +1,18 @@
 package dev.signalbox.server.replica;
 
-import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.NamespaceCounts;
 import dev.signalbox.core.queue.QueueCounts;
+import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
@@ -23,6 +22,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.LevelHistory;
 import dev.signalbox.core.state.Reason;
+import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.leader.NodeClock;
 import dev.signalbox.server.leader.NodeSettings;
 import dev.signalbox.server.leader.Proposer;
@@ -51,6 +51,7 @@ public final class Node implements ReplicatedState {
   private static final long QUEUED_BYTES_MAX = 64 * MEBIBYTE;
   private static final int ENTRIES_UNDER_WAY = 2;
   private static final long BEHIND_NS = 1_000_000_000;
+  private static final long CUT_OFF_NS = 5_000_000_000L;
 
   private final StateApplier loop;
   private final Log log;
@@ -68,6 +69,9 @@ public final class Node implements ReplicatedState {
   /** So long after a reader's wait in vain this member is taken to be behind, monotonic time. */
   private volatile long behindUntilNs;
 
+  /** When a leader was last known, monotonic time. */
+  private volatile long ledNs;
+
   /** What the leader does not know yet of who fetches here. */
   private final Set<RunId> fetched = ConcurrentHashMap.newKeySet();
 
@@ -84,6 +88,7 @@ public final class Node implements ReplicatedState {
     this.clock = ports.clock();
     this.currentUntilNs = clock.nanos();
     this.behindUntilNs = currentUntilNs;
+    this.ledNs = currentUntilNs;
     this.wakeups = wakeups;
     this.facts = facts;
     this.settings = ports.settings();
@@ -113,6 +118,7 @@ public final class Node implements ReplicatedState {
   /** Called a few times a second, and when something is due. */
   public void tick() {
     loop.tick();
+    ledNs = others.led() ? clock.nanos() : ledNs;
     if (loop.leadingNow() && log.group().confirmed()) {
       currentUntilNs = clock.nanos() + Group.CONFIRMED_NS;
     }
@@ -147,6 +153,24 @@ public final class Node implements ReplicatedState {
     return log.group().confirmed() && loop.renew(worker, takesNew);
   }
 
+  /** The lease that this member grants now; zero if it does not lead. */
+  public Duration lease() {
+    return loop.lease();
+  }
+
+  /** As the leader, gives a stopping worker no new tasks. */
+  public void signOff(WorkerId worker) {
+    loop.signOff(worker);
+  }
+
+  public StateCodec.Copy copyState() {
+    return loop.copy();
+  }
+
+  public WorkerPolicy policy() {
+    return loop.state().lines().policy();
+  }
+
   /** The runs that were fetched here while another member led; each is told once. */
   public List<RunId> takeFetched() {
     List<RunId> taken = List.copyOf(fetched);
@@ -168,6 +192,7 @@ public final class Node implements ReplicatedState {
     return loop.state().level();
   }
 
+  @Override
   public LevelHistory levels() {
     return loop.state().levels();
   }
@@ -316,7 +341,7 @@ public final class Node implements ReplicatedState {
 
   @Override
   public Optional<Run> live(RunId run) {
-    return loop.state().run(run).map(this::explained);
+    return loop.state().run(run).map(live -> WaitingRuns.explained(live, loop.state()));
   }
 
   @Override
@@ -332,30 +357,6 @@ public final class Node implements ReplicatedState {
   /** Whether this member's history has all runs that retention has left. */
   public boolean knowsAll() {
     return !archive.lacksRuns();
-  }
-
-  /** What waits for something that is not there says so. */
-  private Run explained(Run run) {
-    if (loop.state().held(run)) {
-      String job = run.spec().name();
-      return run.waiting("job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
-    }
-    String queue = run.spec().queue();
-    if (run.stop().requested()) {
-      return run;
-    }
-    if (run.state() == RunState.QUEUED && !loop.state().hasQueue(queue)) {
-      return run.waiting(
-          "queue \""
-              + queue
-              + "\" does not exist any more: `signalbox queue set "
-              + queue
-              + " --concurrency N`, or cancel the run");
-    }
-    return loop.state()
-        .lacking(run)
-        .map(why -> run.waiting(why + ": there is none now; see signalbox workers"))
-        .orElse(run);
   }
 
   @Override
@@ -445,18 +446,13 @@ public final class Node implements ReplicatedState {
   }
 
   @Override
-  public ClusterInfo cluster() {
-    return others.describe();
+  public ClusterAdmin admin() {
+    return others.admin();
   }
 
   @Override
-  public Optional<String> finalizeUpgrade() {
-    return others.finalizeUpgrade();
-  }
-
-  @Override
-  public Optional<String> removeServer(String id) {
-    return others.remove(id);
+  public boolean cutOff() {
+    return clock.nanos() - ledNs > CUT_OFF_NS && !others.led();
   }
 
   /** Where another member leads, its disk counts. */

@@ -40,22 +40,9 @@ public interface OtherMembers {
   /** Whether any member leads, as far as this one knows; cheap. */
   boolean led();
 
-  /** Who they are and how they keep up, as far as it can be known here; may block. */
-  ClusterInfo describe();
-
-  /**
-   * Lets go of one that is gone for good; may block.
-   *
-   * @return why not, as {@code SB-…: message}; empty if it was done
-   */
-  Optional<String> remove(String id);
-
-  /**
-   * Raises the feature level. Blocks.
-   *
-   * @return the error, or empty if the cluster is at the highest level now
-   */
-  Optional<String> finalizeUpgrade();
+  default ClusterAdmin admin() {
+    return new ClusterAdmin.Fixed(ClusterInfo.getDefaultInstance());
+  }
 
   /** A run that this member's history lacks; may block. */
   Optional<Run> find(RunId run);
@@ -92,21 +79,6 @@ public interface OtherMembers {
         @Override
         public boolean led() {
           return true;
-        }
-
-        @Override
-        public ClusterInfo describe() {
-          return ClusterInfo.getDefaultInstance();
-        }
-
-        @Override
-        public Optional<String> remove(String id) {
-          return Optional.of("SB-CLUSTER-503: the log is being opened");
-        }
-
-        @Override
-        public Optional<String> finalizeUpgrade() {
-          return Optional.of("SB-CLUSTER-503: the log is being opened");
         }
 
         @Override

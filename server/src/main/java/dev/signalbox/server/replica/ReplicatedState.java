@@ -1,6 +1,5 @@
 package dev.signalbox.server.replica;
 
-import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.KeptJobs;
@@ -17,6 +16,7 @@ import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.LevelHistory;
 import dev.signalbox.core.state.Reason;
 import dev.signalbox.server.leader.Proposer;
 import java.time.Duration;
@@ -98,22 +98,13 @@ public interface ReplicatedState {
   /** What the server tells about itself. */
   ServerFacts facts();
 
-  /** The servers of the cluster, as far as it can be known here; may ask another one. */
-  ClusterInfo cluster();
+  ClusterAdmin admin();
 
-  /**
-   * Lets go of a server that is gone for good; may ask another one.
-   *
-   * @return why not, as {@code SB-…: message}; empty if it was done
-   */
-  Optional<String> removeServer(String id);
+  /** Cheap. */
+  LevelHistory levels();
 
-  /**
-   * Raises the feature level. Blocks.
-   *
-   * @return the error, or empty if the cluster is at the highest level now
-   */
-  Optional<String> finalizeUpgrade();
+  /** Whether this server has had no leader for longer than an election takes. Cheap. */
+  boolean cutOff();
 
   /** Why submissions are refused just now, as {@code SB-…: message}; empty if they are accepted. */
   Optional<String> refusal();

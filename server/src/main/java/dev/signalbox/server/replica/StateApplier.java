@@ -1,6 +1,5 @@
 package dev.signalbox.server.replica;
 
-import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.NamespaceCounts;
@@ -29,13 +28,9 @@ import dev.signalbox.server.log.Applier;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.SnapshotWriter;
 import dev.signalbox.worker.session.WorkerPort;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +39,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +49,6 @@ import org.jspecify.annotations.Nullable;
  * waited for while it is held.
  */
 public final class StateApplier implements Applier {
-  private static final String STATE_FILE = "state.bin";
-
   /** What the loop needs from outside. Wired once, before the log opens. */
   public record Ports(
       Archive archive,
@@ -83,6 +77,8 @@ public final class StateApplier implements Applier {
 
   private final Map<WorkerId, AttachedWorker> attached = new ConcurrentHashMap<>();
   private final AttachedWorker own;
+  private boolean stopping;
+  private volatile BiConsumer<Command.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
 
   public StateApplier(Ports ports) {
     this(ports, Replay.DEFAULT);
@@ -113,15 +109,7 @@ public final class StateApplier implements Applier {
 
   @Override
   public synchronized void restore(@Nullable Path snapshotDir, long index) throws IOException {
-    State restored = new State(first);
-    if (snapshotDir != null) {
-      try (InputStream in =
-          new BufferedInputStream(Files.newInputStream(snapshotDir.resolve(STATE_FILE)), 1 << 16)) {
-        restored = StateCodec.read(in, first);
-      } catch (MalformedException e) {
-        throw new IOException("the snapshot of entry " + index + " cannot be read", e);
-      }
-    }
+    State restored = StateFile.read(snapshotDir, index, first);
     // The state's own index: the snapshot's may be of an entry of the log itself, of which neither
     // state nor archive hears when the log is read again.
     ports.archive().logBegins(restored.index());
@@ -152,6 +140,10 @@ public final class StateApplier implements Applier {
         Leader now = leader;
         if (now != null) {
           now.applied(command, decision);
+          if (command instanceof Command.LoseWorker loss
+              && decision instanceof Decision.Accepted accepted) {
+            losses.accept(loss, accepted);
+          }
         }
       }
       replayCheck.applied(state, ended);
@@ -188,14 +180,11 @@ public final class StateApplier implements Applier {
 
   @Override
   public synchronized SnapshotWriter snapshot(long index) {
-    StateCodec.Copy copy = StateCodec.copy(state);
+    SnapshotWriter file = StateFile.writerOf(StateCodec.copy(state));
     // So that the archive knows that nothing is missing up to here, though no run ended lately.
     ports.archive().append(state.index(), List.of());
     return dir -> {
-      try (OutputStream out =
-          new BufferedOutputStream(Files.newOutputStream(dir.resolve(STATE_FILE)), 1 << 16)) {
-        copy.write(out);
-      }
+      file.write(dir);
       // After a snapshot the log forgets how the runs of before have ended.
       ports.archive().flush();
     };
@@ -268,11 +257,11 @@ public final class StateApplier implements Applier {
   /** The leader's own worker has a lease like any other, as long as no other member can lead. */
   private void keepWorking(Leader now) {
     NodeSettings settings = ports.settings();
-    boolean known = now.renew(settings.worker(), true);
+    boolean known = now.renew(settings.worker(), !stopping);
     if (group.members().all().count() <= 1) {
       mayWork(ENDLESS);
     } else if (known && group.confirmed()) {
-      mayWork(ports.clock().nanos() + settings.lease().toNanos());
+      mayWork(ports.clock().nanos() + now.lease().toNanos());
     }
   }
 
@@ -285,6 +274,24 @@ public final class StateApplier implements Applier {
   synchronized boolean renew(Command.RegisterWorker worker, boolean takesNew) {
     Leader now = leader;
     return now != null && now.renew(worker, takesNew);
+  }
+
+  synchronized Duration lease() {
+    Leader now = leader;
+    return now == null ? Duration.ZERO : now.lease();
+  }
+
+  synchronized void signOff(WorkerId worker) {
+    stopping |= worker.equals(own.id());
+    Leader now = leader;
+    if (now != null) {
+      now.signOff(worker);
+    }
+  }
+
+  /** The listener hears of each worker that is lost while this member leads. It must not block. */
+  public void onWorkerLost(BiConsumer<Command.LoseWorker, Decision.Accepted> listener) {
+    losses = listener;
   }
 
   // ---- workers ------------------------------------------------------------------

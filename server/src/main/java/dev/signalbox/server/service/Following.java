@@ -3,6 +3,7 @@ package dev.signalbox.server.service;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.fetch.Fetching;
@@ -51,6 +52,9 @@ public final class Following implements AutoCloseable {
     if (!news && fetching.closing()) {
       throw new ServiceException(
           Kind.UNAVAILABLE, "SB-NODE-503", "this server is stopping; follow again with the token");
+    }
+    if (!news && fetching.cutOff() && !client.left()) {
+      throw Refusals.cutOff();
     }
     request = request.toBuilder().setToken(response.getToken()).clearRepeatHeads().build();
     return response;

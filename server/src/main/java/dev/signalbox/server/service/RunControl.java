@@ -49,10 +49,27 @@ public final class RunControl {
 
   /** The run as it is once it has been asked to stop; it may take its grace period to end. */
   public CompletionStage<dev.signalbox.api.v1.Run> cancel(Caller caller, CancelRequest request) {
-    return RunReference.isJob(request.getRun())
-        ? CompletableFuture.supplyAsync(() -> references.apply(request.getRun()), blocking)
-            .thenCompose(reference -> cancel(reference, request))
-        : cancel(references.apply(request.getRun()), request);
+    if (!RunReference.isJob(request.getRun())) {
+      RunReference reference = references.apply(request.getRun());
+      if (!reference.byToken() || isLive(reference)) {
+        return cancel(reference, request);
+      }
+    }
+    return CompletableFuture.supplyAsync(() -> checked(request.getRun()), blocking)
+        .thenCompose(reference -> cancel(reference, request));
+  }
+
+  private boolean isLive(RunReference reference) {
+    return replica.live(reference.run()).filter(reference.token()::isOf).isPresent();
+  }
+
+  /** Commands carry only an id, so a token must be checked against its run first. May block. */
+  private RunReference checked(String text) {
+    RunReference reference = references.apply(text);
+    if (reference.byToken() && !isLive(reference) && runs.apply(reference).isEmpty()) {
+      throw Refusals.noSuchRun(reference.run().toString());
+    }
+    return reference;
   }
 
   private CompletionStage<dev.signalbox.api.v1.Run> cancel(
@@ -88,7 +105,7 @@ public final class RunControl {
               throw Refusals.badRequest(
                   "state: " + SpecCheck.quote(request.getState()) + " is not SKIPPED or SUCCEEDED");
         };
-    RunReference reference = references.apply(request.getRun());
+    RunReference reference = checked(request.getRun());
 
     Command mark =
         new Command.MarkTask(

@@ -13,12 +13,14 @@ import java.util.function.Function;
 /**
  * What a client names a run by: its id, a token, or the name of a job, which means its latest run.
  *
- * @param run which run
- * @param index the log entry that a node must have applied before it may say there is no such run;
- *     0 when that is not known
+ * @param token the one that was given; for an id or a name, one that has only the id
  * @param byToken whether the run surely existed once
  */
-record RunReference(RunId run, long index, boolean byToken) {
+record RunReference(Token token, boolean byToken) {
+  RunId run() {
+    return token.run();
+  }
+
   /** Whether the text can only be a job's name: its runs must be looked for, which takes time. */
   static boolean isJob(String text) {
     return !TokenCodec.looksLikeToken(text) && RunId.parse(text).isEmpty();
@@ -33,11 +35,11 @@ record RunReference(RunId run, long index, boolean byToken) {
       String text, TokenCodec tokens, Function<String, Optional<RunId>> latest) {
     if (TokenCodec.looksLikeToken(text)) {
       Token token = tokens.decode(text).orElseThrow(Refusals::badToken);
-      return new RunReference(token.run(), token.index(), true);
+      return new RunReference(token, true);
     }
     OptionalLong id = RunId.parse(text);
     if (id.isPresent()) {
-      return new RunReference(new RunId(id.getAsLong()), 0, false);
+      return new RunReference(Token.start(new RunId(id.getAsLong()), 0), false);
     }
     if (!FullName.is(text)) {
       throw Refusals.badRequest(
@@ -45,6 +47,6 @@ record RunReference(RunId run, long index, boolean byToken) {
               + " is neither a run's id (like r42), nor a token, nor the name of a job");
     }
     RunId run = latest.apply(text).orElseThrow(() -> Refusals.noRunOf(text));
-    return new RunReference(run, 0, false);
+    return new RunReference(Token.start(run, 0), false);
   }
 }

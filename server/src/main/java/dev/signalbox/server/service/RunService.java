@@ -1,6 +1,5 @@
 package dev.signalbox.server.service;
 
-import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
@@ -12,7 +11,6 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.LogsRequest;
-import dev.signalbox.api.v1.RemoveServerRequest;
 import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunManyResponse;
 import dev.signalbox.api.v1.RunRequest;
@@ -256,7 +254,7 @@ public final class RunService {
   }
 
   private Job job(Run run, boolean existing) {
-    return job(Token.start(run.id(), run.index()), existing);
+    return job(start(run), existing);
   }
 
   private Job job(Token start, boolean existing) {
@@ -272,7 +270,7 @@ public final class RunService {
   /** The status of a live run, from memory: never blocks. Empty if the run is not live. */
   public Optional<JobStatus> statusNow(Caller caller, GetRequest request) {
     return replica.current() && !RunReference.isJob(request.getRun())
-        ? replica.live(reference(request.getRun()).run()).map(RunMessages::status)
+        ? live(reference(request.getRun())).map(RunMessages::status)
         : Optional.empty();
   }
 
@@ -294,7 +292,7 @@ public final class RunService {
   /** A live run, from memory: never blocks. Empty if the run is not live. */
   public Optional<dev.signalbox.api.v1.Run> getNow(Caller caller, GetRequest request) {
     return replica.current() && !RunReference.isJob(request.getRun())
-        ? replica.live(reference(request.getRun()).run()).map(RunMessages::full)
+        ? live(reference(request.getRun())).map(RunMessages::full)
         : Optional.empty();
   }
 
@@ -336,7 +334,8 @@ public final class RunService {
 
   public ServerInfo serverInfo(Caller caller) {
     ServerFacts facts = replica.facts();
-    Optional<String> refusal = replica.refusal();
+    Optional<String> refusal =
+        replica.cutOff() ? Optional.of(Refusals.cutOff().getMessage()) : replica.refusal();
     return ServerInfo.newBuilder()
         .setVersion(facts.version())
         .setNode(facts.node())
@@ -358,31 +357,8 @@ public final class RunService {
     return replica.stale();
   }
 
-  /** May ask another server. */
-  public ClusterInfo cluster(Caller caller) {
-    return replica.cluster();
-  }
-
-  /** Lets go of a server that is gone for good. */
-  public ClusterInfo removeServer(Caller caller, RemoveServerRequest request) {
-    replica
-        .removeServer(request.getId())
-        .ifPresent(
-            refusal -> {
-              throw ServiceException.of(ServiceException.Kind.CONFLICT, refusal);
-            });
-    return replica.cluster();
-  }
-
-  public ClusterInfo finalizeUpgrade(Caller caller) {
-    Optional<String> refusal = replica.finalizeUpgrade();
-    if (refusal.isPresent()) {
-      boolean retry = refusal.get().startsWith("SB-CLUSTER-503");
-      throw ServiceException.of(
-          retry ? ServiceException.Kind.UNAVAILABLE : ServiceException.Kind.CONFLICT,
-          refusal.get());
-    }
-    return replica.cluster();
+  public ClusterService cluster() {
+    return new ClusterService(replica);
   }
 
   // ---- following -----------------------------------------------------------------------------
@@ -410,7 +386,7 @@ public final class RunService {
       return request;
     }
     Run run = found(request.getToken());
-    return request.toBuilder().setToken(tokens.encode(Token.start(run.id(), run.index()))).build();
+    return request.toBuilder().setToken(tokens.encode(start(run))).build();
   }
 
   /** From a token on, as the reader wants it. Must be closed; reads a disk and waits. */
@@ -442,7 +418,7 @@ public final class RunService {
       return last.get();
     }
     Run run = find(reference).orElseThrow(() -> noSuchRun(reference));
-    return tokens.encode(Token.start(run.id(), run.index()));
+    return tokens.encode(start(run));
   }
 
   /** The log bytes of a run, step by step. May read a disk or wait, as its steps do. */
@@ -475,7 +451,15 @@ public final class RunService {
 
   private Optional<Run> find(RunReference reference) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return RunLookup.find(replica, reference.run(), reference.index());
+    return RunLookup.find(replica, reference.token());
+  }
+
+  private Optional<Run> live(RunReference reference) {
+    return replica.live(reference.run()).filter(reference.token()::isOf);
+  }
+
+  private Token start(Run run) {
+    return Token.start(run, replica.levels().of(run.id()));
   }
 
   private static ServiceException noSuchRun(RunReference reference) {

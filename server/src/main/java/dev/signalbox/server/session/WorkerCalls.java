@@ -105,7 +105,14 @@ public final class WorkerCalls extends WorkersGrpc.WorkersImplBase implements Au
             request.getBuild(),
             parts.node().attach(id, worker),
             new AtomicLong(System.nanoTime()));
-    stream.setOnCancelHandler(() -> end(session));
+    stream.setOnCancelHandler(
+        () -> {
+          if (session.equals(sessions.get(id.value()))) {
+            // Most likely it has exited. If not, its next renewal gets it new tasks again.
+            blocking.execute(() -> parts.cluster().signOff(worker.worker(), session.build()));
+          }
+          end(session);
+        });
     Session before = sessions.put(id.value(), session);
     if (before != null) {
       before.worker().end();

@@ -2,6 +2,7 @@ package dev.signalbox.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Group.Members;
@@ -74,12 +75,13 @@ class ClusterDescriptionTest {
     List<Progress> progress =
         List.of(new Progress("m1", 9, 0), new Progress("m2", 9, 20), new Progress("m3", 9, 20));
     Conditions conditions = new Conditions();
-    conditions.tell("m1", "no room", false);
-    assertThat(conditions.successor(members, "m1", progress)).isEmpty();
-    conditions.tell("m2", "", false);
-    assertThat(conditions.successor(members, "m1", progress)).contains(members.voters().get(1));
-    conditions.tell("m1", "", false);
-    conditions.tell("m3", "no room", false);
+    conditions.tell(renewal("m1", "no room", false));
+    assertThat(conditions.successor(members, id -> !id.equals("m1"), progress)).isEmpty();
+    conditions.tell(renewal("m2", "", false));
+    assertThat(conditions.successor(members, id -> !id.equals("m1"), progress))
+        .contains(members.voters().get(1));
+    conditions.tell(renewal("m1", "", false));
+    conditions.tell(renewal("m3", "no room", false));
     ClusterInfo info = ClusterDescription.ofLeader(members, "m1", progress, conditions);
     expect(
         info,
@@ -87,7 +89,7 @@ class ClusterDescriptionTest {
         "m3 has a full disk; the loss of one more that votes would stop new work until one of them"
             + " is back.");
     assertThat(info.getMembers(2).getRefusal()).isEqualTo("no room");
-    conditions.tell("m3", "", true);
+    conditions.tell(renewal("m3", "", true));
     expect(
         ClusterDescription.ofLeader(members, "m1", progress, conditions),
         false,
@@ -120,5 +122,29 @@ class ClusterDescriptionTest {
     assertThat(info.getOutlook()).startsWith("No server leads");
     assertThat(ClusterDescription.ofFollower(members, members.find("m2")).getOutlook())
         .startsWith("Unknown: m2");
+  }
+
+  @Test
+  void settingsThatDifferFromTheLeadersAreNamed() {
+    Members members =
+        new Members(
+            List.of(new Member("m1", "a:1"), new Member("m2", "b:1"), new Member("old", "c:1")),
+            List.of());
+    Conditions conditions = new Conditions();
+    conditions.tell(renewal("m1", "", false).toBuilder().putSettings("lease", "5s").build());
+    conditions.tell(renewal("m2", "", false).toBuilder().putSettings("lease", "1m").build());
+    conditions.tell(renewal("old", "", false));
+    assertThat(conditions.differences(members, "m1"))
+        .singleElement()
+        .asString()
+        .startsWith("The setting lease is 1m on m2, but 5s on the leader m1.");
+  }
+
+  private static RenewRequest renewal(String member, String refusal, boolean lacksRuns) {
+    return RenewRequest.newBuilder()
+        .setWorker(member)
+        .setRefusal(refusal)
+        .setLacksRuns(lacksRuns)
+        .build();
   }
 }

@@ -42,7 +42,8 @@ abstract class GrpcFixture {
     try {
       return GrpcServer.start(
           address,
-          new GrpcServer.Served(() -> service, List::of, () -> GrpcServer.More.NONE),
+          new GrpcServer.Served(
+              () -> service, List::of, () -> GrpcServer.More.NONE, (request, client) -> {}),
           at,
           threads);
     } catch (IOException e) {

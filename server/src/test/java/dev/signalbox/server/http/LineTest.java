@@ -6,6 +6,7 @@ import static dev.signalbox.server.http.HttpFixture.log;
 import static dev.signalbox.server.http.HttpFixture.readUntil;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -89,6 +90,23 @@ final class LineTest {
       readUntil(in, "ASSIGNED");
       http.engine.finish(R1, RunState.CANCELLED, "");
       readUntil(in, "\"end\":true");
+    }
+  }
+
+  @Test
+  void aLogThatIsCutByAShutdownDoesNotLookComplete() throws Exception {
+    http.post("/v1/runs", SPEC).json(200);
+    http.engine.assign(R1, 0);
+    http.engine.write(R1, 0, 1, log("one\n"));
+    String path = "/v1/runs/r1/logs?follow=true";
+    try (Socket current = http.open("GET", path, HttpFixture.CLOSE, "");
+        Socket old = http.connect()) {
+      HttpFixture.write(old, "GET " + path + " HTTP/1.0\r\n\r\n");
+      assertThat(readUntil(current.getInputStream(), "one\n")).contains("X-Accel-Buffering: no");
+      readUntil(old.getInputStream(), "one\n");
+      http.engine.wakeups().close();
+      assertThat(new String(current.getInputStream().readAllBytes(), UTF_8)).doesNotContain("0");
+      assertThatThrownBy(old.getInputStream()::readAllBytes).hasMessageContaining("reset");
     }
   }
 

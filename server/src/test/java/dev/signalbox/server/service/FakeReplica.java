@@ -5,6 +5,7 @@ import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.queue.NamespaceCounts;
@@ -29,6 +30,7 @@ import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.LevelHistory;
 import dev.signalbox.core.state.Reason;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
@@ -36,6 +38,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.ServiceLimits;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputSource;
+import dev.signalbox.server.replica.ClusterAdmin;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.replica.ServerFacts;
@@ -64,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  * says so.
  */
 public final class FakeReplica implements ReplicatedState, OutputSource {
+  public volatile boolean cutOff;
   private static final WorkerId WORKER = new WorkerId("w1");
 
   private final ConcurrentSkipListMap<RunId, Run> runs = new ConcurrentSkipListMap<>();
@@ -331,20 +335,21 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   }
 
   @Override
-  public Optional<String> finalizeUpgrade() {
-    return Optional.empty();
+  public ClusterAdmin admin() {
+    return new ClusterAdmin.Fixed(
+        ClusterInfo.newBuilder()
+            .addMembers(ClusterInfo.Member.newBuilder().setId("n1").setLeads(true).setBehind(0))
+            .build());
   }
 
   @Override
-  public Optional<String> removeServer(String id) {
-    return Optional.of("SB-CLUSTER-404: there is no server " + id);
+  public LevelHistory levels() {
+    return new LevelHistory(FeatureLevel.CURRENT, List.of());
   }
 
   @Override
-  public ClusterInfo cluster() {
-    return ClusterInfo.newBuilder()
-        .addMembers(ClusterInfo.Member.newBuilder().setId("n1").setLeads(true).setBehind(0))
-        .build();
+  public boolean cutOff() {
+    return cutOff;
   }
 
   @Override

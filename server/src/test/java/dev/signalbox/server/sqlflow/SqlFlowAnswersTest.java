@@ -9,6 +9,7 @@ import dev.signalbox.api.sqlflow.Response;
 import dev.signalbox.api.sqlflow.Response.ResponseCase;
 import dev.signalbox.api.sqlflow.Session;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.run.Adoption;
@@ -40,7 +41,7 @@ final class SqlFlowAnswersTest extends SqlFlowFixture {
     assertThat(submission.spec().tasks().getFirst().action())
         .isEqualTo(new Action.Sql("select 1; select 2", "default"));
     assertThat(response.getJob().getId())
-        .isEqualTo(tokens.encode(Token.start(FIRST, engine.run(FIRST).index())));
+        .isEqualTo(tokens.encode(Token.start(engine.run(FIRST), FeatureLevel.CURRENT)));
   }
 
   @Test

@@ -39,6 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 public final class MemberRpc implements RpcType {
   private static final String CALLS = "signalbox.member.calls";
   private static final String FOLLOWERS = "signalbox.followers";
+  private static final String RELOCATIONS = "signalbox.relocations";
 
   /** Ratis itself repeats a failed snapshot transfer without any delay. */
   private static final long SNAPSHOT_RETRY_MS = 250;
@@ -50,10 +51,11 @@ public final class MemberRpc implements RpcType {
     ELECTION
   }
 
-  static Parameters parameters(MemberCalls calls, Followers followers) {
+  static Parameters parameters(MemberCalls calls, Followers followers, Relocations relocations) {
     Parameters parameters = new Parameters();
     parameters.put(CALLS, calls, MemberCalls.class);
     parameters.put(FOLLOWERS, followers, Followers.class);
+    parameters.put(RELOCATIONS, relocations, Relocations.class);
     return parameters;
   }
 
@@ -112,10 +114,12 @@ public final class MemberRpc implements RpcType {
     return new Factory(
         this,
         parameters.getNonNull(CALLS, MemberCalls.class),
-        parameters.getNonNull(FOLLOWERS, Followers.class));
+        parameters.getNonNull(FOLLOWERS, Followers.class),
+        parameters.getNonNull(RELOCATIONS, Relocations.class));
   }
 
-  private record Factory(RpcType type, MemberCalls calls, Followers followers)
+  private record Factory(
+      RpcType type, MemberCalls calls, Followers followers, Relocations relocations)
       implements ServerFactory {
     @Override
     public LogAppender newLogAppender(
@@ -130,13 +134,17 @@ public final class MemberRpc implements RpcType {
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {
-      return new Rpc(type, calls, followers, new ConcurrentHashMap<>());
+      return new Rpc(type, calls, followers, relocations, new ConcurrentHashMap<>());
     }
   }
 
   /** The caller's side. */
   private record Rpc(
-      RpcType type, MemberCalls calls, Followers followers, Map<RaftPeerId, String> addresses)
+      RpcType type,
+      MemberCalls calls,
+      Followers followers,
+      Relocations relocations,
+      Map<RaftPeerId, String> addresses)
       implements RaftServerRpc {
     @Override
     public RpcType getRpcType() {
@@ -234,8 +242,8 @@ public final class MemberRpc implements RpcType {
     private <T> T call(Kind kind, RaftRpcRequestProto to, Message request, Parser<T> answer)
         throws IOException {
       RaftPeerId member = RaftPeerId.valueOf(to.getReplyId());
-      String address = addresses.get(member);
-      if (address == null) {
+      String address = relocations.resolve(member.toString(), addresses.getOrDefault(member, ""));
+      if (address.isEmpty()) {
         throw new IOException("the address of member " + member + " is not known");
       }
       byte[] bytes = new byte[1 + request.getSerializedSize()];

@@ -34,6 +34,7 @@ final class RatisGroup implements Group {
 
   private static final Members NOBODY = new Members(List.of(), List.of());
 
+  private final Relocations relocations = new Relocations();
   private final String self;
   private final Supplier<@Nullable RatisNode> node;
 
@@ -64,6 +65,29 @@ final class RatisGroup implements Group {
 
   @Override
   public Members members() {
+    Members stored = stored();
+    return new Members(relocated(stored.voters()), relocated(stored.learners()));
+  }
+
+  private List<Member> relocated(List<Member> stored) {
+    return stored.stream()
+        .map(each -> new Member(each.id(), relocations.resolve(each.id(), each.address())))
+        .toList();
+  }
+
+  @Override
+  public void relocate(Member member) {
+    stored()
+        .find(member.id())
+        .ifPresent(known -> relocations.add(member.id(), known.address(), member.address()));
+  }
+
+  Relocations relocations() {
+    return relocations;
+  }
+
+  @Override
+  public Members stored() {
     RatisNode open = node.get();
     if (open == null) {
       return NOBODY;

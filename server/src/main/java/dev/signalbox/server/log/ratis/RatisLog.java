@@ -141,7 +141,8 @@ public final class RatisLog implements Log {
     RatisNode node =
         RatisNode.create(
             new RatisNode.Wiring(config, applier, next, snapshots, gate),
-            new StateMachineBridge.Opened(extent.first(), trigger));
+            new StateMachineBridge.Opened(extent.first(), trigger),
+            group.relocations());
     // Before it starts: a leader may append at once.
     next.node = node;
     NoJmx.during(node::start);

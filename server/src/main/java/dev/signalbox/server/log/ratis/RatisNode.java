@@ -92,18 +92,19 @@ final class RatisNode {
   }
 
   /** Sets it up; nothing runs before {@link #start}. */
-  static RatisNode create(Wiring wiring, StateMachineBridge.Opened opened) throws IOException {
+  static RatisNode create(Wiring wiring, StateMachineBridge.Opened opened, Relocations relocations)
+      throws IOException {
     RatisConfig config = wiring.config();
     StateMachineBridge bridge = new StateMachineBridge(wiring, groupFile(config), opened);
     forbidExit();
     RaftThreads threads = new RaftThreads();
-    RaftServer server = threads.call(() -> newServer(config, bridge));
+    RaftServer server = threads.call(() -> newServer(config, bridge, relocations));
     return new RatisNode(server, bridge, threads);
   }
 
   /** What RaftServer.newBuilder() calls by reflection, which costs 20 ms of a start. */
-  private static RaftServer newServer(RatisConfig config, StateMachineBridge bridge)
-      throws IOException {
+  private static RaftServer newServer(
+      RatisConfig config, StateMachineBridge bridge, Relocations relocations) throws IOException {
     RaftPeerId self = RaftPeerId.valueOf(config.membership().self());
     RaftGroup group = group(config);
     return ServerImplUtils.newRaftServer(
@@ -114,7 +115,7 @@ final class RatisNode {
         id -> bridge,
         null,
         Settings.of(config, votesAlone(config)),
-        MemberRpc.parameters(config.membership().calls(), bridge.followers()));
+        MemberRpc.parameters(config.membership().calls(), bridge.followers(), relocations));
   }
 
   /** Restores the newest snapshot and starts the server; replay goes on afterwards. */
@@ -187,7 +188,7 @@ final class RatisNode {
     return new GroupFile(current(config), config.dir());
   }
 
-  private static Path current(RatisConfig config) {
+  static Path current(RatisConfig config) {
     return config.dir().resolve(GROUP.getUuid().toString()).resolve("current");
   }
 

@@ -111,6 +111,11 @@ final class SegmentCheck {
         end.term);
   }
 
+  /** The files of the log, oldest first. */
+  static List<Path> files(Path dir) throws IOException {
+    return Files.isDirectory(dir) ? segments(dir).stream().map(Segment::file).toList() : List.of();
+  }
+
   private static List<Segment> segments(Path dir) throws IOException {
     List<Segment> segments = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(dir, "log_*")) {

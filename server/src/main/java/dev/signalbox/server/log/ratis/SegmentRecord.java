@@ -95,12 +95,17 @@ record SegmentRecord(long term, long index, int end) {
     }
   }
 
-  /** What had been applied when this record, which begins at a position, was proposed; or -1. */
-  long appliedIndex(ByteBuffer bytes, int at) {
+  /** The content of this record, which begins at a position. */
+  LogEntryProto entry(ByteBuffer bytes, int at) throws IOException {
     int body = at;
     while (bytes.get(body++) < 0) {}
+    return LogEntryProto.parseFrom(bytes.slice(body, end - CRC_BYTES - body));
+  }
+
+  /** What had been applied when this record, which begins at a position, was proposed; or -1. */
+  long appliedIndex(ByteBuffer bytes, int at) {
     try {
-      LogEntryProto entry = LogEntryProto.parseFrom(bytes.slice(body, end - CRC_BYTES - body));
+      LogEntryProto entry = entry(bytes, at);
       return entry.hasStateMachineLogEntry()
           ? Proposal.appliedIndexOf(entry.getStateMachineLogEntry().getLogData())
           : -1;

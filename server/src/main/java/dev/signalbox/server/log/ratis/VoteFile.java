@@ -40,6 +40,12 @@ final class VoteFile {
     }
     long term = voted ? lastTerm + ELECTIONS_MAX : lastTerm;
     LOG.warn("event=vote_file_mended file={} term={}", file, term);
+    write(dir, term);
+  }
+
+  /** Records a term in which this member has not voted. */
+  static void write(Path dir, long term) throws IOException {
+    Path file = dir.resolve(NAME);
     Path whole = dir.resolve(NAME + ".mended");
     Files.writeString(whole, "term=" + term + "\nvotedFor=\n");
     FileSync.syncFile(whole);

@@ -1,0 +1,37 @@
+package dev.signalbox.cli.command;
+
+import dev.signalbox.cli.terminal.CliException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox restore}, for the help only, as {@link ServerCommand}. */
+@Command(
+    name = "restore",
+    customSynopsis = "signalbox restore FILE --data-dir DIR",
+    description = {
+      "Creates the data directory of a new cluster's first server from a backup.",
+      "",
+      "Run it on that server's machine, as the server's user. See docs/backup.md.",
+      ""
+    },
+    footer = {"", "Example:", "  signalbox restore nightly.backup --data-dir /var/lib/signalbox"})
+final class RestoreCommand implements Callable<Integer> {
+  @Parameters(paramLabel = "FILE", description = "Written by signalbox backup.")
+  @Nullable String file;
+
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "A new or empty directory.")
+  @Nullable String dataDir;
+
+  RestoreCommand(ProcessContext context) {
+    // Every command is made from its context; this one needs none.
+  }
+
+  @Override
+  public Integer call() {
+    throw CliException.usage(
+        "SB-CLI-406: restore is part of the server's program; run it with: bin/signalbox restore");
+  }
+}

@@ -1,0 +1,67 @@
+package dev.signalbox.core.state;
+
+import static dev.signalbox.core.state.Story.WORKER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.WorkerPolicy;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WorkerPolicyTest {
+  private static final Command FILL = new Command.FillSlots(List.of(WORKER));
+
+  @Test
+  void aDrainedWorkerFinishesItsTaskAndGetsNoNewOneEvenAfterItWasLost() {
+    Story story = Story.withSlots(2);
+    RunId before = story.submit(Story.task("a"));
+    story.accept(FILL);
+    story.accept(new Command.DrainWorker(WORKER, true));
+    RunId after = story.submit(Story.task("a"));
+    story.ended(before, 0, AttemptState.SUCCEEDED);
+    story.accept(new Command.LoseWorker(WORKER, 0));
+    story.accept(new Command.RegisterWorker(WORKER, 2));
+    story.accept(FILL);
+    assertThat(story.run(before).state()).isEqualTo(RunState.SUCCEEDED);
+    assertThat(story.run(after).state()).isEqualTo(RunState.QUEUED);
+    assertThat(story.state.lacking(story.run(after))).isPresent();
+    assertThat(StateBytes.read(StateBytes.of(story.state)).placeable()).isFalse();
+
+    story.accept(new Command.DrainWorker(WORKER, false));
+    story.accept(FILL);
+    assertThat(story.run(after).state()).isEqualTo(RunState.RUNNING);
+  }
+
+  @Test
+  void thePreviousReleaseNeverSeesTheNewCommands() {
+    for (Command command :
+        List.of(
+            new Command.DrainWorker(WORKER, true),
+            new Command.SetLease(1),
+            new Command.ReportServer("n1", true, ""))) {
+      assertThat(Entry.rejectionAt(FeatureLevel.L2, command)).isPresent();
+      assertThat(Entry.rejectionAt(FeatureLevel.L3, command)).isEmpty();
+    }
+  }
+
+  @Test
+  void aRecoveredStateHasNoWorkersAndSkipsTheIdsOfTheLostCluster() {
+    Story story = Story.withSlots(1);
+    RunId running = story.submit(Story.task("a"));
+    RunId queued = story.submit(Story.task("a"));
+    story.accept(FILL);
+    story.accept(new Command.DrainWorker(WORKER, true));
+    State state = StateBytes.read(StateBytes.of(story.state));
+
+    assertThat(Recovery.restart(state))
+        .singleElement()
+        .matches(run -> run.id().equals(running) && run.state() == RunState.FAILED);
+    assertThat(state.runs()).containsOnlyKeys(queued.value());
+    assertThat(state.workers()).isEmpty();
+    assertThat(state.lines().policy()).isEqualTo(WorkerPolicy.NONE);
+    assertThat(state.nextRun()).isEqualTo(queued.value() + 1 + Recovery.SKIPPED_IDS);
+  }
+}

@@ -1,0 +1,63 @@
+package dev.signalbox.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.GetClusterRequest;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The command line, pointed at some servers. */
+record ClusterClient(String addresses) {
+  static ClusterClient of(ServerProcess server) throws Exception {
+    return new ClusterClient(server.address());
+  }
+
+  Launcher.Result run(String... words) throws Exception {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.add(all.contains("--") ? all.indexOf("--") : all.size(), "--server=" + addresses);
+    return Launcher.run(all.toArray(String[]::new));
+  }
+
+  /** Returns standard output. */
+  String succeeds(String... words) throws Exception {
+    Launcher.Result result = run(words);
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    return result.out();
+  }
+
+  /** Returns standard error. */
+  String fails(String... words) throws Exception {
+    Launcher.Result result = run(words);
+    assertThat(result.exitCode()).as(result.out()).isNotZero();
+    return result.err();
+  }
+
+  static ClusterInfo cluster(ServerProcess server) {
+    return server.api().getCluster(GetClusterRequest.getDefaultInstance());
+  }
+
+  static String id(ServerProcess server) {
+    return ThreeServers.info(server).getNode();
+  }
+
+  static void awaitThreeVoters(ServerProcess server) throws Exception {
+    Await.until(
+        "three servers vote and work",
+        () -> cluster(server).getSurvivesLoss() && cluster(server).getWorkersCount() >= 3);
+  }
+
+  static String metrics(ServerProcess server) throws Exception {
+    try (var in = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  static String log(ServerProcess server) throws Exception {
+    return Files.readString(
+        server.dataDir().resolveSibling(server.dataDir().getFileName() + ".out"));
+  }
+}

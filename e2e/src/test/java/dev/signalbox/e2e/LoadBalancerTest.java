@@ -1,0 +1,141 @@
+package dev.signalbox.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The configurations in deploy/, on real proxies, with an idle timeout of 6 seconds. */
+@Tag("slow")
+@Tag("proxy")
+class LoadBalancerTest {
+  @TempDir static Path temp;
+  private static ThreeServers servers;
+
+  private final int grpcPort = Ports.reserve();
+  private final int httpPort = Ports.reserve();
+
+  @BeforeAll
+  static void start() throws Exception {
+    for (String program : List.of("haproxy", "nginx", "curl")) {
+      Shell.assumeInstalled(program);
+    }
+    servers = ThreeServers.start(temp, "--http-hosts", "signalbox,jobs.test");
+    ClusterClient.awaitThreeVoters(servers.get(0));
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (servers != null) {
+      servers.close();
+    }
+  }
+
+  private String shipped(String name) throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (String line : Files.readAllLines(Launcher.root().resolve("deploy").resolve(name))) {
+      for (int i = 0; i < 3; i++) {
+        String host = "10.0.0." + (i + 1);
+        String http = servers.get(i).httpAddress();
+        if (line.contains(host)) {
+          line =
+              line.replace(host + ":7070", servers.get(i).address())
+                  .replace(host + ":7080", http)
+                  .replace("port 7080", "port " + http.substring(http.indexOf(':') + 1));
+        }
+      }
+      text.append(line).append('\n');
+    }
+    return text.toString()
+        .replaceAll("(bind :|listen )7070", "$1" + "LOCAL:" + grpcPort)
+        .replaceAll("(bind :|listen )7080", "$1" + "LOCAL:" + httpPort)
+        .replaceAll(":?LOCAL", "127.0.0.1");
+  }
+
+  @Test
+  void haproxy() throws Exception {
+    String config = shipped("haproxy.cfg").replace("50s", "6s");
+    Path file = Files.writeString(temp.resolve("haproxy.cfg"), config);
+    through("haproxy", "-db", "-f", file.toString());
+  }
+
+  @Test
+  void nginx() throws Exception {
+    String config =
+        """
+        daemon off; master_process off; pid nginx.pid; events {}
+        http {
+          access_log off; grpc_read_timeout 6s;
+          client_body_temp_path t1; proxy_temp_path t2; fastcgi_temp_path t3;
+          uwsgi_temp_path t4; scgi_temp_path t5;
+        """
+            + shipped("nginx.conf")
+            + "}\n";
+    Path file = Files.writeString(temp.resolve("nginx.conf"), config);
+    through("nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
+  }
+
+  private void through(String... command) throws Exception {
+    Path log = temp.resolve(command[0] + ".log");
+    Process proxy =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      Await.until("the proxy listens", () -> listens() || !proxy.isAlive());
+      assertThat(proxy.isAlive()).as(Files.readString(log)).isTrue();
+      clientsOutlastTheIdleTimeout();
+      restWorks();
+    } finally {
+      proxy.destroyForcibly().waitFor();
+    }
+  }
+
+  private boolean listens() {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private void clientsOutlastTheIdleTimeout() throws Exception {
+    ClusterClient cli = new ClusterClient("127.0.0.1:" + grpcPort);
+    String token = cli.succeeds("submit", "--", "sh", "-c", "echo a; sleep 15; echo b").strip();
+    var logs = new FutureTask<>(() -> cli.succeeds("logs", "-f", token));
+    Thread.startVirtualThread(logs);
+    assertThat(cli.succeeds("fetch", "--follow", token)).isEqualTo("a\nb\n");
+    assertThat(logs.get()).isEqualTo("a\nb\n");
+  }
+
+  private void restWorks() throws Exception {
+    String id = servers.submit(Client.command("rest", "echo", "hello"), "").getId();
+    String url = "http://127.0.0.1:" + httpPort;
+    // Once for each server.
+    for (int i = 0; i < 3; i++) {
+      assertThat(curl(url + "/v1/runs/" + id + "/logs?follow=true")).isEqualTo("hello\n");
+    }
+    assertThat(curl(url + "/v1/runs/" + id + "/events")).contains("\"end\":true");
+    assertThat(curl("-I", url + "/readyz")).startsWith("HTTP/1.1 200");
+    String document = "{\"document\":{\"text\":\"name: a\\nscript: exit\"}}";
+    assertThat(curl(url + "/v1/runs", "-H", "Content-Type: application/json", "-d", document))
+        .contains("\"token\"");
+  }
+
+  private static String curl(String... arguments) throws Exception {
+    Shell.Result result =
+        Shell.run(
+            "curl -sS --noproxy '*' --fail-with-body -H 'Host: jobs.test' \"$0\" \"$@\"",
+            arguments);
+    assertThat(result.exitCode()).as(result.output()).isZero();
+    return result.output();
+  }
+}

@@ -1,0 +1,189 @@
+package dev.signalbox.server;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.state.Recovery;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.backup.BackupFile;
+import dev.signalbox.server.backup.Unpacking;
+import dev.signalbox.server.history.HistoryArchive;
+import dev.signalbox.server.history.HistoryConfig;
+import dev.signalbox.server.log.ratis.OfflineLog;
+import dev.signalbox.server.output.OutputStore;
+import dev.signalbox.server.replica.OfflineReplay;
+import dev.signalbox.server.replica.StateFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * {@code signalbox restore} and {@code signalbox cluster recover}. Each makes a data directory the
+ * only server of a new cluster, while no server runs on it. Exit codes as of a server.
+ */
+final class RecoveryProgram {
+  private static final String RESTORE_USAGE = "signalbox restore FILE --data-dir DIR";
+  private static final String RECOVER_USAGE =
+      "signalbox cluster recover --data-dir DIR [--confirm]";
+  private static final String INTERRUPTED = "SB-BACKUP-500: ";
+  private static final String NEXT_STEPS =
+      """
+      Start a server on %s. Then add new servers and workers with empty data directories and --join.
+      Never start the old servers again.
+      """;
+
+  private RecoveryProgram() {}
+
+  /** The arguments start with {@code restore}, or with {@code cluster recover}. */
+  static int run(List<String> arguments) {
+    LogProvider.use();
+    Logging.level("WARN");
+    boolean restore = arguments.getFirst().equals("restore");
+    List<String> rest = new ArrayList<>();
+    for (String argument : arguments.subList(restore ? 1 : 2, arguments.size())) {
+      rest.addAll(
+          List.of(argument.startsWith("--") ? argument.split("=", 2) : new String[] {argument}));
+    }
+    boolean confirmed = !restore && rest.remove("--confirm");
+    int at = rest.indexOf("--data-dir");
+    if (at < 0 || at + 1 == rest.size() || rest.size() != (restore ? 3 : 2) || rest.contains("")) {
+      System.err.println("SB-CLI-400: usage: " + (restore ? RESTORE_USAGE : RECOVER_USAGE));
+      return Main.BAD_USAGE;
+    }
+    Path path = Path.of(rest.remove(at + 1));
+    rest.remove(at);
+    try {
+      System.out.print(
+          restore ? restore(Path.of(rest.getFirst()), path) : recover(path, confirmed));
+      return 0;
+    } catch (DataDir.TakenException e) {
+      System.err.println(e.getMessage());
+      return Main.TAKEN;
+    } catch (IOException | StartException | RuntimeException e) {
+      String reason = String.valueOf(e.getMessage());
+      System.err.println(reason.startsWith("SB-") ? reason : INTERRUPTED + e);
+      return Main.FAILED;
+    }
+  }
+
+  private static String restore(Path file, Path path)
+      throws IOException, DataDir.TakenException, StartException {
+    BackupFile backup = BackupFile.verify(file);
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> files = Files.list(path)) {
+        if (files.anyMatch(each -> !each.endsWith("lost+found"))) {
+          throw new IOException(
+              "SB-BACKUP-409: "
+                  + path
+                  + " is not empty. Move it away, or choose another --data-dir");
+        }
+      }
+    }
+    try (DataDir dataDir = DataDir.take(path);
+        HistoryArchive history = history(dataDir)) {
+      dataDir.condemn(
+          INTERRUPTED
+              + "the restore into "
+              + path
+              + " did not finish. Delete it, and restore again");
+      Unpacking.Unpacked unpacked =
+          new Unpacking(history, new OutputStore(dataDir.dir("output")), dataDir.defaultDatabase())
+              .unpack(backup);
+      dataDir.writeKey(unpacked.key());
+      syncAll(dataDir.root());
+      String summary =
+          "Restored %d finished runs.\n".formatted(history.count()) + describe(unpacked.state());
+      restart(dataDir, history, unpacked.state());
+      return summary + NEXT_STEPS.formatted(path);
+    }
+  }
+
+  private static String recover(Path path, boolean confirmed)
+      throws IOException, DataDir.TakenException, StartException {
+    if (!Files.exists(path.resolve("server.key"))) {
+      throw new IOException("SB-BACKUP-409: " + path + " is not the data directory of a server");
+    }
+    try (DataDir dataDir = DataDir.take(path);
+        HistoryArchive history = history(dataDir)) {
+      if (dataDir.condemned().filter(reason -> !reason.startsWith(INTERRUPTED)).isPresent()) {
+        throw new IOException(dataDir.condemned().orElseThrow());
+      }
+      OfflineLog log = new OfflineLog(dataDir.root().resolve("raft"));
+      OfflineReplay replay =
+          new OfflineReplay(
+              new DataFormat(dataDir).replay().first(),
+              confirmed ? history::append : (index, ended) -> {});
+      log.replay(replay);
+      String summary = describe(replay.state()) + missingOnSurvivor(dataDir, history);
+      if (!confirmed) {
+        return summary
+            + "Nothing was changed. If the other servers are permanently lost, add --confirm.\n";
+      }
+      dataDir.condemn(INTERRUPTED + "the recovery did not finish. Run it again");
+      restart(dataDir, history, replay.state());
+      return summary + NEXT_STEPS.formatted(path);
+    }
+  }
+
+  private static HistoryArchive history(DataDir dataDir) throws IOException {
+    return new HistoryArchive(dataDir.dir("history"), HistoryConfig.DEFAULT);
+  }
+
+  private static String describe(State state) {
+    long running =
+        state.runs().values().stream().filter(run -> run.state() == RunState.RUNNING).count();
+    return """
+    The state is that of %s, with %d registered jobs, %d running and %d queued runs.
+    What the old cluster accepted after that is lost.
+    Running tasks become LOST, and start again if they have retries.
+    Queued runs and missed schedules will start, even if the old cluster has run them since.
+    New run ids start at %s.
+    """
+        .formatted(
+            Instant.ofEpochMilli(state.clockMs()).truncatedTo(ChronoUnit.SECONDS),
+            state.jobs().count(),
+            running,
+            state.liveRuns() - running,
+            new RunId(state.nextRun() + Recovery.SKIPPED_IDS));
+  }
+
+  private static String missingOnSurvivor(DataDir dataDir, HistoryArchive history)
+      throws IOException {
+    return "Output that only the other servers had is lost.\n"
+        + (Files.exists(dataDir.defaultDatabase())
+            ? ""
+            : "This server has no default database, so it starts an empty one.\n")
+        + (history.lacksRuns() ? "Runs that ended before this server joined may be lost.\n" : "");
+  }
+
+  private static void restart(DataDir dataDir, HistoryArchive history, State state)
+      throws IOException {
+    List<Run> ended = Recovery.restart(state);
+    history.append(state.index(), ended);
+    history.flush();
+    new OfflineLog(dataDir.root().resolve("raft"))
+        .replace(state.index(), state.level(), StateFile.writerOf(StateCodec.copy(state)));
+    history.restored(history.gaps());
+    dataDir.becomeFounder();
+  }
+
+  /** The restored files must be durable before the directory counts as complete. */
+  private static void syncAll(Path root) throws IOException {
+    for (String name : List.of("output", "duckdb")) {
+      try (Stream<Path> paths = Files.walk(root.resolve(name))) {
+        for (var each = paths.iterator(); each.hasNext(); ) {
+          try (FileChannel channel = FileChannel.open(each.next())) {
+            channel.force(true);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.signalbox.server.backup;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.members.v1.BackupPart;
+import dev.signalbox.api.v1.BackupRequest;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.backup.BackupFile.Parts;
+import dev.signalbox.server.cluster.ClusterOutput;
+import dev.signalbox.server.output.OutputStore;
+import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.RunQuery;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * Writes a backup of this server while it keeps working.
+ *
+ * @param own the outputs that are on this server
+ * @param database the file of the default data source
+ */
+public record BackupSource(
+    Node node, ClusterOutput outputs, OutputStore own, byte[] key, Path database) {
+  private static final int RUNS_PER_PAGE = 500;
+
+  /** One at a time, because a process can hold the database's lock only once. */
+  void write(BackupRequest request, OutputStream out) throws IOException {
+    BackupFile.write(
+        out,
+        parts -> {
+          parts.add(BackupPart.newBuilder().setKey(ByteString.copyFrom(key)).build());
+          if (request.getWithoutDatabase()) {
+            writeState(parts);
+          } else {
+            writeStateAndDatabase(parts);
+          }
+          writeRuns(parts, request.getOutputs());
+        });
+  }
+
+  private void writeState(Parts parts) throws IOException {
+    try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
+      node.copyState().write(out);
+    }
+  }
+
+  /** Takes the lock as a SQL program that only reads does: see DatabaseLock in the sql module. */
+  private void writeStateAndDatabase(Parts parts) throws IOException {
+    try (FileChannel lock =
+        FileChannel.open(
+            Path.of(database + ".lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE)) {
+      try (FileLock _ = lock.lock(0, 1, false)) {
+        var _ = lock.lock(1, 1, true);
+      }
+      writeState(parts);
+      writeFile(database, pieces(parts, BackupPart.Builder::setDatabase));
+      writeFile(Path.of(database + ".wal"), pieces(parts, BackupPart.Builder::setDatabaseLog));
+    }
+  }
+
+  private static void writeFile(Path file, OutputStream to) throws IOException {
+    try (to) {
+      if (Files.exists(file)) {
+        Files.copy(file, to);
+      }
+    }
+  }
+
+  private static OutputStream pieces(
+      Parts parts, BiFunction<BackupPart.Builder, ByteString, BackupPart.Builder> field) {
+    return new Pieces(piece -> parts.add(field.apply(BackupPart.newBuilder(), piece).build()));
+  }
+
+  /** Includes every run that ended before the state was copied, and some that ended later. */
+  private void writeRuns(Parts parts, boolean withOutputs) throws IOException {
+    for (List<RunId> page = before(Long.MAX_VALUE);
+        !page.isEmpty();
+        page = before(page.getLast().value())) {
+      for (RunId id : page) {
+        // Empty if its retention has just ended.
+        Optional<Run> run = node.findHere(id);
+        if (run.isPresent() && run.get().state().terminal()) {
+          ByteString bytes = ByteString.copyFrom(RunCodec.encode(run.get()));
+          parts.add(BackupPart.newBuilder().setRun(bytes).build());
+        }
+        if (run.isPresent() && withOutputs) {
+          writeOutputs(parts, run.get());
+        }
+      }
+    }
+  }
+
+  private List<RunId> before(long id) {
+    return node.listHere(new RunQuery(Set.of(), "", "", 0, Long.MAX_VALUE, id, RUNS_PER_PAGE));
+  }
+
+  private void writeOutputs(Parts parts, Run run) throws IOException {
+    outputs.fetchEnded(run);
+    for (int task = 0; task < run.tasks().size(); task++) {
+      for (Attempt attempt : run.task(task).attempts()) {
+        if (attempt.state().terminal() && own.size(run.id(), task, attempt.number()) > 0) {
+          BackupPart.Output.Builder output =
+              BackupPart.Output.newBuilder()
+                  .setRun(run.id().value())
+                  .setTask(task)
+                  .setAttempt(attempt.number());
+          writeFile(
+              own.file(run.id(), task, attempt.number()),
+              pieces(parts, (part, piece) -> part.setOutput(output.setData(piece))));
+        }
+      }
+    }
+  }
+}

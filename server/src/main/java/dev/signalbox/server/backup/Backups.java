@@ -1,0 +1,114 @@
+package dev.signalbox.server.backup;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.BackupChunk;
+import dev.signalbox.api.v1.BackupRequest;
+import dev.signalbox.api.v1.MaintenanceGrpc;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.access.ServiceException.Kind;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.service.BackupWriter;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+
+/** Serves backups. The server that has the default database writes them; others relay. */
+public final class Backups implements BackupWriter {
+  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
+
+  private final String self;
+  private final Group group;
+  private final MemberChannels channels;
+  private final BackupSource source;
+  private final Node node;
+  private final Semaphore turn = new Semaphore(1);
+
+  public Backups(String self, Group group, MemberChannels channels, BackupSource source) {
+    this.self = self;
+    this.group = group;
+    this.channels = channels;
+    this.source = source;
+    this.node = source.node();
+  }
+
+  @Override
+  public void write(BackupRequest request, Predicate<ByteString> client) throws IOException {
+    node.catchUp(CATCH_UP_MAX);
+    Optional<Group.Member> other = request.getWithoutDatabase() ? Optional.empty() : otherHolder();
+    if (other.isPresent()) {
+      relay(other.get(), request, client);
+      return;
+    }
+    if (!node.knowsAll()) {
+      throw rejected(self + " is still fetching earlier runs; try again later");
+    }
+    if (!turn.tryAcquire()) {
+      throw rejected("another backup is running on " + self + "; try again when it has ended");
+    }
+    try {
+      Pieces out =
+          new Pieces(
+              piece -> {
+                if (!client.test(piece)) {
+                  throw rejected("the client has left");
+                }
+              });
+      source.write(request, out);
+      out.close();
+    } finally {
+      turn.release();
+    }
+  }
+
+  /** Empty if the default database is here. */
+  private Optional<Group.Member> otherHolder() {
+    if (node.alone()) {
+      return Optional.empty();
+    }
+    Group.Member holder =
+        node.workers(0).stream()
+            .filter(worker -> worker.labels().contains(Labels.DEFAULT_DATABASE))
+            .flatMap(worker -> group.members().find(worker.id().value()).stream())
+            .findFirst()
+            .orElseThrow(() -> withoutDatabase("no running server has the default database"));
+    return holder.id().equals(self) ? Optional.empty() : Optional.of(holder);
+  }
+
+  private void relay(Group.Member holder, BackupRequest request, Predicate<ByteString> client) {
+    // Closing the context cancels the call, so that the other server releases its lock.
+    try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
+      call.run(
+          () -> {
+            Iterator<BackupChunk> chunks =
+                MaintenanceGrpc.newBlockingStub(channels.channel(holder.address())).backup(request);
+            while (chunks.hasNext() && client.test(chunks.next().getData())) {}
+          });
+    } catch (StatusRuntimeException e) {
+      String reason = String.valueOf(e.getStatus().getDescription());
+      if (reason.startsWith("SB-")) {
+        throw ServiceException.of(Kind.CONFLICT, reason);
+      }
+      boolean old = e.getStatus().getCode() == Status.Code.UNIMPLEMENTED;
+      throw withoutDatabase(
+          "%s has the default database, and %s"
+              .formatted(holder.id(), old ? "runs an older release" : "does not answer"));
+    }
+  }
+
+  private static ServiceException withoutDatabase(String problem) {
+    return rejected(problem + ". To back up everything else, add --without-database");
+  }
+
+  private static ServiceException rejected(String problem) {
+    return new ServiceException(Kind.CONFLICT, "SB-BACKUP-409", problem);
+  }
+}

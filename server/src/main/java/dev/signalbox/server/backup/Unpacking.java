@@ -1,0 +1,121 @@
+package dev.signalbox.server.backup;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.members.v1.BackupPart;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.history.HistoryArchive;
+import dev.signalbox.server.output.OutputStore;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the history, outputs and database of a backup into their empty places. */
+public final class Unpacking {
+  private static final int BATCH_BYTES_MAX = 4 << 20;
+
+  /** The parts of a backup that are not files. */
+  public record Unpacked(byte[] key, State state) {}
+
+  private final HistoryArchive history;
+  private final OutputStore outputs;
+  private final Path database;
+  private final Path stateFile;
+  private final List<Run> batch = new ArrayList<>();
+  private long batchBytes;
+  private byte[] key = new byte[0];
+  private @Nullable State state;
+
+  public Unpacking(HistoryArchive history, OutputStore outputs, Path database) {
+    this.history = history;
+    this.outputs = outputs;
+    this.database = database;
+    this.stateFile = database.resolveSibling("restored-state.bin");
+  }
+
+  public Unpacked unpack(BackupFile file) throws IOException {
+    file.read(this::add);
+    writeBatch();
+    return new Unpacked(key, state());
+  }
+
+  private void add(BackupPart part) throws IOException {
+    switch (part.getContentCase()) {
+      case KEY -> key = part.getKey().toByteArray();
+      case STATE -> append(stateFile, part.getState());
+      case DATABASE -> append(database, part.getDatabase());
+      case DATABASE_LOG -> append(Path.of(database + ".wal"), part.getDatabaseLog());
+      case RUN -> addRun(part.getRun());
+      case OUTPUT -> addOutput(part.getOutput());
+      case CONTENT_NOT_SET -> throw new IOException("the backup needs a newer release");
+    }
+  }
+
+  private State state() throws IOException {
+    if (state == null) {
+      try (InputStream in = new BufferedInputStream(Files.newInputStream(stateFile), 1 << 16)) {
+        state = StateCodec.read(in);
+      }
+      Files.delete(stateFile);
+    }
+    return state;
+  }
+
+  private void addRun(ByteString bytes) throws IOException {
+    Run run = RunCodec.decode(bytes.toByteArray());
+    if (existed(run.id()) && state().run(run.id()).isEmpty()) {
+      batch.add(run);
+      batchBytes += bytes.size();
+    }
+    if (batchBytes > BATCH_BYTES_MAX) {
+      writeBatch();
+    }
+  }
+
+  /** Whether the run had been submitted when the state was copied. */
+  private boolean existed(RunId run) throws IOException {
+    return run.value() < state().nextRun();
+  }
+
+  private void writeBatch() throws IOException {
+    try {
+      history.restore(List.copyOf(batch));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the restore was interrupted");
+    }
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  /** A live run will write the files of attempts that its state does not have yet. */
+  private void addOutput(BackupPart.Output output) throws IOException {
+    RunId id = new RunId(output.getRun());
+    Optional<Run> live = state().run(id);
+    if (existed(id) && (live.isEmpty() || hasAttempt(live.get(), output))) {
+      append(outputs.file(id, output.getTask(), output.getAttempt()), output.getData());
+    }
+  }
+
+  private static boolean hasAttempt(Run run, BackupPart.Output output) {
+    List<Attempt> attempts =
+        output.getTask() < run.tasks().size() ? run.task(output.getTask()).attempts() : List.of();
+    return output.getAttempt() <= attempts.size();
+  }
+
+  private static void append(Path file, ByteString bytes) throws IOException {
+    Files.write(file, bytes.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+}

@@ -1,0 +1,163 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Event;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.replica.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs, counts and alerts on elections, unreachable servers and lost workers. */
+public final class ClusterWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
+
+  /**
+   * The numbers for metrics. Only the leader knows of unreachable servers, and counts losses.
+   *
+   * @param leaderChanges like the losses, since this server started
+   */
+  public record Counts(
+      boolean hasLeader,
+      long servers,
+      long unreachable,
+      long leaderChanges,
+      long lostWorkers,
+      long lostAttempts) {}
+
+  private final Cluster cluster;
+  private final Node node;
+  private final Duration alertAfter;
+  private final AtomicLong leaderChanges = new AtomicLong();
+  private final AtomicLong lostWorkers = new AtomicLong();
+  private final AtomicLong lostAttempts = new AtomicLong();
+  private volatile Set<String> unreachable = Set.of();
+  private String lastLeader = "";
+  private boolean leaderless;
+  private List<String> differences = List.of();
+
+  /**
+   * @param alertAfter how long a server may be away without an alert, as for a restart
+   */
+  public ClusterWatch(Cluster cluster, Node node, Duration alertAfter) {
+    this.cluster = cluster;
+    this.node = node;
+    this.alertAfter = alertAfter;
+  }
+
+  /** Called every second, by one thread. */
+  public void round() {
+    watchLeader();
+    if (!node.leads()) {
+      unreachable = Set.of();
+      return;
+    }
+    Group.Members members = cluster.group().members();
+    List<Group.Progress> progress = cluster.group().progress();
+    watchServers(members, progress);
+    watchSettings(members);
+    if (node.level().has(Feature.SERVER_ALERTS) && !node.alerts().outboxes().isEmpty()) {
+      alert(members, progress);
+    }
+  }
+
+  private void watchLeader() {
+    String leader = cluster.group().leader().map(Group.Member::id).orElse("");
+    if (leader.isEmpty()) {
+      if (!leaderless && node.cutOff()) {
+        leaderless = true;
+        LOG.warn("event=no-leader reason=\"this server cannot reach a quorum\" writes=rejected");
+      }
+    } else if (leaderless || !leader.equals(lastLeader)) {
+      if (!cluster.alone()) {
+        LOG.info("event=leader-elected leader={} previous={}", leader, orNone(lastLeader));
+      }
+      if (!lastLeader.isEmpty() && !leader.equals(lastLeader)) {
+        leaderChanges.incrementAndGet();
+      }
+      leaderless = false;
+      lastLeader = leader;
+    }
+  }
+
+  private static String orNone(String id) {
+    return id.isEmpty() ? "none" : id;
+  }
+
+  private void watchServers(Group.Members members, List<Group.Progress> progress) {
+    Set<String> silent =
+        members
+            .all()
+            .map(Group.Member::id)
+            .filter(id -> ClusterDescription.silent(id, progress))
+            .collect(Collectors.toUnmodifiableSet());
+    for (Group.Member member : members.all().toList()) {
+      boolean was = unreachable.contains(member.id());
+      if (silent.contains(member.id()) && !was) {
+        LOG.warn("event=server-unreachable server={} address={}", member.id(), member.address());
+      } else if (!silent.contains(member.id()) && was) {
+        LOG.info("event=server-back server={}", member.id());
+      }
+    }
+    unreachable = silent;
+  }
+
+  private void watchSettings(Group.Members members) {
+    List<String> now = cluster.conditions().differences(members, cluster.id());
+    now.stream()
+        .filter(difference -> !differences.contains(difference))
+        .forEach(difference -> LOG.warn("event=setting-differs detail=\"{}\"", difference));
+    differences = now;
+  }
+
+  private void alert(Group.Members members, List<Group.Progress> progress) {
+    List<String> down = node.alerts().serversDown();
+    for (Group.Progress each : progress) {
+      String id = each.member();
+      if (each.silentMs() > alertAfter.toMillis() && !down.contains(id)) {
+        report(id, true, "it has not answered for " + Spans.text(alertAfter.toMillis()));
+      } else if (down.contains(id) && cluster.conditions().renewedLately(id)) {
+        // Raft's own timer starts anew with each leader, so it does not show that a server is up.
+        report(id, false, "it answers again");
+      }
+    }
+    for (String id : down) {
+      if (members.find(id).isEmpty()) {
+        report(id, false, "it was removed from the cluster");
+      }
+    }
+  }
+
+  private void report(String server, boolean down, String detail) {
+    var _ = node.report(new Command.ReportServer(server, down, detail));
+  }
+
+  /** Called on the leader, with the state's lock held, when a worker's lease has expired. */
+  public void workerLost(Command.LoseWorker loss, Decision.Accepted decision) {
+    long attempts =
+        decision.events().stream()
+            .filter(event -> event instanceof Event.OfRun(RunEvent.AttemptEnded _))
+            .count();
+    lostWorkers.incrementAndGet();
+    lostAttempts.addAndGet(attempts);
+    LOG.warn("event=worker-lost worker={} lost_attempts={}", loss.worker(), attempts);
+  }
+
+  public Counts counts() {
+    return new Counts(
+        cluster.led(),
+        cluster.group().members().all().count(),
+        unreachable.size(),
+        leaderChanges.get(),
+        lostWorkers.get(),
+        lostAttempts.get());
+  }
+}

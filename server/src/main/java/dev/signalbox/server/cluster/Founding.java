@@ -1,0 +1,76 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.api.members.v1.JoinRequest;
+import dev.signalbox.api.members.v1.JoinResponse;
+import dev.signalbox.api.members.v1.MembersGrpc;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collections;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * Lets new servers with the same {@code join} list form exactly one cluster. While a new server
+ * looks for a cluster, it answers the others that it is new too. The one with the lowest address
+ * founds the cluster once all have answered so. A server that is down may hold a cluster's data, so
+ * it prevents that.
+ */
+public final class Founding implements AutoCloseable {
+  private static final String NEW = "SB-CLUSTER-503: this server is new, and looks for a cluster: ";
+
+  /** The random part tells a server which address of the list is its own. */
+  private final String ownAnswer = NEW + UUID.randomUUID();
+
+  private final Server listener;
+
+  /** Listens at the server's gRPC address until it is closed. */
+  public Founding(InetSocketAddress address) throws IOException {
+    listener =
+        NettyServerBuilder.forAddress(address)
+            .directExecutor()
+            .addService(
+                new MembersGrpc.MembersImplBase() {
+                  @Override
+                  public void join(JoinRequest request, StreamObserver<JoinResponse> observer) {
+                    observer.onError(
+                        Status.UNAVAILABLE.withDescription(ownAnswer).asRuntimeException());
+                  }
+                })
+            .build()
+            .start();
+  }
+
+  int port() {
+    return listener.getPort();
+  }
+
+  static boolean isNew(StatusRuntimeException answer) {
+    return String.valueOf(answer.getStatus().getDescription()).startsWith(NEW);
+  }
+
+  /** Whether this server founds the cluster, given how each address rejected a join. */
+  public boolean founds(Map<String, StatusRuntimeException> answers) {
+    String lowest = Collections.min(answers.keySet());
+    return answers.values().stream().allMatch(Founding::isNew)
+        && answers.entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getKey().equals(lowest)
+                        && ownAnswer.equals(each.getValue().getStatus().getDescription()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      listener.shutdownNow().awaitTermination();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    }
+  }
+}

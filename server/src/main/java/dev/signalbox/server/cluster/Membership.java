@@ -1,0 +1,240 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.api.members.v1.AdmitRequest;
+import dev.signalbox.api.members.v1.DescribeRequest;
+import dev.signalbox.api.members.v1.Identity;
+import dev.signalbox.api.members.v1.RemoveRequest;
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.Group.Member;
+import dev.signalbox.server.log.Group.Members;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds servers to the Raft group, removes them, and keeps their addresses up to date. */
+public final class Membership {
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+  private static final long CALL_MS_MAX = 2_000;
+
+  /** A newcomer has read the whole log before it is in. */
+  private static final long CHANGE_MS_MAX = 60_000;
+
+  private final Cluster.Self self;
+  private final Group group;
+  private final MemberChannels channels;
+  private String lastProblem = "";
+
+  Membership(Cluster.Self self, Group group, MemberChannels channels) {
+    this.self = self;
+    this.group = group;
+    this.channels = channels;
+  }
+
+  /** Called every second: asks to be admitted, or tells the others a new address. May block. */
+  public void round() {
+    Members stored = group.stored();
+    boolean member = stored.find(self.id()).isPresent();
+    boolean settled = member && !hasMoved();
+    if ((member && stored.all().count() == 1) || (settled && group.leader().isPresent())) {
+      return;
+    }
+    List<String> reachable = exchangeAddresses();
+    if (settled || group.leader().filter(leader -> leader.id().equals(self.id())).isPresent()) {
+      // A leader that has moved steps down first, see HandOver.
+      return;
+    }
+    AdmitRequest request =
+        AdmitRequest.newBuilder()
+            .setBuild(Builds.OWN)
+            .setId(self.id())
+            .setAddress(self.address().get())
+            .build();
+    String problem = "no other server answers; name their current addresses with --join";
+    for (String address : reachable) {
+      try {
+        channels.member(address, CHANGE_MS_MAX).admit(request);
+        LOG.info("event=member id={} address={}", self.id(), self.address().get());
+        return;
+      } catch (StatusRuntimeException e) {
+        problem = address + ": " + e.getMessage();
+      }
+    }
+    if (!problem.equals(lastProblem)) {
+      lastProblem = problem;
+      LOG.warn("event=not-admitted retrying=true reason=\"{}\"", problem);
+    }
+  }
+
+  /** Whether the log has another address for this server. */
+  boolean hasMoved() {
+    return group
+        .stored()
+        .find(self.id())
+        .filter(known -> !known.address().equals(self.address().get()))
+        .isPresent();
+  }
+
+  /** Finds the others even if all have moved. Returns the addresses where a server is up. */
+  private List<String> exchangeAddresses() {
+    Set<String> addresses = new LinkedHashSet<>(self.seeds());
+    members().all().map(Member::address).forEach(addresses::add);
+    addresses.removeAll(List.of("", self.address().get()));
+    List<String> reachable = new ArrayList<>();
+    for (String address : addresses) {
+      try {
+        Identity other = channels.member(address, CALL_MS_MAX).identify(identity());
+        if (!other.getId().equals(self.id())) {
+          var _ = identify(other);
+          reachable.add(address);
+        }
+      } catch (StatusRuntimeException e) {
+        // Release c5d4f715a7 lacks the call.
+        if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+          reachable.add(address);
+        }
+      }
+    }
+    return reachable;
+  }
+
+  /** Notes where another member is, and returns where this one is. */
+  Identity identify(Identity other) {
+    Member now = new Member(other.getId(), other.getAddress());
+    if (!now.id().equals(self.id())
+        && group.members().find(now.id()).filter(known -> !known.equals(now)).isPresent()) {
+      LOG.info("event=server-moved server={} address={}", now.id(), now.address());
+      group.relocate(now);
+    }
+    return identity();
+  }
+
+  private Identity identity() {
+    return Identity.newBuilder().setId(self.id()).setAddress(self.address().get()).build();
+  }
+
+  /** Takes a member in. Whoever is asked passes it on to the leader. */
+  void admit(String id, String address) throws IOException, InterruptedException {
+    Optional<Member> leader = group.leader();
+    if (leader.isEmpty()) {
+      throw new IOException("no member leads");
+    }
+    if (!leader.get().id().equals(self.id())) {
+      AdmitRequest request =
+          AdmitRequest.newBuilder().setBuild(Builds.OWN).setId(id).setAddress(address).build();
+      channels.member(leader.get().address(), CHANGE_MS_MAX).admit(request);
+      return;
+    }
+    Member newcomer = new Member(id, address);
+    Members now = members();
+    Optional<Member> known = now.find(id);
+    if (group.stored().find(id).filter(newcomer::equals).isPresent()) {
+      return;
+    }
+    if (known.isPresent()) {
+      // Ratis keeps the address with which a member came, so it goes and comes again.
+      change(Voters.without(now, known.get()));
+    }
+    Optional<Member> before =
+        now.all().filter(each -> each.address().equals(address) && !each.id().equals(id)).findAny();
+    if (before.filter(each -> each.id().equals(self.id())).isPresent()) {
+      throw new IOException(
+          "that is the address of " + self.id() + ", which leads; use --advertise");
+    }
+    if (before.isPresent()) {
+      // Its directory is lost, or it would be there itself.
+      now = Voters.without(now, before.get());
+      LOG.info("event=replaced id={} by={}", before.get().id(), id);
+    }
+    change(Voters.with(now, newcomer));
+    LOG.info("event=admitted id={} address={}", id, address);
+  }
+
+  /**
+   * Lets go of a member that is gone for good. Whoever is asked passes it on to the leader.
+   *
+   * @return why not; empty if it was done
+   */
+  Optional<String> remove(String id) {
+    Optional<Member> leads = group.leader();
+    try {
+      if (leads.isEmpty()) {
+        return Optional.of("SB-CLUSTER-503: no server leads, so the cluster cannot be changed now");
+      }
+      return leads.get().id().equals(self.id())
+          ? removeHere(id)
+          : Optional.of(
+                  channels
+                      .member(leads.get().address(), CHANGE_MS_MAX)
+                      .remove(RemoveRequest.newBuilder().setId(id).build())
+                      .getRefusal())
+              .filter(refusal -> !refusal.isEmpty());
+    } catch (IOException | StatusRuntimeException e) {
+      return Optional.of("SB-CLUSTER-503: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.of("SB-CLUSTER-503: this server stops");
+    }
+  }
+
+  Optional<String> removeHere(String id) throws IOException, InterruptedException {
+    Members now = members();
+    Optional<Member> gone = now.find(id);
+    if (gone.isEmpty()) {
+      String all = now.all().map(Member::id).collect(Collectors.joining(", "));
+      return Optional.of("SB-CLUSTER-404: there is no server " + id + "; there are " + all);
+    }
+    if (!ClusterDescription.silent(id, group.progress())) {
+      return Optional.of(
+          "SB-CLUSTER-409: " + id + " answers; stop it, and remove it some seconds later");
+    }
+    change(Voters.after(now, gone.get(), self.id()));
+    LOG.info("event=removed id={}", id);
+    return Optional.empty();
+  }
+
+  private void change(Members members) throws IOException, InterruptedException {
+    try {
+      group.change(members).toCompletableFuture().get(CHANGE_MS_MAX, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IOException("the group could not be changed: " + e.getCause(), e);
+    }
+  }
+
+  /** A server that was alone had no need of an address. */
+  Members members() {
+    Members members = group.members();
+    Member me = new Member(self.id(), self.address().get());
+    return members.find(self.id()).isPresent() ? Voters.with(members, me) : members;
+  }
+
+  /** Whether the others have let go of this server while it was away. May block. */
+  public boolean isRemoved() {
+    if (group.members().find(self.id()).isEmpty() || group.leader().isPresent()) {
+      return false;
+    }
+    for (Member other : group.members().all().toList()) {
+      try {
+        ClusterInfo known =
+            channels
+                .member(other.address(), CALL_MS_MAX)
+                .describe(DescribeRequest.getDefaultInstance());
+        return known.getMembersList().stream().noneMatch(each -> each.getId().equals(self.id()));
+      } catch (StatusRuntimeException e) {
+        LOG.debug("event=not-described by={} reason=\"{}\"", other.id(), e.getMessage());
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.core.state.Command;
+import dev.signalbox.server.replica.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Takes a stopping server out of service. Otherwise the leader would assign it tasks for a few more
+ * seconds, and they would be lost without ever starting.
+ */
+public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
+  /** The other servers may be stopping too. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(6);
+
+  /** For short tasks to end. Longer ones continue under the keeper. */
+  private static final Duration TASKS_TIMEOUT = Duration.ofSeconds(2);
+
+  private static final long POLL_MS = 20;
+
+  @Override
+  public void close() {
+    if (cluster.alone() || !cluster.led()) {
+      return;
+    }
+    Thread thread = Thread.ofVirtual().name("signalbox-sign-off").start(this::run);
+    try {
+      thread.join(TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void run() {
+    try {
+      cluster.stopTakingWork();
+      if (node.leads()) {
+        var _ = cluster.handOver().transfer("");
+      }
+      // An entry that changes nothing, behind every entry that could still assign a task here.
+      var _ =
+          node.report(new Command.FillSlots(List.of()))
+              .toCompletableFuture()
+              .handle((decision, failure) -> node.catchUp(TASKS_TIMEOUT))
+              .join();
+      long startNs = System.nanoTime();
+      while (hasTasks() && System.nanoTime() - startNs < TASKS_TIMEOUT.toNanos()) {
+        TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean hasTasks() {
+    return node.workers(0).stream()
+        .anyMatch(worker -> worker.id().value().equals(cluster.id()) && worker.running() > 0);
+  }
+}

@@ -1,0 +1,50 @@
+package dev.signalbox.server.replica;
+
+import dev.signalbox.api.v1.ClusterInfo;
+import java.util.Optional;
+
+/**
+ * What operators ask of a cluster. Each call may block on another server. A change returns its
+ * error as {@code SB-…: message}, or empty if it was made.
+ */
+public interface ClusterAdmin {
+  ClusterInfo describe();
+
+  /** Removes a permanently lost server. */
+  Optional<String> remove(String id);
+
+  /** Raises the feature level. */
+  Optional<String> finalizeUpgrade();
+
+  /** Makes this voter the leader; with an empty id, the one that is furthest in the log. */
+  Optional<String> transferLeader(String id);
+
+  /** Stops or resumes giving new tasks to a server or worker. */
+  Optional<String> drain(String id, boolean drained);
+
+  /** Knows only this description, and changes nothing. */
+  record Fixed(ClusterInfo describe) implements ClusterAdmin {
+    private static final Optional<String> UNAVAILABLE =
+        Optional.of("SB-CLUSTER-503: the log is being opened");
+
+    @Override
+    public Optional<String> remove(String id) {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> finalizeUpgrade() {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> transferLeader(String id) {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> drain(String id, boolean drained) {
+      return UNAVAILABLE;
+    }
+  }
+}

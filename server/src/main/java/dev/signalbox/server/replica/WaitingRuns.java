@@ -1,0 +1,34 @@
+package dev.signalbox.server.replica;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.state.State;
+
+/** Adds to a live run the reason why it cannot start. Reads only what any thread may read. */
+final class WaitingRuns {
+  private WaitingRuns() {}
+
+  /** What waits for something that is not there says so. */
+  static Run explained(Run run, State state) {
+    if (state.held(run)) {
+      String job = run.spec().name();
+      return run.waiting("job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
+    }
+    String queue = run.spec().queue();
+    if (run.stop().requested()) {
+      return run;
+    }
+    if (run.state() == RunState.QUEUED && !state.hasQueue(queue)) {
+      return run.waiting(
+          "queue \""
+              + queue
+              + "\" does not exist any more: `signalbox queue set "
+              + queue
+              + " --concurrency N`, or cancel the run");
+    }
+    return state
+        .lacking(run)
+        .map(why -> run.waiting(why + ": there is none now; see signalbox workers"))
+        .orElse(run);
+  }
+}

@@ -1,0 +1,46 @@
+package dev.signalbox.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class FoundingTest {
+  private static Founding listening() throws Exception {
+    return new Founding(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+  }
+
+  private static StatusRuntimeException answerOf(Founding server) throws Exception {
+    Map<String, StatusRuntimeException> seen = new TreeMap<>();
+    var joined =
+        JoiningServer.join(
+            List.of("127.0.0.1:" + server.port()),
+            answers -> {
+              seen.putAll(answers);
+              return true;
+            },
+            Thread::startVirtualThread);
+    assertThat(joined).isEmpty();
+    return seen.values().iterator().next();
+  }
+
+  @Test
+  void onlyTheLowestAddressFoundsAndOnlyIfAllAreNew() throws Exception {
+    try (Founding a = listening();
+        Founding b = listening()) {
+      Map<String, StatusRuntimeException> answers =
+          new TreeMap<>(Map.of("a:1", answerOf(a), "b:1", answerOf(b)));
+      assertThat(a.founds(answers)).isTrue();
+      assertThat(b.founds(answers)).isFalse();
+
+      answers.put("c:1", Status.UNAVAILABLE.asRuntimeException());
+      assertThat(a.founds(answers)).as("the silent one may have a cluster's data").isFalse();
+    }
+  }
+}
