@@ -71,15 +71,9 @@ class BackupTest {
       queued = second.api().run(on("new-machine", "echo queued"));
       cli.succeeds("backup", file.toString(), "--outputs");
       later = second.api().run(Client.command("later", "true"));
-
       servers.get(0).kill();
-      byte[] before = Files.readAllBytes(file);
-      assertThat(cli.fails("backup", file.toString())).contains("--without-database");
-      assertThat(file).hasBinaryContent(before);
-      cli.succeeds("backup", temp.resolve("partial.backup").toString(), "--without-database");
+      assertAFailedBackupKeepsTheFile(cli, file);
     }
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-        .isEqualTo("rw-------");
     Path dataDir = temp.resolve("restored");
     assertDamageIsRejected(file, dataDir);
     assertThat(restore(file, temp.resolve("a")).err()).startsWith("SB-BACKUP-409");
@@ -97,6 +91,15 @@ class BackupTest {
       finished(first, Client.document("secrets: [pw]\nscript: test \"$PW\" = hunter2"));
       assertThat(ClusterClient.of(first).fails("status", later.getId())).contains("SB-RUN-404");
     }
+  }
+
+  private void assertAFailedBackupKeepsTheFile(ClusterClient cli, Path file) throws Exception {
+    byte[] before = Files.readAllBytes(file);
+    assertThat(cli.fails("backup", file.toString())).contains("--without-database");
+    assertThat(file).hasBinaryContent(before);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .isEqualTo("rw-------");
+    cli.succeeds("backup", temp.resolve("partial.backup").toString(), "--without-database");
   }
 
   private void assertDamageIsRejected(Path file, Path dataDir) throws Exception {
@@ -150,7 +153,7 @@ class BackupTest {
     Path copy = temp.resolve("copy");
     Job lost;
     try (ServerProcess server = ServerProcess.start(original)) {
-      server.close();
+      server.stop();
       Shell.run("cp -a \"$0\" \"$1\"", original.toString(), copy.toString());
       server.restart();
       lost = server.api().run(Client.command("lost", "false"));

@@ -7,10 +7,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.FutureTask;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,29 +16,16 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("proxy")
 class LoadBalancerTest {
-  @TempDir static Path temp;
-  private static ThreeServers servers;
-
+  @TempDir Path temp;
   private final int grpcPort = Ports.reserve();
   private final int httpPort = Ports.reserve();
 
-  @BeforeAll
-  static void start() throws Exception {
-    for (String program : List.of("haproxy", "nginx", "curl")) {
-      Shell.assumeInstalled(program);
-    }
-    servers = ThreeServers.start(temp, "--http-hosts", "signalbox,jobs.test");
-    ClusterClient.awaitThreeVoters(servers.get(0));
+  private ThreeServers start() throws Exception {
+    Shell.assumeInstalled("curl");
+    return ThreeServers.start(temp, "--http-hosts", "signalbox,jobs.test");
   }
 
-  @AfterAll
-  static void stop() throws IOException {
-    if (servers != null) {
-      servers.close();
-    }
-  }
-
-  private String shipped(String name) throws IOException {
+  private String shipped(String name, ThreeServers servers) throws IOException {
     StringBuilder text = new StringBuilder();
     for (String line : Files.readAllLines(Launcher.root().resolve("deploy").resolve(name))) {
       for (int i = 0; i < 3; i++) {
@@ -64,25 +48,31 @@ class LoadBalancerTest {
 
   @Test
   void haproxy() throws Exception {
-    String config = shipped("haproxy.cfg").replace("50s", "6s");
-    Path file = Files.writeString(temp.resolve("haproxy.cfg"), config);
-    through("haproxy", "-db", "-f", file.toString());
+    Shell.assumeInstalled("haproxy");
+    try (ThreeServers servers = start()) {
+      String config = shipped("haproxy.cfg", servers).replace("50s", "6s");
+      Path file = Files.writeString(temp.resolve("haproxy.cfg"), config);
+      through("haproxy", "-db", "-f", file.toString());
+    }
   }
 
   @Test
   void nginx() throws Exception {
-    String config =
-        """
+    Shell.assumeInstalled("nginx");
+    try (ThreeServers servers = start()) {
+      String config =
+          """
         daemon off; master_process off; pid nginx.pid; events {}
         http {
           access_log off; grpc_read_timeout 6s;
           client_body_temp_path t1; proxy_temp_path t2; fastcgi_temp_path t3;
           uwsgi_temp_path t4; scgi_temp_path t5;
         """
-            + shipped("nginx.conf")
-            + "}\n";
-    Path file = Files.writeString(temp.resolve("nginx.conf"), config);
-    through("nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
+              + shipped("nginx.conf", servers)
+              + "}\n";
+      Path file = Files.writeString(temp.resolve("nginx.conf"), config);
+      through("nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
+    }
   }
 
   private void through(String... command) throws Exception {
@@ -117,7 +107,8 @@ class LoadBalancerTest {
   }
 
   private void restWorks() throws Exception {
-    String id = servers.submit(Client.command("rest", "echo", "hello"), "").getId();
+    String id = "r2";
+    new ClusterClient("127.0.0.1:" + grpcPort).succeeds("submit", "--", "echo", "hello");
     String url = "http://127.0.0.1:" + httpPort;
     // Once for each server.
     for (int i = 0; i < 3; i++) {

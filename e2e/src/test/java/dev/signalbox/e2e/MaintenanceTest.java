@@ -125,7 +125,8 @@ class MaintenanceTest {
     receiver.start();
     String url = "--alerts.ops.url=http://127.0.0.1:" + receiver.getAddress().getPort();
     try (ThreeServers servers =
-        ThreeServers.start(temp, "--lease", "10s", url, "--alerts.ops.every=1s")) {
+        ThreeServers.start(
+            temp, "--lease", "10s", url, "--alerts.ops.for=all", "--alerts.ops.every=1s")) {
       ServerProcess lost = servers.get(0);
       awaitThreeVoters(lost);
       ClusterClient.of(lost).succeeds("cluster", "transfer-leader", "n1");

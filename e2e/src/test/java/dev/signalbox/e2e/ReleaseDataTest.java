@@ -8,6 +8,8 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.Values;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,13 +102,26 @@ class ReleaseDataTest {
 
     Path accept = Files.createFile(data.data().resolve("accept-replay"));
     try (ServerProcess server = data.start()) {
-      Await.until("the acceptance is used up", () -> !Files.exists(accept));
-      // The history must be ahead of the snapshot, or the next start compares nothing.
-      String token = server.api().run(Client.command("later", "true")).getToken();
-      Client.fetchAll(server, token);
+      assertThat(accept).doesNotExist();
+      assertThat(ThreeServers.info(server).getLiveRuns()).as("nothing can run again").isZero();
+      GetRequest contradicted = GetRequest.newBuilder().setRun("r12").build();
+      assertThat(server.api().get(contradicted).getState()).isEqualTo("SUCCEEDED");
+      Job later = server.api().run(Client.command("later", "echo", "new"));
+      assertThat(Long.parseLong(later.getId().substring(1))).isGreaterThan(1_000_000);
+      assertThat(Client.fetchAll(server, later.getToken()).lines()).containsExactly("new");
       server.kill();
       server.restart();
-      assertThat(ThreeServers.info(server).getLeader()).isTrue();
+      assertThat(Client.fetchAll(server, later.getToken()).lines()).containsExactly("new");
+    }
+  }
+
+  @Test
+  void acceptingAReplayThatHasNoDifferenceCancelsNothing(@TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    Path accept = Files.createFile(data.data().resolve("accept-replay"));
+    try (ServerProcess server = data.start()) {
+      assertThat(accept).doesNotExist();
+      data.assertServedBy(server);
     }
   }
 

@@ -161,6 +161,11 @@ final class ServerProcess implements AutoCloseable {
 
   @Override
   public void close() {
+    stop();
+  }
+
+  /** With SIGTERM. */
+  void stop() {
     channel.shutdownNow();
     process.destroy();
     boolean ended =

@@ -171,7 +171,7 @@ final class DataDir implements AutoCloseable {
     Files.deleteIfExists(root.resolve(ConfigLoader.MEMBER));
     // Its configuration may still name the old servers.
     mark(FOUNDED_WITH_JOIN);
-    Files.delete(root.resolve(CONDEMNED));
+    Files.deleteIfExists(root.resolve(CONDEMNED));
   }
 
   /** Says who runs here; a server that was killed may have left its addresses. */

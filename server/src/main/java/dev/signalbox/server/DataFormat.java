@@ -21,9 +21,6 @@ final class DataFormat {
   /** Written by an operator, with 1 or 2, if the other files do not tell the level. */
   private static final String REPLAY_LEVEL = "replay-level";
 
-  /** Created by an operator to start although the replay contradicts the history. */
-  private static final String ACCEPT_REPLAY = "accept-replay";
-
   /** Both early releases write the same entry version, but only the second creates these files. */
   private static final List<String> SINCE_LEVEL_2 =
       List.of("clock", "founding", ConfigLoader.MEMBER, ConfigLoader.LAST_ADDRESSES);
@@ -31,15 +28,9 @@ final class DataFormat {
   private final DataDir dataDir;
   private final boolean hadLog;
 
-  /** The entry that a snapshot must cover before an accepted replay is settled; 0 until known. */
-  private long acceptedIndex;
-
-  private boolean accepting;
-
   DataFormat(DataDir dataDir) {
     this.dataDir = dataDir;
     this.hadLog = has("raft/VERSION");
-    this.accepting = has(ACCEPT_REPLAY);
   }
 
   /** A new server may receive the cluster's log from its first entry. */
@@ -51,18 +42,17 @@ final class DataFormat {
 
   /** Call before the log opens, which creates files of level 2. */
   Replay replay() throws IOException {
-    return new Replay(
-        has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(),
-        accepting
-            ? difference -> LOG.warn("event=replay-accepted difference=\"{}\"", difference)
-            : this::stop);
+    return new Replay(has(REPLAY_LEVEL) ? chosenLevel() : detectedLevel(), this::stop);
   }
 
   private FeatureLevel chosenLevel() throws IOException {
     return switch (read(REPLAY_LEVEL)) {
       case "1" -> FeatureLevel.L1;
       case "2" -> FeatureLevel.L2;
-      default -> throw unknownLevel();
+      default ->
+          throw new IOException(
+              "SB-UPGRADE-300: the file %s must contain 1 (for 6fc785744f) or 2 (for c5d4f715a7)"
+                  .formatted(dataDir.root().resolve(REPLAY_LEVEL)));
     };
   }
 
@@ -98,8 +88,8 @@ final class DataFormat {
 
   private void stop(String difference) {
     throw new IllegalStateException(
-        "SB-UPGRADE-500: replaying the log contradicts the recorded history: %s. The server has started no work. Run the release that last used %s, or restore the directory from one backup. To start anyway, at the risk of running finished work again, create the file %s. See docs/upgrade.md first"
-            .formatted(difference, dataDir.root(), dataDir.root().resolve(ACCEPT_REPLAY)));
+        "SB-UPGRADE-500: replaying the log contradicts the recorded history: %s. The server has started no work. See \"The replay check\" in docs/upgrade.md for the causes. To keep the history, cancel all unfinished runs and start, create the file %s"
+            .formatted(difference, dataDir.root().resolve(AcceptedReplay.FILE)));
   }
 
   /** Called regularly after the replay. Locks older releases out once the level has risen. */
@@ -108,19 +98,6 @@ final class DataFormat {
     if (log.requireLevel(level) && hadLog) {
       LOG.info("event=feature-level-raised level={}", level.number());
       log.requestSnapshot();
-    }
-    if (accepting && !node.stale()) {
-      settleAcceptedReplay(node, log);
-    }
-  }
-
-  private void settleAcceptedReplay(Node node, RatisLog log) throws IOException {
-    if (acceptedIndex == 0) {
-      acceptedIndex = node.index();
-      log.requestSnapshot();
-    } else if (log.snapshotIndex() >= acceptedIndex) {
-      Files.deleteIfExists(dataDir.root().resolve(ACCEPT_REPLAY));
-      accepting = false;
     }
   }
 

@@ -36,6 +36,10 @@ final class RaftRepeatFilter extends Filter<ILoggingEvent> {
       return FilterReply.NEUTRAL;
     }
     IThrowableProxy cause = event.getThrowableProxy();
+    if (cause != null && cause.getClassName().endsWith(".ServerNotReadyException")) {
+      // The leader has called while this server starts or stops, and calls again.
+      return FilterReply.DENY;
+    }
     String text =
         event.getFormattedMessage()
             + (cause == null ? "" : cause.getClassName() + " " + cause.getMessage());

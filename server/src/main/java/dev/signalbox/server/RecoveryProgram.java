@@ -1,11 +1,9 @@
 package dev.signalbox.server;
 
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
-import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.backup.BackupFile;
 import dev.signalbox.server.backup.Unpacking;
 import dev.signalbox.server.history.HistoryArchive;
@@ -13,7 +11,6 @@ import dev.signalbox.server.history.HistoryConfig;
 import dev.signalbox.server.log.ratis.OfflineLog;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.OfflineReplay;
-import dev.signalbox.server.replica.StateFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -100,7 +97,7 @@ final class RecoveryProgram {
       syncAll(dataDir.root());
       String summary =
           "Restored %d finished runs.\n".formatted(history.count()) + describe(unpacked.state());
-      restart(dataDir, history, unpacked.state());
+      new NewLog(dataDir, history).startAt(unpacked.state());
       return summary + NEXT_STEPS.formatted(path);
     }
   }
@@ -116,10 +113,7 @@ final class RecoveryProgram {
         throw new IOException(dataDir.condemned().orElseThrow());
       }
       OfflineLog log = new OfflineLog(dataDir.root().resolve("raft"));
-      OfflineReplay replay =
-          new OfflineReplay(
-              new DataFormat(dataDir).replay().first(),
-              confirmed ? history::append : (index, ended) -> {});
+      OfflineReplay replay = new OfflineReplay(new DataFormat(dataDir).replay().first(), history);
       log.replay(replay);
       String summary = describe(replay.state()) + missingOnSurvivor(dataDir, history);
       if (!confirmed) {
@@ -127,7 +121,8 @@ final class RecoveryProgram {
             + "Nothing was changed. If the other servers are permanently lost, add --confirm.\n";
       }
       dataDir.condemn(INTERRUPTED + "the recovery did not finish. Run it again");
-      restart(dataDir, history, replay.state());
+      history.restore(replay.unrecorded());
+      new NewLog(dataDir, history).startAt(replay.state());
       return summary + NEXT_STEPS.formatted(path);
     }
   }
@@ -161,17 +156,6 @@ final class RecoveryProgram {
             ? ""
             : "This server has no default database, so it starts an empty one.\n")
         + (history.lacksRuns() ? "Runs that ended before this server joined may be lost.\n" : "");
-  }
-
-  private static void restart(DataDir dataDir, HistoryArchive history, State state)
-      throws IOException {
-    List<Run> ended = Recovery.restart(state);
-    history.append(state.index(), ended);
-    history.flush();
-    new OfflineLog(dataDir.root().resolve("raft"))
-        .replace(state.index(), state.level(), StateFile.writerOf(StateCodec.copy(state)));
-    history.restored(history.gaps());
-    dataDir.becomeFounder();
   }
 
   /** The restored files must be durable before the directory counts as complete. */

@@ -28,6 +28,7 @@ import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.HashedState;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.Replay;
 import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.StateApplier;
 import dev.signalbox.server.replica.Wakeups;
@@ -127,7 +128,7 @@ final class Server implements AutoCloseable {
     StateApplier.Ports ports =
         new StateApplier.Ports(
             archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
-    StateApplier loop = new StateApplier(ports, format.replay());
+    StateApplier loop = applier(ports, archive);
     MemberChannels channels = new MemberChannels(dataDir.key(), blocking);
     closing.add("member channels", channels);
     HashedState state = new HashedState(loop, config.cluster().compareEvery());
@@ -138,25 +139,20 @@ final class Server implements AutoCloseable {
     node.reach(cluster);
     ClusterOutput outputs = outputs(cluster, node, channels, output);
     StateCheck states = stateCheck(log, channels, state);
-    MembersCalls members = new MembersCalls(cluster, outputs, states, dataDir.key(), blocking);
     NamespaceSecrets secrets = new NamespaceSecrets(dataDir.key());
     WorkerCalls.Parts parts = new WorkerCalls.Parts(node, cluster, outputs, secrets::open);
-    WorkerCalls workers = new WorkerCalls(parts, dataDir.key(), blocking);
     Receivers receivers = new Receivers(config.alerts(), System::getenv);
     var rules =
         new SubmissionRules(gate.limits(), sources, secrets, receivers, worker.suspensions());
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
-    var service = new RunService(node, outputs, new TokenCodec(dataDir.key()), rules, blocking);
+    RunService service = calls(listeners, rules, parts, states, armada);
     worker.reportTo(node, copies(cluster, outputs), service);
-    listeners.lead(service, () -> forMembers(members, workers, armada), armada);
-    closing.add("listeners", listeners);
-    closing.add("sessions of workers", workers);
     watch(cluster, node, loop, listeners);
     var backup = new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase());
     listeners.serveBackups(new Backups(member, log.group(), channels, backup));
     log.start();
     node.begin();
-    rounds(cluster, outputs, workers, states);
+    rounds(cluster, outputs, states);
     awaitReplay(loop, cluster, listeners);
     followLevel(loop, node, log);
     serve(listeners, gate);
@@ -166,6 +162,33 @@ final class Server implements AutoCloseable {
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  /** Puts the services for clients, members and workers behind the ports. */
+  private RunService calls(
+      Listeners listeners,
+      SubmissionRules rules,
+      WorkerCalls.Parts parts,
+      StateCheck states,
+      ArmadaServices armada)
+      throws IOException {
+    byte[] key = dataDir.key();
+    var members = new MembersCalls(parts.cluster(), parts.outputs(), states, key, blocking);
+    var workers = new WorkerCalls(parts, key, blocking);
+    var service =
+        new RunService(parts.node(), parts.outputs(), new TokenCodec(key), rules, blocking);
+    listeners.lead(service, () -> forMembers(members, workers, armada), armada);
+    closing.add("listeners", listeners);
+    closing.add("sessions of workers", workers);
+    ticker.every(MEMBER_ROUND_MS, workers::endSilent);
+    return service;
+  }
+
+  private StateApplier applier(StateApplier.Ports ports, HistoryArchive archive)
+      throws IOException {
+    Replay replay = format.replay();
+    AcceptedReplay.resolveIfAsked(dataDir, archive, replay.first());
+    return new StateApplier(ports, replay);
   }
 
   private void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
@@ -277,8 +300,7 @@ final class Server implements AutoCloseable {
   }
 
   /** Each may wait for another member, so each has a thread of its own. */
-  private void rounds(
-      Cluster cluster, ClusterOutput outputs, WorkerCalls workers, StateCheck states) {
+  private void rounds(Cluster cluster, ClusterOutput outputs, StateCheck states) {
     Ticker membership = new Ticker("signalbox-member");
     Ticker lease = new Ticker("signalbox-lease");
     closing.add("membership", membership);
@@ -291,7 +313,6 @@ final class Server implements AutoCloseable {
     membership.every(MEMBER_ROUND_MS, () -> check.problem().ifPresent(this::broken));
     lease.every(LEASE_ROUND_MS, cluster::keepWorking);
     ticker.every(OUTPUT_ROUND_MS, outputs::lookAgain);
-    ticker.every(MEMBER_ROUND_MS, workers::endSilent);
   }
 
   private void serve(Listeners listeners, Gate gate) throws IOException {
@@ -417,7 +438,11 @@ final class Server implements AutoCloseable {
   }
 
   private void broken(Throwable cause) {
-    LOG.error("event=log-failed action=stop", cause);
+    if (reason(cause).startsWith("SB-")) {
+      LOG.error("event=log-failed action=stop reason=\"{}\"", reason(cause));
+    } else {
+      LOG.error("event=log-failed action=stop", cause);
+    }
     failure = cause;
     end.complete(false);
   }

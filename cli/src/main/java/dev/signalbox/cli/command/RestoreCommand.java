@@ -25,6 +25,12 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = "--data-dir", paramLabel = "DIR", description = "A new or empty directory.")
   @Nullable String dataDir;
 
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  boolean help;
+
   RestoreCommand(ProcessContext context) {
     // Every command is made from its context; this one needs none.
   }

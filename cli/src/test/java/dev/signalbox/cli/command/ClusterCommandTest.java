@@ -76,6 +76,6 @@ class ClusterCommandTest extends ServerFixture {
   void anUnknownSubcommandIsRejected() {
     assertThat(sessions.run("cluster", "stauts").err())
         .isEqualTo(
-            "SB-CLI-402: cluster has no \"stauts\"; use: signalbox cluster status, remove SERVER, upgrade status or upgrade finalize\n");
+            "SB-CLI-402: cluster has no \"stauts\"; use one of: status, drain, undrain, transfer-leader, remove, recover, upgrade\n");
   }
 }

@@ -63,6 +63,27 @@ class LinkTest {
         .hasMessageContaining("SB-CLI-502");
   }
 
+  @Test
+  void aStreamThatMakesProgressIsResumedHoweverLongItHasRun() {
+    AtomicLong resets = new AtomicLong();
+    try (Link link = new Link(new Nowhere(), notice -> {}, nanos::get)) {
+      link.call(
+          MINUTE,
+          Duration.ofDays(7),
+          stub -> {
+            nanos.addAndGet(Duration.ofHours(1).toNanos());
+            link.progressed();
+            if (resets.incrementAndGet() < 3) {
+              throw Status.INTERNAL
+                  .withDescription("RST_STREAM closed stream")
+                  .asRuntimeException();
+            }
+            return true;
+          });
+    }
+    assertThat(resets).hasValue(3);
+  }
+
   /** The calls of these tests never connect. */
   private static final class Nowhere implements Endpoint {
     @Override

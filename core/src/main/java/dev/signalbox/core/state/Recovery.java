@@ -1,9 +1,9 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
-import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.run.StopCause;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,21 +18,41 @@ public final class Recovery {
    */
   public static final long SKIPPED_IDS = 1_000_000;
 
+  /** The last log entry and the highest run id that the history has. */
+  public record Recorded(long index, long run) {}
+
   private Recovery() {}
 
   /** Marks all live attempts as lost, and returns the runs that end because of that. */
-  public static List<Run> restart(State state) {
-    long index = state.index() + 1;
+  public static List<Run> restart(State state, Recorded recorded) {
+    return restart(state, recorded, List.of());
+  }
+
+  /** As {@link #restart}, but first cancels all live runs, without their clean-up tasks. */
+  public static List<Run> restartWithoutLiveRuns(State state, Recorded recorded) {
+    String why = "cancelled by accept-replay: it may have run before";
+    return restart(
+        state,
+        recorded,
+        state.runs().values().stream()
+            .<Command>map(run -> new Command.CancelRun(run.id(), StopCause.AT_ONCE, why))
+            .toList());
+  }
+
+  private static List<Run> restart(State state, Recorded recorded, List<Command> first) {
+    List<Command> commands = new ArrayList<>(first);
+    state.workers().forEach(worker -> commands.add(new Command.LoseWorker(worker.id(), 0.5, true)));
+    commands.add(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    long index = Math.max(state.index(), recorded.index()) + 1;
     List<Run> ended = new ArrayList<>();
-    for (WorkerId worker : state.workers().stream().map(WorkerSlots::id).toList()) {
-      if (state.apply(index, state.timeMs(), new Command.LoseWorker(worker, 0.5, true))
-          instanceof Decision.Accepted accepted) {
+    for (Command command : commands) {
+      if (state.apply(index, state.timeMs(), command) instanceof Decision.Accepted accepted) {
         ended.addAll(accepted.ended());
       }
     }
     state.lines().configure(WorkerPolicy.NONE);
-    state.counters(
-        index, state.timeMs(), state.nextRun() + SKIPPED_IDS, state.nextFence() + SKIPPED_IDS);
+    long nextRun = Math.max(state.nextRun(), recorded.run() + 1);
+    state.counters(index, state.timeMs(), nextRun + SKIPPED_IDS, state.nextFence() + SKIPPED_IDS);
     return ended;
   }
 }

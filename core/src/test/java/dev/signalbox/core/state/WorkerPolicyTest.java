@@ -3,9 +3,13 @@ package dev.signalbox.core.state;
 import static dev.signalbox.core.state.Story.WORKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import java.util.List;
@@ -48,6 +52,23 @@ class WorkerPolicyTest {
   }
 
   @Test
+  void anAcceptedReplayLeavesNoRunThatCouldStart() {
+    Story story = Story.withSlots(1);
+    TaskSpec retried = Story.task("a").withRetry(new RetryPolicy(3, 0, 1, 0, 0));
+    story.submit(retried, Story.task("clean-up", "a").withWhen(TriggerRule.ALWAYS));
+    story.submit(retried);
+    story.accept(FILL);
+    State state = StateBytes.read(StateBytes.of(story.state));
+
+    assertThat(Recovery.restartWithoutLiveRuns(state, new Recovery.Recorded(500, 70)))
+        .extracting(Run::state)
+        .containsExactly(RunState.CANCELLED, RunState.CANCELLED);
+    assertThat(state.runs()).isEmpty();
+    assertThat(state.index()).isEqualTo(501);
+    assertThat(state.nextRun()).isEqualTo(71 + Recovery.SKIPPED_IDS);
+  }
+
+  @Test
   void aRecoveredStateHasNoWorkersAndSkipsTheIdsOfTheLostCluster() {
     Story story = Story.withSlots(1);
     RunId running = story.submit(Story.task("a"));
@@ -56,7 +77,7 @@ class WorkerPolicyTest {
     story.accept(new Command.DrainWorker(WORKER, true));
     State state = StateBytes.read(StateBytes.of(story.state));
 
-    assertThat(Recovery.restart(state))
+    assertThat(Recovery.restart(state, new Recovery.Recorded(0, 0)))
         .singleElement()
         .matches(run -> run.id().equals(running) && run.state() == RunState.FAILED);
     assertThat(state.runs()).containsOnlyKeys(queued.value());

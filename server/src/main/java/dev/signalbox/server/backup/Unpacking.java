@@ -13,7 +13,6 @@ import dev.signalbox.server.output.OutputStore;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -90,12 +89,7 @@ public final class Unpacking {
   }
 
   private void writeBatch() throws IOException {
-    try {
-      history.restore(List.copyOf(batch));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the restore was interrupted");
-    }
+    history.restore(List.copyOf(batch));
     batch.clear();
     batchBytes = 0;
   }

@@ -49,7 +49,7 @@ public final class EarlierRuns {
    *
    * @return milliseconds until the next call
    */
-  public long fetch() throws IOException, InterruptedException {
+  public long fetch() throws IOException {
     int gaps = archive.gaps();
     if (node.knowsAll() || !node.catchUp(CATCH_UP_MAX)) {
       return ROUND_MS;
@@ -64,7 +64,7 @@ public final class EarlierRuns {
     return roundMs;
   }
 
-  private boolean fetchedAll() throws IOException, InterruptedException {
+  private boolean fetchedAll() throws IOException {
     boolean all = true;
     long before = Long.MAX_VALUE;
     while (before > 0) {
@@ -84,7 +84,7 @@ public final class EarlierRuns {
     return new RunQuery(ended, "", "", 0, Long.MAX_VALUE, beforeId, PAGE);
   }
 
-  private boolean fetched(List<RunId> page) throws IOException, InterruptedException {
+  private boolean fetched(List<RunId> page) throws IOException {
     List<Run> runs = new ArrayList<>();
     List<Run> missing = new ArrayList<>();
     for (RunId id : page) {

@@ -114,8 +114,13 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   }
 
   /** Takes in runs that were missing. */
-  public void restore(List<Run> ended) throws IOException, InterruptedException {
-    history.restore(ended.stream().map(HistoryArchive::row).toList());
+  public void restore(List<Run> ended) throws IOException {
+    try {
+      history.restore(ended.stream().map(HistoryArchive::row).toList());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the writing of the history was interrupted");
+    }
   }
 
   /** Nothing is missing, unless there has been another gap since. */

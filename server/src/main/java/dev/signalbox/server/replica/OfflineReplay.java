@@ -13,22 +13,35 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the state from a log without starting any work. */
 public final class OfflineReplay implements Applier {
   private final FeatureLevel first;
-  private final BiConsumer<Long, List<Run>> history;
+  private final Archive archive;
+  private final List<Run> unrecorded = new ArrayList<>();
+  private @Nullable ReplayCheck check;
   private State state;
 
-  /**
-   * @param history takes the index of each entry, with the runs that it ended
-   */
-  public OfflineReplay(FeatureLevel first, BiConsumer<Long, List<Run>> history) {
+  /** Only reads the history. */
+  public OfflineReplay(FeatureLevel first, Archive archive) {
     this.first = first;
-    this.history = history;
+    this.archive = archive;
     this.state = new State(first);
+  }
+
+  /** One that also reports each difference from the history. */
+  public static OfflineReplay checking(
+      FeatureLevel first, Archive archive, Consumer<String> differences) {
+    OfflineReplay replay = new OfflineReplay(first, archive);
+    replay.check = new ReplayCheck(archive, differences);
+    return replay;
+  }
+
+  /** The runs that ended in the replay, and that the history lacks. */
+  public List<Run> unrecorded() {
+    return List.copyOf(unrecorded);
   }
 
   public State state() {
@@ -49,9 +62,10 @@ public final class OfflineReplay implements Applier {
         ended.addAll(accepted.ended());
       }
     }
-    if (!ended.isEmpty()) {
-      history.accept(index, ended);
+    if (check != null) {
+      check.applied(state, ended);
     }
+    ended.stream().filter(run -> archive.find(run.id()).isEmpty()).forEach(unrecorded::add);
   }
 
   @Override

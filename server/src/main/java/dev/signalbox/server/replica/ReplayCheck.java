@@ -22,21 +22,10 @@ final class ReplayCheck {
   /** The last entry to check; 0 when done. */
   private long lastIndex;
 
-  /** The clock of the snapshot that the replay starts from. */
-  private long snapshotMs = Long.MIN_VALUE;
-
   ReplayCheck(Archive archive, Consumer<String> contradiction) {
     this.archive = archive;
     this.contradiction = contradiction;
     this.lastIndex = archive.durableIndex();
-  }
-
-  /**
-   * Called with each loaded snapshot. Runs that ended before it are not replayed. They can differ
-   * from the snapshot if an operator has accepted an earlier replay.
-   */
-  void restored(State snapshot) {
-    snapshotMs = snapshot.clockMs();
   }
 
   /** Called after each entry, with the runs that it ended. */
@@ -66,7 +55,6 @@ final class ReplayCheck {
           // A run fetched from another server can have ended after this entry.
           archive
               .find(id)
-              .filter(recorded -> recorded.endedMs() > snapshotMs)
               .filter(
                   recorded ->
                       recorded.index() <= state.index() && recorded.endedMs() <= state.clockMs())

@@ -113,7 +113,6 @@ public final class StateApplier implements Applier {
     // The state's own index: the snapshot's may be of an entry of the log itself, of which neither
     // state nor archive hears when the log is read again.
     ports.archive().logBegins(restored.index());
-    replayCheck.restored(restored);
     state = restored;
     show();
     completeWaiters(shown.index());

@@ -335,7 +335,7 @@ public final class RunService {
   public ServerInfo serverInfo(Caller caller) {
     ServerFacts facts = replica.facts();
     Optional<String> refusal =
-        replica.cutOff() ? Optional.of(Refusals.cutOff().getMessage()) : replica.refusal();
+        replica.cutOff() ? Optional.ofNullable(Refusals.cutOff().getMessage()) : replica.refusal();
     return ServerInfo.newBuilder()
         .setVersion(facts.version())
         .setNode(facts.node())

@@ -111,6 +111,18 @@ final class LineTest {
   }
 
   @Test
+  void eventsOfAServerThatIsCutOffEndWithAnError() throws Exception {
+    http.post("/v1/runs", SPEC).json(200);
+    http.engine.cutOff = true;
+    assertThat(http.get("/v1/server").json(200).path("accepting").asBoolean()).isFalse();
+    try (Socket socket = http.open("GET", "/v1/runs/r1/events", "", "")) {
+      socket.setSoTimeout(0);
+      assertThat(HttpFixture.readEvent(socket.getInputStream(), "event: error"))
+          .contains("SB-NODE-503", "cannot reach a leader");
+    }
+  }
+
+  @Test
   void requestsSentAheadAreAnsweredInOrder() throws Exception {
     String body = fetch("60s");
     try (Socket socket = http.open("POST", "/v1/fetch", JSON, body)) {

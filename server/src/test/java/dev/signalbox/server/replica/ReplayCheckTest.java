@@ -83,29 +83,6 @@ class ReplayCheckTest {
   }
 
   @Test
-  void aDifferenceFromBeforeTheSnapshotIsNotReportedAgain(@TempDir Path temp) throws IOException {
-    List<String> differences = new ArrayList<>();
-    try (HistoryArchive history =
-        new HistoryArchive(temp.resolve("history"), HistoryConfig.DEFAULT)) {
-      apply(
-          List.of(submit("a"), cancel(1), submit("b"), cancel(2)),
-          (state, ended) -> history.append(state.index(), ended));
-      history.flush();
-      ReplayCheck check = new ReplayCheck(history, differences::add);
-      apply(
-          List.of(submit("a"), DROPPED, submit("b"), DROPPED),
-          (state, ended) -> {
-            if (state.index() == 2) {
-              check.restored(state);
-            } else if (state.index() > 2) {
-              check.applied(state, ended);
-            }
-          });
-    }
-    assertThat(differences).singleElement().asString().contains("r2 is CANCELLED");
-  }
-
-  @Test
   void aFinishedRunThatIsLiveAgainIsFoundBehindManyOthers(@TempDir Path temp) throws IOException {
     List<Command> log = new ArrayList<>();
     for (int run = 1; run <= 1_200; run++) {

@@ -28,9 +28,13 @@ public final class OfflineLog {
     }
   }
 
+  public boolean hasOtherMembers() throws IOException {
+    return RatisNode.group(RatisConfig.single(dir)).getPeers().size() > 1;
+  }
+
   /** Applies the newest snapshot and every entry after it, committed or not. */
   public void replay(Applier applier) throws IOException {
-    DiskFormat.open(dir).close();
+    DiskFormat.open(Files.createDirectories(dir)).close();
     RatisConfig config = RatisConfig.single(dir);
     Path snapshotDir = RatisNode.snapshotDir(config);
     SegmentCheck.Extent extent = SegmentCheck.recover(RatisNode.current(config), snapshotDir);

@@ -391,7 +391,8 @@ public final class RatisLog implements Log {
   }
 
   private void fail(Throwable cause) {
-    LOG.error("event=log_failed applied_index={}", appliedIndex, cause);
+    // The server logs the cause.
+    LOG.error("event=log_failed applied_index={}", appliedIndex);
     state = State.FAILED;
     leading = false;
     failed.completeAsync(() -> cause);

@@ -157,7 +157,7 @@ final class RatisNode {
   }
 
   /** Who was in the group last, or who founds it. */
-  private static RaftGroup group(RatisConfig config) throws IOException {
+  static RaftGroup group(RatisConfig config) throws IOException {
     Path last = current(config).resolve("raft-meta.conf");
     if (Files.exists(last)) {
       RaftConfigurationProto known =
