@@ -112,6 +112,8 @@ public final class SqlFlowService {
     long deadlineNs = System.nanoTime() + limits.waitMax().toNanos();
     boolean logged = false;
     while (true) {
+      // Before the read, so that the last answer has all that was written until then.
+      boolean over = reading.over();
       boolean end = reading.read(answer);
       reading.run().ifPresent(SqlFlowService::requireProgram);
       long nowNs = System.nanoTime();
@@ -120,7 +122,7 @@ public final class SqlFlowService {
         long flowNs = nowNs + limits.logDelayMax().toNanos();
         deadlineNs = deadlineNs - flowNs > 0 ? flowNs : deadlineNs;
       }
-      if (end || answer.full() || deadlineNs - nowNs <= 0 || reading.over()) {
+      if (end || answer.full() || deadlineNs - nowNs <= 0 || over) {
         return end;
       }
       reading.await(Duration.ofNanos(deadlineNs - nowNs));
