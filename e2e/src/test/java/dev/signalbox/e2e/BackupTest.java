@@ -90,6 +90,7 @@ class BackupTest {
       assertThat(first.api().run(once).getExisting()).isTrue();
       finished(first, Client.document("secrets: [pw]\nscript: test \"$PW\" = hunter2"));
       assertThat(ClusterClient.of(first).fails("status", later.getId())).contains("SB-RUN-404");
+      assertThat(Client.fetchAll(first, later.getToken()).end()).startsWith("UNKNOWN");
     }
   }
 

@@ -18,6 +18,9 @@ public final class Recovery {
    */
   public static final long SKIPPED_IDS = 1_000_000;
 
+  /** A server waits for the log entry that a token names, or that a worker has seen. */
+  private static final long SKIPPED_ENTRIES = 1_000_000_000;
+
   /** The last log entry and the highest run id that the history has. */
   public record Recorded(long index, long run) {}
 
@@ -43,7 +46,7 @@ public final class Recovery {
     List<Command> commands = new ArrayList<>(first);
     state.workers().forEach(worker -> commands.add(new Command.LoseWorker(worker.id(), 0.5, true)));
     commands.add(new Command.RaiseLevel(FeatureLevel.CURRENT));
-    long index = Math.max(state.index(), recorded.index()) + 1;
+    long index = Math.max(state.index(), recorded.index()) + SKIPPED_ENTRIES;
     List<Run> ended = new ArrayList<>();
     for (Command command : commands) {
       if (state.apply(index, state.timeMs(), command) instanceof Decision.Accepted accepted) {

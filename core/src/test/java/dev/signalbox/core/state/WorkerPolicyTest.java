@@ -64,7 +64,7 @@ class WorkerPolicyTest {
         .extracting(Run::state)
         .containsExactly(RunState.CANCELLED, RunState.CANCELLED);
     assertThat(state.runs()).isEmpty();
-    assertThat(state.index()).isEqualTo(501);
+    assertThat(state.index()).isGreaterThan(1_000_500);
     assertThat(state.nextRun()).isEqualTo(71 + Recovery.SKIPPED_IDS);
   }
 
