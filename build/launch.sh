@@ -31,6 +31,8 @@ launch() { # PROGRAM ARGS...
       class=dev.signalbox.server.Main more=${SIGNALBOX_SERVER_OPTS-}
       # After an OutOfMemoryError any invariant may be broken: a dead node recovers from its log, a confused one spreads.
       flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
+      # Without this, Jetty starts JMX only to choose the padding of a queue.
+      flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
       # A node of one user's commands is here for seconds, and its start is felt.
       [[ " $* " != *" --local "* ]] || flags+=(-XX:TieredStopAtLevel=1)
       ;;
