@@ -94,6 +94,68 @@ class BackupTest {
     }
   }
 
+  /** Starts a SQL program that writes to the default database until it is cancelled. */
+  static String holdDefaultDatabase(ClusterClient cli, Path temp) throws Exception {
+    String sql = "select 40 + 2 as n; create table slow as select sleep_ms(600000) is null as x;";
+    Path program = Files.writeString(temp.resolve("slow.sql"), sql);
+    String token = cli.succeeds("submit", program.toString()).strip();
+    Await.until("it has the database", () -> cli.succeeds("fetch", token).contains("42"));
+    return token;
+  }
+
+  @Test
+  void aBackupThatIsAbandonedWhileItWaitsBlocksNoOther() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      holdDefaultDatabase(cli, temp);
+      String file = temp.resolve("b").toString();
+      Path err = temp.resolve("err");
+      Process waiting =
+          Launcher.start(temp.resolve("out"), err, "backup", file, "--server", server.address());
+      try {
+        Await.until("it says why", () -> Files.readString(err).contains("waiting for a SQL"));
+      } finally {
+        waiting.destroyForcibly().waitFor();
+      }
+      Await.until(
+          "another is accepted",
+          () -> cli.run("backup", file, "--without-database").exitCode() == 0);
+    }
+  }
+
+  @Test
+  void outputThatWasNotRestoredIsAnError() throws Exception {
+    Path file = temp.resolve("b");
+    Job sql;
+    Job interrupted;
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      sql = server.api().run(Client.sql("one", "select 1", "default"));
+      Client.fetchAll(server, sql.getToken());
+      interrupted = running(server, Client.script("long", "echo begin; sleep 600"));
+      ClusterClient cli = ClusterClient.of(server);
+      assertThat(cli.fails("backup", "-")).contains("standard output");
+      assertThat(cli.fails("backup", temp.resolve("no/b").toString()))
+          .contains("no such directory");
+      Path link = Files.createSymbolicLink(temp.resolve("link"), Files.createFile(file));
+      cli.succeeds("backup", link.toString(), "--without-database");
+      assertThat(link).isSymbolicLink();
+    }
+    Path dataDir = temp.resolve("restored");
+    assertThat(restore(file, dataDir).out()).contains("no logs or results", "no default database");
+    try (ServerProcess server = ServerProcess.start(dataDir)) {
+      ClusterClient cli = ClusterClient.of(server);
+      for (Launcher.Result result :
+          List.of(
+              cli.run("results", sql.getId()),
+              cli.run("logs", sql.getId()),
+              cli.run("logs", interrupted.getId()))) {
+        assertThat(result.err()).contains("SB-OUTPUT-002", "backup").doesNotContain("no results");
+        assertThat(result.exitCode()).isEqualTo(3);
+      }
+      assertThat(cli.run("results", sql.getId(), "--json").exitCode()).isEqualTo(3);
+    }
+  }
+
   private void assertAFailedBackupKeepsTheFile(ClusterClient cli, Path file) throws Exception {
     byte[] before = Files.readAllBytes(file);
     assertThat(cli.fails("backup", file.toString())).contains("--without-database");

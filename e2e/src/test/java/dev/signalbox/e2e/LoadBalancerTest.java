@@ -52,7 +52,7 @@ class LoadBalancerTest {
     try (ThreeServers servers = start()) {
       String config = shipped("haproxy.cfg", servers).replace("50s", "6s");
       Path file = Files.writeString(temp.resolve("haproxy.cfg"), config);
-      through("haproxy", "-db", "-f", file.toString());
+      through(servers, "haproxy", "-db", "-f", file.toString());
     }
   }
 
@@ -71,11 +71,11 @@ class LoadBalancerTest {
               + shipped("nginx.conf", servers)
               + "}\n";
       Path file = Files.writeString(temp.resolve("nginx.conf"), config);
-      through("nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
+      through(servers, "nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
     }
   }
 
-  private void through(String... command) throws Exception {
+  private void through(ThreeServers servers, String... command) throws Exception {
     Path log = temp.resolve(command[0] + ".log");
     Process proxy =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -84,6 +84,7 @@ class LoadBalancerTest {
       assertThat(proxy.isAlive()).as(Files.readString(log)).isTrue();
       clientsOutlastTheIdleTimeout();
       restWorks();
+      requestsAvoidAStoppedServer(servers);
     } finally {
       proxy.destroyForcibly().waitFor();
     }
@@ -100,14 +101,28 @@ class LoadBalancerTest {
   private void clientsOutlastTheIdleTimeout() throws Exception {
     ClusterClient cli = new ClusterClient("127.0.0.1:" + grpcPort);
     String token = cli.succeeds("submit", "--", "sh", "-c", "echo a; sleep 15; echo b").strip();
+    String writer = BackupTest.holdDefaultDatabase(cli, temp);
+    var backup = new FutureTask<>(() -> cli.succeeds("backup", temp.resolve("backup").toString()));
+    Thread.startVirtualThread(backup);
     var logs = new FutureTask<>(() -> cli.succeeds("logs", "-f", token));
     Thread.startVirtualThread(logs);
     assertThat(cli.succeeds("fetch", "--follow", token)).isEqualTo("a\nb\n");
     assertThat(logs.get()).isEqualTo("a\nb\n");
+    cli.succeeds("cancel", writer);
+    assertThat(backup.get()).startsWith("Wrote");
+  }
+
+  /** Also before the health check has noticed it. */
+  private void requestsAvoidAStoppedServer(ThreeServers servers) throws Exception {
+    servers.get(2).kill();
+    for (int i = 0; i < 6; i++) {
+      assertThat(curl("-i", "http://127.0.0.1:" + httpPort + "/healthz"))
+          .startsWith("HTTP/1.1 200");
+    }
   }
 
   private void restWorks() throws Exception {
-    String id = "r2";
+    String id = "r3";
     new ClusterClient("127.0.0.1:" + grpcPort).succeeds("submit", "--", "echo", "hello");
     String url = "http://127.0.0.1:" + httpPort;
     // Once for each server.

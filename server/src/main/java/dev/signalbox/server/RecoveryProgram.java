@@ -96,7 +96,12 @@ final class RecoveryProgram {
       dataDir.writeKey(unpacked.key());
       syncAll(dataDir.root());
       String summary =
-          "Restored %d finished runs.\n".formatted(history.count()) + describe(unpacked.state());
+          "Restored %d finished runs.\n".formatted(history.count())
+              + (unpacked.hasOutputs() ? "" : "The backup has no logs or results.\n")
+              + (Files.exists(dataDir.defaultDatabase())
+                  ? ""
+                  : "The backup has no default database, so the server starts an empty one.\n")
+              + describe(unpacked.state());
       new NewLog(dataDir, history).startAt(unpacked.state());
       return summary + NEXT_STEPS.formatted(path);
     }

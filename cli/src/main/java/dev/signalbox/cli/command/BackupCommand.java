@@ -3,13 +3,16 @@ package dev.signalbox.cli.command;
 import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
+import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -56,11 +59,18 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (file.toString().equals("-")) {
+      throw CliException.usage("SB-BACKUP-507: a backup cannot go to standard output; name a file");
+    }
     Path to = context.directory().resolve(file);
     if (Files.exists(to) && !Files.isRegularFile(to)) {
       throw CliException.usage("SB-BACKUP-507: " + to + " is not a regular file");
     }
     try (Session session = Session.open(context, target)) {
+      if (Files.exists(to)) {
+        // Follows a symbolic link instead of replacing it.
+        to = to.toRealPath();
+      }
       // Readable by its owner only.
       Path partial = Files.createTempFile(to.resolveSibling("."), to.getFileName() + ".", ".part");
       partial.toFile().deleteOnExit();
@@ -76,14 +86,16 @@ final class BackupCommand implements Callable<Integer> {
       return ExitCode.SUCCEEDED;
     } catch (IOException | UncheckedIOException e) {
       throw new CliException(
-          ExitCode.USAGE,
-          "SB-BACKUP-507: cannot write "
-              + to
-              + " ("
-              + e.getMessage()
-              + "); check the directory and its free space",
-          e);
+          ExitCode.USAGE, "SB-BACKUP-507: cannot write " + to + ": " + reason(e), e);
     }
+  }
+
+  private static String reason(Exception failure) {
+    return switch (failure) {
+      case NoSuchFileException _ -> "no such directory; create it first";
+      case AccessDeniedException _ -> "permission denied; choose a directory that you can write to";
+      default -> failure.getMessage() + "; check the directory and its free space";
+    };
   }
 
   private long download(Session session, Path partial) {
@@ -95,14 +107,23 @@ final class BackupCommand implements Callable<Integer> {
             session.patience(),
             DOWNLOAD_TIME,
             stub ->
-                save(MaintenanceGrpc.newBlockingStub(stub.getChannel()).backup(request), partial));
+                save(
+                    MaintenanceGrpc.newBlockingStub(stub.getChannel()).backup(request),
+                    partial,
+                    session.link()));
   }
 
-  private static long save(Iterator<BackupChunk> chunks, Path partial) {
+  private static long save(Iterator<BackupChunk> chunks, Path partial, Link link) {
+    String shown = "";
     try (FileChannel out =
         FileChannel.open(partial, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
       while (chunks.hasNext()) {
-        ByteBuffer data = chunks.next().getData().asReadOnlyByteBuffer();
+        BackupChunk chunk = chunks.next();
+        if (!chunk.getWaitingFor().isEmpty() && !chunk.getWaitingFor().equals(shown)) {
+          shown = chunk.getWaitingFor();
+          link.notice("waiting for " + shown);
+        }
+        ByteBuffer data = chunk.getData().asReadOnlyByteBuffer();
         while (data.hasRemaining()) {
           out.write(data);
         }

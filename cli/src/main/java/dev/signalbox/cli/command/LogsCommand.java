@@ -123,7 +123,7 @@ final class LogsCommand implements Callable<Integer> {
                 return true;
               });
       screen.settle();
-      return ExitCode.SUCCEEDED;
+      return copy.incomplete() ? ExitCode.UNREACHABLE : ExitCode.SUCCEEDED;
     }
   }
 

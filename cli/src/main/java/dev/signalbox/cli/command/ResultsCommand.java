@@ -8,6 +8,7 @@ import dev.signalbox.cli.follow.Follower;
 import dev.signalbox.cli.follow.JsonView;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.follow.ResultView;
+import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Screen;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "Exit code: the run's own: 0, 1 or 4.",
+      "Exit code: the run's own: 0, 1 or 4. It is 3 if results of a successful run are lost.",
       "",
       "Examples:",
       "  signalbox results r42",
@@ -58,17 +59,23 @@ final class ResultsCommand implements Callable<Integer> {
       Run found = session.call(stub -> stub.get(request));
       ResultView rows = ResultView.ofRows(screen, shape, found.getSpec().getTasksList());
       JobStatus status;
+      Follower follower;
       try (FollowView view = target.json ? new JsonView(screen) : rows) {
-        status = new Follower(session.link(), view, found.getId()).follow();
+        follower = new Follower(session.link(), view, found.getId());
+        status = follower.follow();
       }
-      if (!target.json && !rows.any()) {
+      boolean incomplete =
+          found.getSpec().getTasksList().stream()
+              .anyMatch(task -> task.hasSql() && follower.incomplete(task.getName()));
+      if (!target.json && !rows.any() && !incomplete) {
         String id = session.options() + found.getId();
         screen.errLine(found.getId() + " has no results; see: signalbox logs " + id);
       }
       if (!target.json && status.getCode() != JobStatus.Code.SUCCEEDED) {
         screen.errLine(Outcomes.summary(found.getId(), status, ""));
       }
-      return Outcomes.exitCode(status);
+      int code = Outcomes.exitCode(status);
+      return incomplete && code == ExitCode.SUCCEEDED ? ExitCode.UNREACHABLE : code;
     }
   }
 }

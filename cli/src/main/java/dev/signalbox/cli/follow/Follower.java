@@ -30,6 +30,8 @@ public final class Follower {
   /** Whether nothing was fetched yet: the token may stand within a result. */
   private boolean first = true;
 
+  private final LostOutput lost = new LostOutput();
+
   public Follower(Link link, FollowView view, String token) {
     this.link = link;
     this.view = view;
@@ -49,13 +51,23 @@ public final class Follower {
       String after = page.getToken();
       CompletableFuture<FetchResponse> next =
           CompletableFuture.supplyAsync(() -> fetch(after), Thread::startVirtualThread);
-      view.page(page);
+      show(page);
       token = after;
       page = await(next);
     }
-    view.page(page);
+    show(page);
     token = page.getToken();
     return page.getJobStatus();
+  }
+
+  /** Whether some of the output of a task's last attempt is lost or damaged. */
+  public boolean incomplete(String task) {
+    return lost.inLastAttemptOf(task);
+  }
+
+  private void show(FetchResponse page) {
+    page.getResponsesList().forEach(lost::observe);
+    view.page(page);
   }
 
   private FetchResponse fetch(String from) {

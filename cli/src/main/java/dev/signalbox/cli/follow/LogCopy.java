@@ -20,6 +20,7 @@ public final class LogCopy {
   private final Map<Source, Long> read = new HashMap<>();
   private long noticesRead;
   private long noticesShown;
+  private boolean incomplete;
 
   public LogCopy(Screen screen, boolean json) {
     this.screen = screen;
@@ -39,6 +40,7 @@ public final class LogCopy {
     }
     if (chunk.hasNotice()) {
       noticesRead++;
+      incomplete |= LostOutput.reportedBy(chunk.getNotice());
       if (noticesRead > noticesShown) {
         noticesShown = noticesRead;
         notice(chunk);
@@ -57,6 +59,11 @@ public final class LogCopy {
     written.put(source, from + chunk.getData().size());
     bytes(chunk.toBuilder().setData(chunk.getData().substring(skip)).build());
     return true;
+  }
+
+  /** Whether some of the output is lost or damaged. */
+  public boolean incomplete() {
+    return incomplete;
   }
 
   private void bytes(LogChunk chunk) {

@@ -22,6 +22,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 
 /**
@@ -34,8 +38,12 @@ public record BackupSource(
     Node node, ClusterOutput outputs, OutputStore own, byte[] key, Path database) {
   private static final int RUNS_PER_PAGE = 500;
 
-  /** One at a time, because a process can hold the database's lock only once. */
-  void write(BackupRequest request, OutputStream out) throws IOException {
+  /**
+   * One at a time, because a process can hold the database's lock only once.
+   *
+   * @param waiting called every second while the database is locked; may throw to stop the backup
+   */
+  void write(BackupRequest request, OutputStream out, Runnable waiting) throws IOException {
     BackupFile.write(
         out,
         parts -> {
@@ -43,7 +51,7 @@ public record BackupSource(
           if (request.getWithoutDatabase()) {
             writeState(parts);
           } else {
-            writeStateAndDatabase(parts);
+            writeStateAndDatabase(parts, waiting);
           }
           writeRuns(parts, request.getOutputs());
         });
@@ -55,20 +63,45 @@ public record BackupSource(
     }
   }
 
-  /** Takes the lock as a SQL program that only reads does: see DatabaseLock in the sql module. */
-  private void writeStateAndDatabase(Parts parts) throws IOException {
+  private void writeStateAndDatabase(Parts parts, Runnable waiting) throws IOException {
     try (FileChannel lock =
         FileChannel.open(
             Path.of(database + ".lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
-      try (FileLock _ = lock.lock(0, 1, false)) {
-        var _ = lock.lock(1, 1, true);
-      }
+      acquire(lock, waiting);
       writeState(parts);
       writeFile(database, pieces(parts, BackupPart.Builder::setDatabase));
       writeFile(Path.of(database + ".wal"), pieces(parts, BackupPart.Builder::setDatabaseLog));
+    }
+  }
+
+  /**
+   * Takes the lock as a SQL program that only reads does: see DatabaseLock in the sql module.
+   * Closing the channel releases the lock, or ends the wait for it.
+   */
+  private static void acquire(FileChannel lock, Runnable waiting) throws IOException {
+    FutureTask<FileLock> acquired =
+        new FutureTask<>(
+            () -> {
+              try (FileLock _ = lock.lock(0, 1, false)) {
+                return lock.lock(1, 1, true);
+              }
+            });
+    Thread.ofPlatform().name("backup-lock").daemon().start(acquired);
+    while (true) {
+      try {
+        var _ = acquired.get(1, TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException e) {
+        waiting.run();
+      } catch (ExecutionException e) {
+        throw new IOException("cannot lock the default database", e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the server is stopping", e);
+      }
     }
   }
 

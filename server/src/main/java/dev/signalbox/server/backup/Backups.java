@@ -1,6 +1,5 @@
 package dev.signalbox.server.backup;
 
-import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
@@ -24,6 +23,7 @@ import java.util.function.Predicate;
 /** Serves backups. The server that has the default database writes them; others relay. */
 public final class Backups implements BackupWriter {
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
+  private static final String WRITER = "a SQL program that writes to the default database";
 
   private final String self;
   private final Group group;
@@ -41,7 +41,7 @@ public final class Backups implements BackupWriter {
   }
 
   @Override
-  public void write(BackupRequest request, Predicate<ByteString> client) throws IOException {
+  public void write(BackupRequest request, Predicate<BackupChunk> client) throws IOException {
     node.catchUp(CATCH_UP_MAX);
     Optional<Group.Member> other = request.getWithoutDatabase() ? Optional.empty() : otherHolder();
     if (other.isPresent()) {
@@ -55,17 +55,18 @@ public final class Backups implements BackupWriter {
       throw rejected("another backup is running on " + self + "; try again when it has ended");
     }
     try {
-      Pieces out =
-          new Pieces(
-              piece -> {
-                if (!client.test(piece)) {
-                  throw rejected("the client has left");
-                }
-              });
-      source.write(request, out);
+      Pieces out = new Pieces(piece -> send(client, BackupChunk.newBuilder().setData(piece)));
+      source.write(
+          request, out, () -> send(client, BackupChunk.newBuilder().setWaitingFor(WRITER)));
       out.close();
     } finally {
       turn.release();
+    }
+  }
+
+  private static void send(Predicate<BackupChunk> client, BackupChunk.Builder chunk) {
+    if (!client.test(chunk.build())) {
+      throw rejected("the client has left");
     }
   }
 
@@ -83,14 +84,14 @@ public final class Backups implements BackupWriter {
     return holder.id().equals(self) ? Optional.empty() : Optional.of(holder);
   }
 
-  private void relay(Group.Member holder, BackupRequest request, Predicate<ByteString> client) {
+  private void relay(Group.Member holder, BackupRequest request, Predicate<BackupChunk> client) {
     // Closing the context cancels the call, so that the other server releases its lock.
     try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
       call.run(
           () -> {
             Iterator<BackupChunk> chunks =
                 MaintenanceGrpc.newBlockingStub(channels.channel(holder.address())).backup(request);
-            while (chunks.hasNext() && client.test(chunks.next().getData())) {}
+            while (chunks.hasNext() && client.test(chunks.next())) {}
           });
     } catch (StatusRuntimeException e) {
       String reason = String.valueOf(e.getStatus().getDescription());

@@ -2,6 +2,8 @@ package dev.signalbox.server.backup;
 
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.members.v1.BackupPart;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -25,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class Unpacking {
   private static final int BATCH_BYTES_MAX = 4 << 20;
 
-  /** The parts of a backup that are not files. */
-  public record Unpacked(byte[] key, State state) {}
+  /** The parts of a backup that are not files, and whether it had any output. */
+  public record Unpacked(byte[] key, State state, boolean hasOutputs) {}
 
   private final HistoryArchive history;
   private final OutputStore outputs;
@@ -47,7 +49,26 @@ public final class Unpacking {
   public Unpacked unpack(BackupFile file) throws IOException {
     file.read(this::add);
     writeBatch();
-    return new Unpacked(key, state());
+    boolean hasOutputs = !outputs.isEmpty();
+    for (Run run : state().runs().values()) {
+      explainRunningAttempts(run);
+    }
+    return new Unpacked(key, state(), hasOutputs);
+  }
+
+  /** A backup has no output of running attempts. It must not look as if they printed nothing. */
+  private void explainRunningAttempts(Run run) throws IOException {
+    for (int task = 0; task < run.tasks().size(); task++) {
+      Optional<Attempt> live = run.task(task).live();
+      if (live.isPresent() && outputs.size(run.id(), task, live.get().number()) < 0) {
+        String text =
+            "SB-OUTPUT-002: the output of attempt %d is lost: the cluster was restored from a backup that was taken while it ran"
+                .formatted(live.get().number());
+        Files.write(
+            outputs.file(run.id(), task, live.get().number()),
+            FrameCodec.toBytes(new Frame.Notice(text, 0)));
+      }
+    }
   }
 
   private void add(BackupPart part) throws IOException {

@@ -1,6 +1,5 @@
 package dev.signalbox.server.grpc;
 
-import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.ClusterInfo;
@@ -28,12 +27,13 @@ final class MaintenanceCalls extends MaintenanceGrpc.MaintenanceImplBase {
   @Override
   public void backup(BackupRequest request, StreamObserver<BackupChunk> observer) {
     StreamWriter<BackupChunk> outlet = new StreamWriter<>(observer);
-    answering.streaming(observer, outlet, () -> backups.write(request, data -> put(outlet, data)));
+    answering.streaming(
+        observer, outlet, () -> backups.write(request, chunk -> put(outlet, chunk)));
   }
 
-  private static boolean put(StreamWriter<BackupChunk> outlet, ByteString data) {
+  private static boolean put(StreamWriter<BackupChunk> outlet, BackupChunk chunk) {
     try {
-      return outlet.put(BackupChunk.newBuilder().setData(data).build());
+      return outlet.put(chunk);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Refusals.from(e);

@@ -1,6 +1,6 @@
 package dev.signalbox.server.service;
 
-import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import java.io.IOException;
 import java.util.function.Predicate;
@@ -12,5 +12,5 @@ public interface BackupWriter {
    *
    * @param client takes the next piece, and returns false if it has left
    */
-  void write(BackupRequest request, Predicate<ByteString> client) throws IOException;
+  void write(BackupRequest request, Predicate<BackupChunk> client) throws IOException;
 }
