@@ -124,7 +124,7 @@ public final class Membership {
     return Identity.newBuilder().setId(self.id()).setAddress(self.address().get()).build();
   }
 
-  /** Takes a member in. Whoever is asked passes it on to the leader. */
+  /** Adds a member. A follower forwards the request to the leader. */
   void admit(String id, String address) throws IOException, InterruptedException {
     Optional<Member> leader = group.leader();
     if (leader.isEmpty()) {
@@ -162,7 +162,7 @@ public final class Membership {
   }
 
   /**
-   * Lets go of a member that is gone for good. Whoever is asked passes it on to the leader.
+   * Removes a permanently lost member. A follower forwards the request to the leader.
    *
    * @return why not; empty if it was done
    */
