@@ -26,6 +26,11 @@ public record AlertChannel(
     namespaces = List.copyOf(namespaces);
   }
 
+  /** Servers belong to no namespace, so only a channel for all namespaces reports them. */
+  boolean wantsOfServers(AlertEvent event) {
+    return on.contains(event) && namespaces.contains(ALL);
+  }
+
   /** Whether it tells this of a kept job. */
   boolean wants(AlertEvent event, String job, JobAlerts own) {
     if (own.to().contains(name)) {

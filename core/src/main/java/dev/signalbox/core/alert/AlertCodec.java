@@ -3,14 +3,18 @@ package dev.signalbox.core.alert;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.AlertEvent;
 import dev.signalbox.core.job.JobCodec;
+import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
 /** The bytes of channels, of what they are owed, and of jobs that fail. */
 public final class AlertCodec {
+  private static final Extensions.Field SERVER = new Extensions.Field(1, Feature.SERVER_ALERTS);
+
   private AlertCodec() {}
 
   public static void write(List<AlertChannel> channels, ByteWriter out) {
@@ -55,6 +59,9 @@ public final class AlertCodec {
     digest.counts().forEach(out::varint);
     out.varint(digest.incidents().size());
     for (Incident each : digest.incidents()) {
+      if (!each.server().isEmpty()) {
+        new Extensions().put(SERVER, value -> value.string(each.server())).write(out);
+      }
       out.u8(each.event().ordinal()).string(each.job()).varint(each.run());
       out.varint(each.timeMs()).string(each.detail());
     }
@@ -73,9 +80,16 @@ public final class AlertCodec {
     }
     List<Incident> incidents = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
+      String server =
+          Extensions.read(in, List.of(SERVER)).get(SERVER).map(ByteReader::string).orElse("");
       incidents.add(
           new Incident(
-              in.oneOf(AlertEvent.values()), in.string(), in.varint(), in.varint(), in.string()));
+              in.oneOf(AlertEvent.values()),
+              in.string(),
+              in.varint(),
+              in.varint(),
+              in.string(),
+              server));
     }
     return new Digest(number, sinceMs, counts, incidents);
   }

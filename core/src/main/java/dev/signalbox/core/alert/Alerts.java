@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -26,16 +27,18 @@ import org.jspecify.annotations.Nullable;
  * nothing is remembered.
  */
 public final class Alerts {
-  public static final Alerts NONE = new Alerts(List.of(), ByName.empty());
+  public static final Alerts NONE = new Alerts(List.of(), ByName.empty(), List.of());
 
   private static final int DETAIL_CHARS_MAX = 500;
 
   private final List<Outbox> outboxes;
   private final ByName<Failing> failing;
+  private final List<String> serversDown;
 
-  private Alerts(List<Outbox> outboxes, ByName<Failing> failing) {
+  private Alerts(List<Outbox> outboxes, ByName<Failing> failing, List<String> serversDown) {
     this.outboxes = List.copyOf(outboxes);
     this.failing = failing;
+    this.serversDown = List.copyOf(serversDown);
   }
 
   /** In the order of the channels' names. */
@@ -77,14 +80,14 @@ public final class Alerts {
       Outbox box = outbox(channel.name()).map(b -> b.as(channel)).orElse(Outbox.of(channel));
       boxes.put(channel.name(), box);
     }
-    return new Alerts(List.copyOf(boxes.values()), failing);
+    return new Alerts(List.copyOf(boxes.values()), failing, serversDown);
   }
 
   /** These jobs are kept no more. */
   public Alerts without(Collection<String> jobs) {
     return failing.size() == 0 || jobs.isEmpty()
         ? this
-        : new Alerts(outboxes, failing.with(Map.of(), jobs));
+        : new Alerts(outboxes, failing.with(Map.of(), jobs), serversDown);
   }
 
   /**
@@ -130,25 +133,24 @@ public final class Alerts {
 
   /** The ids of the servers whose failure has been reported, and whose recovery has not. */
   public List<String> serversDown() {
-    return failing.after(Incident.SERVER).stream()
-        .map(Failing::job)
-        .takeWhile(name -> name.startsWith(Incident.SERVER))
-        .map(name -> name.substring(Incident.SERVER.length()))
-        .toList();
+    return serversDown;
+  }
+
+  public Alerts withServersDown(List<String> ids) {
+    return new Alerts(outboxes, failing, ids);
   }
 
   /** A server has failed or recovered. A repeated report changes nothing. */
   public Alerts server(Incident incident, long nowMs) {
-    String name = incident.job();
-    boolean down = incident.event() == AlertEvent.FAILURE;
-    if (outboxes.isEmpty() || down == (failing.get(name) != null)) {
-      return this;
-    }
-    ByName<Failing> after =
-        down
-            ? failing.with(Map.of(name, Failing.first(name, incident.timeMs())), List.of())
-            : failing.with(Map.of(), List.of(name));
-    return new Alerts(outboxes, after).told(List.of(incident), JobAlerts.NONE, nowMs);
+    TreeSet<String> down = new TreeSet<>(serversDown);
+    boolean changed =
+        incident.event() == AlertEvent.FAILURE
+            ? down.add(incident.server())
+            : down.remove(incident.server());
+    return changed && !outboxes.isEmpty()
+        ? withServersDown(List.copyOf(down))
+            .told(box -> box.channel().wantsOfServers(incident.event()) ? incident : null, nowMs)
+        : this;
   }
 
   /** Only some channels tell of runs of no kept job. */
@@ -166,7 +168,7 @@ public final class Alerts {
     long endMs = run.endedMs();
     @Nullable Failing before = failing.get(job);
     Failing now = before == null ? Failing.first(job, endMs) : before.again(endMs);
-    Alerts after = new Alerts(outboxes, failing.with(Map.of(job, now), List.of()));
+    Alerts after = new Alerts(outboxes, failing.with(Map.of(job, now), List.of()), serversDown);
     if (before != null && now.toldMs() == before.toldMs()) {
       return after;
     }
@@ -188,7 +190,7 @@ public final class Alerts {
     }
     String detail =
         "after %d failed since %s".formatted(before.runs(), Instant.ofEpochMilli(before.sinceMs()));
-    return new Alerts(outboxes, failing.with(Map.of(), List.of(job)))
+    return new Alerts(outboxes, failing.with(Map.of(), List.of(job)), serversDown)
         .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), own, nowMs);
   }
 
@@ -233,7 +235,7 @@ public final class Alerts {
       boxes.add(incident == null ? box : box.with(incident, nowMs));
       changed |= incident != null;
     }
-    return changed ? new Alerts(boxes, failing) : this;
+    return changed ? new Alerts(boxes, failing, serversDown) : this;
   }
 
   /** Closes the messages that are due at this time of entries: from then on they are owed. */
@@ -256,13 +258,13 @@ public final class Alerts {
   }
 
   private Alerts changed(UnaryOperator<Outbox> change) {
-    return new Alerts(outboxes.stream().map(change).toList(), failing);
+    return new Alerts(outboxes.stream().map(change).toList(), failing, serversDown);
   }
 
   /** Those of a snapshot. */
   static Alerts restored(List<Outbox> outboxes, Collection<Failing> failing) {
     Map<String, Failing> byJob = new TreeMap<>();
     failing.forEach(each -> byJob.put(each.job(), each));
-    return new Alerts(outboxes, ByName.<Failing>empty().with(byJob, List.of()));
+    return new Alerts(outboxes, ByName.<Failing>empty().with(byJob, List.of()), List.of());
   }
 }

@@ -61,6 +61,8 @@ public final class StateCodec {
 
   private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
   private static final Extensions.Field POLICY = new Extensions.Field(2, Feature.WORKER_POLICY);
+  private static final Extensions.Field SERVERS_DOWN =
+      new Extensions.Field(3, Feature.SERVER_ALERTS);
 
   /** Its jobs had no files that go with them. */
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -248,7 +250,8 @@ public final class StateCodec {
       for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
         state.evolve(new Event.ValueShared(readValue(new ByteReader(bytes))));
       }
-      state.restore(AlertCodec.read(blocks(in), blocks(in)));
+      state.restore(
+          AlertCodec.read(blocks(in), blocks(in)).withServersDown(state.alerts().serversDown()));
     }
     // After the runs: a queue that is to go stays while there are runs in it.
     queues.forEach(state::evolve);
@@ -257,11 +260,14 @@ public final class StateCodec {
   }
 
   private static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY));
+    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN));
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
     state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
+    fields
+        .get(SERVERS_DOWN)
+        .ifPresent(ids -> state.restore(Alerts.NONE.withServersDown(ids.strings())));
     return state;
   }
 
@@ -370,6 +376,10 @@ public final class StateCodec {
       Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
       if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
         fields.put(POLICY, state.lines().policy()::write);
+      }
+      List<String> down = state.alerts().serversDown();
+      if (!down.isEmpty()) {
+        fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
       }
       fields.write(out);
     }

@@ -194,6 +194,26 @@ class AlertsTest {
   }
 
   @Test
+  void aServerThatIsDownIsStoredAsAServerAndReportedOnce() {
+    story.accept(
+        channels(OPS, new AlertChannel("one", AlertEvent.USUAL, List.of("default"), false, 1)));
+    story.accept(new Command.ReportServer("n2", true, "why"));
+    story.accept(new Command.ReportServer("n2", true, "again"));
+
+    var restored = StateBytes.read(StateBytes.of(story.state)).alerts();
+    assertThat(restored.serversDown()).containsExactly("n2");
+    assertThat(restored.failing()).isEmpty();
+    assertThat(restored.outboxes()).isEqualTo(story.state.alerts().outboxes());
+    assertThat(box("ops").gathering().incidents())
+        .extracting(Incident::server)
+        .containsExactly("n2");
+    assertThat(box("one").gathering().isEmpty()).isTrue();
+
+    story.accept(new Command.ReportServer("n2", false, ""));
+    assertThat(story.state.alerts().serversDown()).isEmpty();
+  }
+
+  @Test
   void whatIsGoneIsForgotten() {
     keep("job");
     end("job", AttemptState.FAILED);

@@ -34,7 +34,7 @@ final class AlertText {
   private static String subject(Digest digest) {
     Incident first = Collections.min(digest.incidents(), Comparator.comparing(Incident::event));
     int more = digest.counts().stream().mapToInt(Integer::intValue).sum() - 1;
-    return first.job() + " " + words(first.event()) + (more > 0 ? " (+" + more + " more)" : "");
+    return name(first) + " " + words(first.event()) + (more > 0 ? " (+" + more + " more)" : "");
   }
 
   private static String id(String channel, Digest digest) {
@@ -62,7 +62,11 @@ final class AlertText {
   private static String line(Incident incident) {
     String when = time(incident) + (incident.run() == 0 ? "" : ", " + new RunId(incident.run()));
     String detail = incident.detail().isEmpty() ? "" : ": " + incident.detail();
-    return incident.job() + " " + words(incident.event()) + " (" + when + ")" + detail;
+    return name(incident) + " " + words(incident.event()) + " (" + when + ")" + detail;
+  }
+
+  private static String name(Incident incident) {
+    return incident.server().isEmpty() ? incident.job() : "server " + incident.server();
   }
 
   private static String words(AlertEvent event) {
@@ -97,6 +101,9 @@ final class AlertText {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("event", incident.event().word());
     document.put("job", incident.job());
+    if (!incident.server().isEmpty()) {
+      document.put("server", incident.server());
+    }
     document.put("run", incident.run() == 0 ? "" : new RunId(incident.run()).toString());
     document.put("time", time(incident));
     document.put("detail", incident.detail());
