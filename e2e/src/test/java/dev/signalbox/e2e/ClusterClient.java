@@ -7,11 +7,16 @@ import dev.signalbox.api.v1.GetClusterRequest;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command line, pointed at some servers. */
-record ClusterClient(String addresses) {
+/** The command line in a working directory, pointed at some servers. */
+record ClusterClient(String addresses, Path directory) {
+  ClusterClient(String addresses) {
+    this(addresses, Launcher.root());
+  }
+
   static ClusterClient of(ServerProcess server) throws Exception {
     return new ClusterClient(server.address());
   }
@@ -19,7 +24,7 @@ record ClusterClient(String addresses) {
   Launcher.Result run(String... words) throws Exception {
     List<String> all = new ArrayList<>(List.of(words));
     all.add(all.contains("--") ? all.indexOf("--") : all.size(), "--server=" + addresses);
-    return Launcher.run(all.toArray(String[]::new));
+    return Launcher.runIn(directory, all.toArray(String[]::new));
   }
 
   /** Returns standard output. */

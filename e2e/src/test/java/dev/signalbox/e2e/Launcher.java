@@ -23,21 +23,30 @@ final class Launcher {
   }
 
   static Process start(Path out, Path err, String... arguments) throws Exception {
+    return startIn(root(), out, err, arguments);
+  }
+
+  private static Process startIn(Path directory, Path out, Path err, String... arguments)
+      throws Exception {
     List<String> command = new ArrayList<>();
     // Whoever starts the tests in the background of a script has them ignore interrupts, which a
     // child inherits.
     command.addAll(List.of("env", "--default-signal=INT", path().toString()));
     command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(root().toFile());
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.redirectOutput(out.toFile()).redirectError(err.toFile());
     return builder.start();
   }
 
   static Result run(String... arguments) throws Exception {
+    return runIn(root(), arguments);
+  }
+
+  static Result runIn(Path directory, String... arguments) throws Exception {
     Path out = Files.createTempFile("signalbox", ".out");
     Path err = Files.createTempFile("signalbox", ".err");
     try {
-      Process process = start(out, err, arguments);
+      Process process = startIn(directory, out, err, arguments);
       if (!process.waitFor(100, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IllegalStateException(

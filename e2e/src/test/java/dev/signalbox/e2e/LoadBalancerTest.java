@@ -60,19 +60,24 @@ class LoadBalancerTest {
   void nginx() throws Exception {
     Shell.assumeInstalled("nginx");
     try (ThreeServers servers = start()) {
-      String config =
-          """
-        daemon off; master_process off; pid nginx.pid; events {}
-        http {
-          access_log off; grpc_read_timeout 6s;
-          client_body_temp_path t1; proxy_temp_path t2; fastcgi_temp_path t3;
-          uwsgi_temp_path t4; scgi_temp_path t5;
-        """
-              + shipped("nginx.conf", servers)
-              + "}\n";
+      String config = nginxConfig("grpc_read_timeout 6s;\n" + shipped("nginx.conf", servers));
       Path file = Files.writeString(temp.resolve("nginx.conf"), config);
       through(servers, "nginx", "-e", "stderr", "-p", temp.toString(), "-c", file.toString());
     }
+  }
+
+  /** A whole configuration for an nginx in the foreground that writes only below its prefix. */
+  static String nginxConfig(String http) {
+    return """
+    daemon off; master_process off; pid nginx.pid; events {}
+    http {
+      access_log off;
+      client_body_temp_path t1; proxy_temp_path t2; fastcgi_temp_path t3;
+      uwsgi_temp_path t4; scgi_temp_path t5;
+      %s
+    }
+    """
+        .formatted(http);
   }
 
   private void through(ThreeServers servers, String... command) throws Exception {

@@ -14,7 +14,15 @@ final class Shell {
    *
    * @param output standard output and error, as they came
    */
-  record Result(int exitCode, String output) {}
+  record Result(int exitCode, String output) {
+    /** Returns the output if the exit code is 0. */
+    String orThrow() {
+      if (exitCode != 0) {
+        throw new IllegalStateException("exit code " + exitCode + ": " + output);
+      }
+      return output;
+    }
+  }
 
   /** Sends a signal with the shell's builtin, since not every machine has a kill program. */
   static void signal(String name, long pid) throws Exception {
@@ -28,7 +36,13 @@ final class Shell {
   }
 
   static Result run(String line, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("bash", "-c", line));
+    return runIn(List.of(), line, arguments);
+  }
+
+  /** Runs bash through another command, such as nsenter. */
+  static Result runIn(List<String> wrapper, String line, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>(wrapper);
+    command.addAll(List.of("bash", "-c", line));
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();

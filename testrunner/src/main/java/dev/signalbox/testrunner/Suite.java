@@ -12,6 +12,7 @@ enum Suite {
   UPGRADE("builds an earlier release from git history"),
   AIRFLOW("installs Airflow"),
   PYTHON("needs Python and installs packages"),
+  MACHINES("needs root, to make separate machines of namespaces"),
   PROXY("needs HAProxy and nginx"),
   ROOT("needs root, to mount disks and trace processes"),
   LONG("takes long"),

@@ -1,0 +1,283 @@
+package dev.signalbox.e2e;
+
+import dev.signalbox.api.v1.SignalboxGrpc;
+import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One of the {@link Machines}. It has its own processes, network address, host name, boot id,
+ * uptime and /tmp. Only /disk survives a power cut. It runs one service: a server, a worker or a
+ * load balancer.
+ */
+final class Machine {
+  static final int GRPC_PORT = 7070;
+  static final int HTTP_PORT = 7080;
+  static final String DATA_DIR = "/disk/data";
+
+  private static final int DISK_MIB = 512;
+  private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+  private final Rack rack;
+  private final Machines.Layout layout;
+  private final String name;
+  private final int number;
+  private final Path mountPoint;
+  private final Path log;
+  private final ManagedChannel channel;
+  private final Map<String, String> environment = new TreeMap<>();
+  private List<String> service = List.of();
+  private Process unshare;
+  private ProcessHandle init;
+
+  Machine(Rack rack, Machines.Layout layout, String name, int number) throws Exception {
+    this.rack = rack;
+    this.layout = layout;
+    this.name = name;
+    this.number = number;
+    this.mountPoint = Files.createDirectories(layout.directory().resolve("disks").resolve(name));
+    this.log = Files.createFile(layout.directory().resolve(name + ".log"));
+    environment.put("PATH", PATH);
+    environment.put("HOME", "/disk");
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    environment.put("SIGNALBOX_SERVER_OPTS", ServerProcess.QUICK_COMPILER);
+    rack.run("mount -t tmpfs -o size=$1m disk \"$0\"", mountPoint.toString(), "" + DISK_MIB);
+    unshare = startInit();
+    init = unshare.children().findFirst().orElseThrow();
+    connect();
+    channel = NettyChannelBuilder.forAddress(host(), GRPC_PORT).usePlaintext().build();
+  }
+
+  String host() {
+    return rack.address(number);
+  }
+
+  String address() {
+    return host() + ":" + GRPC_PORT;
+  }
+
+  String httpAddress() {
+    return host() + ":" + HTTP_PORT;
+  }
+
+  /** The machine's /disk as the test sees it, also while the machine is off. */
+  Path disk() {
+    return rack.fromOutside(mountPoint);
+  }
+
+  /** Everything that its service has printed, over all restarts. */
+  String log() throws IOException {
+    return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+  }
+
+  Channel channel() {
+    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      channel.resetConnectBackoff();
+    }
+    return channel;
+  }
+
+  SignalboxGrpc.SignalboxBlockingStub api() {
+    return SignalboxGrpc.newBlockingStub(channel()).withDeadlineAfter(70, TimeUnit.SECONDS);
+  }
+
+  private Process startInit() throws IOException {
+    List<String> command = new ArrayList<>(rack.enter());
+    String uptimeOffsetS = "" + number * 100_000;
+    command.addAll(List.of("unshare", "--net", "--mount", "--pid", "--uts", "--kill-child"));
+    command.addAll(List.of("--time", "--boottime", uptimeOffsetS, "--monotonic", uptimeOffsetS));
+    command.addAll(List.of(Launcher.root().resolve("e2e/src/test/machines/init").toString(), name));
+    List<Path> paths =
+        new ArrayList<>(
+            List.of(layout.mountPoint(), mountPoint, layout.project(), layout.witness()));
+    paths.addAll(layout.readOnly());
+    paths.forEach(path -> command.add(path.toString()));
+    return Rack.hold(command);
+  }
+
+  /** The MAC address survives a reboot, so that the others' ARP caches stay correct. */
+  private void connect() throws Exception {
+    rack.run(
+        "ip link add $0 type veth peer name eth0 address $1 netns $2; ip link set $0 master lan up",
+        "port" + number,
+        "02:00:00:00:00:%02x".formatted(number),
+        "" + init.pid());
+    succeeds("ip link set lo up; ip addr add $0/24 dev eth0; ip link set eth0 up", host());
+  }
+
+  /** Boots the machine after {@link #powerOff}. {@link #restart} then starts its service. */
+  void boot() throws Exception {
+    unshare = startInit();
+    init = unshare.children().findFirst().orElseThrow();
+    connect();
+  }
+
+  /** Kills all processes. The link goes first, so that no peer sees a connection close. */
+  void powerOff() throws Exception {
+    rack.run("ip link del $0", "port" + number);
+    halt();
+  }
+
+  private void halt() {
+    init.destroyForcibly();
+    unshare.onExit().join();
+  }
+
+  boolean isOn() {
+    return init.isAlive();
+  }
+
+  /** Powers the machine off, and boots one with the same address and an empty disk. */
+  void replace() throws Exception {
+    if (isOn()) {
+      powerOff();
+    }
+    rack.run("find \"$0\" -mindepth 1 -delete", mountPoint.toString());
+    boot();
+  }
+
+  void fillDisk() throws Exception {
+    String output = run("cat /dev/zero >>/disk/filler").output();
+    if (!output.contains("No space left")) {
+      throw new IOException("the disk of " + name + " did not fill: " + output);
+    }
+  }
+
+  void freeDisk() throws IOException {
+    Files.deleteIfExists(disk().resolve("filler"));
+  }
+
+  /** Silently drops what this machine sends to another, by giving it a wrong MAC address. */
+  void dropPacketsTo(Machine other) throws Exception {
+    succeeds("ip neigh replace $0 dev eth0 lladdr 02:00:00:00:ff:ff nud permanent", other.host());
+  }
+
+  void stopDroppingPackets() throws Exception {
+    succeeds("ip neigh flush dev eth0 nud permanent");
+  }
+
+  /** Sets a variable for the commands and services that start from now on. */
+  Machine env(String variable, String value) {
+    environment.put(variable, value);
+    return this;
+  }
+
+  private List<String> enter() {
+    List<String> command = new ArrayList<>(List.of("nsenter", "--target", "" + init.pid()));
+    command.addAll(List.of("--net", "--mount", "--pid", "--uts", "--time", "--root", "--wd"));
+    command.addAll(List.of("env", "--ignore-environment"));
+    environment.forEach((variable, value) -> command.add(variable + "=" + value));
+    return command;
+  }
+
+  /** Runs a bash script on the machine, with arguments from {@code $0} on. */
+  Shell.Result run(String script, String... arguments) throws Exception {
+    return Shell.runIn(enter(), script, arguments);
+  }
+
+  /** Like {@link #run}, but fails at the first error. Returns the output. */
+  String succeeds(String script, String... arguments) throws Exception {
+    return run("set -e; " + script, arguments).orThrow();
+  }
+
+  /** Starts a server on {@link #DATA_DIR}. {@link #awaitReady} waits for it. */
+  Machine startServer(String... options) throws Exception {
+    List<String> words = new ArrayList<>(List.of("--listen", address(), "--http", httpAddress()));
+    words.addAll(List.of("--trust-network", "true"));
+    words.addAll(List.of(options));
+    return startSignalbox("server", words);
+  }
+
+  /** Starts a worker on {@link #DATA_DIR}. {@link #awaitReady} waits for it. */
+  Machine startWorker(String... options) throws Exception {
+    return startSignalbox("worker", List.of(options));
+  }
+
+  private Machine startSignalbox(String role, List<String> options) throws Exception {
+    String launcher = layout.program().resolve("bin/signalbox").toString();
+    List<String> command = new ArrayList<>(List.of(launcher, role, "--data-dir", DATA_DIR));
+    command.addAll(options);
+    return start(command);
+  }
+
+  /** Starts a command in the background as the machine's service. */
+  Machine start(List<String> command) throws Exception {
+    service = List.copyOf(command);
+    return restart();
+  }
+
+  /** Starts the last service again, after it has ended. */
+  Machine restart() throws Exception {
+    Files.deleteIfExists(inside("/run/service.pid"));
+    Files.writeString(log, "--- start\n", StandardOpenOption.APPEND);
+    List<String> command = enter();
+    String script = "echo $$ >/run/pid; mv /run/pid /run/service.pid; exec \"$@\" </dev/null";
+    command.addAll(List.of("setsid", "--fork", "sh", "-c", script, "sh"));
+    command.addAll(service);
+    new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .start()
+        .waitFor();
+    Await.until(name + " starts its service", () -> Files.exists(inside("/run/service.pid")));
+    return this;
+  }
+
+  /** Waits until the server or worker has printed "ready". */
+  Machine awaitReady() throws Exception {
+    Await.until(name + " is ready", () -> isReady() || !isServiceRunning());
+    if (!isServiceRunning()) {
+      throw new IllegalStateException("the service of " + name + " ended:\n" + log());
+    }
+    return this;
+  }
+
+  private boolean isReady() throws IOException {
+    String text = log();
+    return text.indexOf("\nready ", text.lastIndexOf("--- start\n")) >= 0;
+  }
+
+  boolean isServiceRunning() throws IOException {
+    return isOn() && Files.exists(inside("/proc/" + servicePid()));
+  }
+
+  /** Sends STOP, CONT or TERM to the service alone, not to its tasks. */
+  void signal(String signal) throws Exception {
+    succeeds("kill -$0 $1", signal, servicePid());
+  }
+
+  /** Sends KILL to the service, and waits until it has ended. */
+  void kill() throws Exception {
+    signal("KILL");
+    Await.until("the service of " + name + " ends", () -> !isServiceRunning());
+  }
+
+  private String servicePid() throws IOException {
+    return Files.readString(inside("/run/service.pid")).strip();
+  }
+
+  private Path inside(String path) {
+    return Path.of("/proc/" + init.pid() + "/root" + path);
+  }
+
+  void close() {
+    channel.shutdownNow();
+    halt();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,218 @@
+package dev.signalbox.e2e;
+
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.GetClusterRequest;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Separate machines on a private network, made of Linux namespaces. The test JVM is the "laptop",
+ * which reaches all of them. A machine sees the system directories, the built program, its own disk
+ * and the {@link #witness} directory, and nothing else. Tests that use it have the tag "machines".
+ */
+final class Machines implements AutoCloseable {
+  /**
+   * Paths on the laptop.
+   *
+   * @param directory for the logs, the witness directory and mount points
+   * @param project the command line's working directory, which no machine sees
+   * @param program the directory with the bin/signalbox that the machines run
+   */
+  record Layout(Path directory, Path project, Path program) {
+    Path witness() {
+      return directory.resolve("witness");
+    }
+
+    Path mountPoint() {
+      return directory.resolve("machine");
+    }
+
+    List<Path> readOnly() {
+      Stream<Path> builds =
+          Stream.of(Launcher.root(), program)
+              .distinct()
+              .flatMap(root -> Stream.of("bin", "build", "target/dist").map(root::resolve));
+      return Stream.concat(Stream.of(Path.of(System.getProperty("java.home"))), builds).toList();
+    }
+  }
+
+  private final Layout layout;
+  private final Rack rack;
+  private final List<Machine> all = new ArrayList<>();
+  private final List<Machine> servers = new ArrayList<>();
+
+  private Machines(Layout layout) throws Exception {
+    this.layout = layout;
+    Files.createDirectories(layout.witness());
+    Files.createDirectories(layout.mountPoint());
+    Files.createDirectories(layout.project());
+    this.rack = new Rack();
+  }
+
+  /** Creates the network, without machines. Skips the test if namespaces are not allowed. */
+  static Machines create(Path directory, Path project) throws Exception {
+    return create(new Layout(directory, project, Launcher.root()));
+  }
+
+  static Machines create(Layout layout) throws Exception {
+    Rack.assumeAllowed();
+    return new Machines(layout);
+  }
+
+  /** A directory that the laptop and all machines can write, at the same path. */
+  Path witness() {
+    return layout.witness();
+  }
+
+  /** Boots a new machine. */
+  Machine add(String name) throws Exception {
+    Machine machine = new Machine(rack, layout, name, all.size() + 1);
+    all.add(machine);
+    return machine;
+  }
+
+  /** Boots m1, m2 and m3, and forms a cluster of them. */
+  List<Machine> startCluster(String... options) throws Exception {
+    return startCluster(List.of(add("m1"), add("m2"), add("m3")), options);
+  }
+
+  /** Starts servers with the same join list. Each has its machine's name as a label. */
+  List<Machine> startCluster(List<Machine> machines, String... options) throws Exception {
+    servers.addAll(machines);
+    for (Machine machine : machines) {
+      List<String> words = new ArrayList<>(List.of("--join", addresses()));
+      words.addAll(List.of("--http-hosts", "signalbox", "--worker.labels", machine.toString()));
+      words.addAll(List.of(options));
+      machine.startServer(words.toArray(String[]::new));
+    }
+    for (Machine machine : machines) {
+      machine.awaitReady();
+    }
+    Await.until("the cluster is healthy", this::isHealthy);
+    return servers();
+  }
+
+  /** Boots a machine with a worker of the cluster, which has the machine's name as a label. */
+  Machine addWorker(String name) throws Exception {
+    return add(name).startWorker("--join", addresses(), "--labels", name).awaitReady();
+  }
+
+  List<Machine> servers() {
+    return List.copyOf(servers);
+  }
+
+  /** The servers' addresses, as for {@code --join} and {@code --server}. */
+  String addresses() {
+    return servers.stream().map(Machine::address).collect(Collectors.joining(","));
+  }
+
+  /** Whether all servers agree that each of them votes, runs tasks and has all earlier runs. */
+  boolean isHealthy() {
+    try {
+      return servers.stream().map(Machines::cluster).allMatch(this::isHealthy);
+    } catch (StatusRuntimeException e) {
+      return false;
+    }
+  }
+
+  private boolean isHealthy(ClusterInfo cluster) {
+    List<String> workers = cluster.getWorkersList().stream().map(w -> w.getId()).toList();
+    return cluster.getSurvivesLoss()
+        && cluster.getMembersCount() == servers.size()
+        && cluster.getMembersList().stream()
+            .allMatch(
+                member ->
+                    member.getVotes()
+                        && !member.getLacksRuns()
+                        && member.getRefusal().isEmpty()
+                        && workers.contains(member.getId()));
+  }
+
+  static ClusterInfo cluster(Machine server) {
+    return server
+        .api()
+        .withDeadlineAfter(10, TimeUnit.SECONDS)
+        .getCluster(GetClusterRequest.getDefaultInstance());
+  }
+
+  /** The command line on the laptop, in the project directory, with all servers' addresses. */
+  ClusterClient cli() {
+    return new ClusterClient(addresses(), layout.project());
+  }
+
+  /** The same, through one server or a load balancer. */
+  ClusterClient cli(Machine through) {
+    return new ClusterClient(through.address(), layout.project());
+  }
+
+  /** Cuts a machine off from all others, in both directions. The laptop still reaches it. */
+  void isolate(Machine machine) throws Exception {
+    for (Machine other : all) {
+      if (!other.equals(machine) && other.isOn()) {
+        machine.dropPacketsTo(other);
+        other.dropPacketsTo(machine);
+      }
+    }
+  }
+
+  /** Ends all partitions. */
+  void heal() throws Exception {
+    for (Machine machine : all) {
+      if (machine.isOn()) {
+        machine.stopDroppingPackets();
+      }
+    }
+  }
+
+  /** Boots a machine that runs HAProxy with deploy/haproxy.cfg. */
+  Machine addHaproxy() throws Exception {
+    return addBalancer(shipped("haproxy.cfg"), "haproxy", "-db", "-f", "/disk/config");
+  }
+
+  /** Boots a machine that runs nginx with deploy/nginx.conf. */
+  Machine addNginx() throws Exception {
+    String config = LoadBalancerTest.nginxConfig(shipped("nginx.conf"));
+    return addBalancer(config, "nginx", "-e", "stderr", "-p", "/disk", "-c", "/disk/config");
+  }
+
+  private String shipped(String name) throws IOException {
+    String text = Files.readString(Launcher.root().resolve("deploy").resolve(name));
+    for (int i = 0; i < servers.size(); i++) {
+      text = text.replace("10.0.0." + (i + 1), servers.get(i).host());
+    }
+    return text;
+  }
+
+  private Machine addBalancer(String config, String... command) throws Exception {
+    Shell.assumeInstalled(command[0]);
+    Machine machine = add(command[0]);
+    Files.writeString(machine.disk().resolve("config"), config);
+    machine.start(List.of(command));
+    Await.until(
+        machine + " forwards calls",
+        () -> {
+          if (!machine.isServiceRunning()) {
+            throw new IllegalStateException(machine + " ended:\n" + machine.log());
+          }
+          try {
+            return cluster(machine).getSurvivesLoss();
+          } catch (StatusRuntimeException e) {
+            return false;
+          }
+        });
+    return machine;
+  }
+
+  @Override
+  public void close() {
+    all.forEach(Machine::close);
+    rack.close();
+  }
+}
