@@ -22,7 +22,6 @@ import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -143,7 +142,10 @@ public final class ClusterOutput implements OutputSource {
       return copies.fetch(
           output, until, (offset, bytesMax) -> elsewhere(output, attempt, offset, bytesMax));
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      // Usually the disk is full. Clients move to another server after this code.
+      throw new OutputAway(
+          "SB-OUTPUT-503: this server cannot store a copy of the output of %s (%s); ask another server, or free disk space"
+              .formatted(output.run(), e.getMessage()));
     }
   }
 
