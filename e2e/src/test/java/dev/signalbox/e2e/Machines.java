@@ -135,6 +135,16 @@ final class Machines implements AutoCloseable {
                         && workers.contains(member.getId()));
   }
 
+  /** The leader's index in {@link #servers} according to the first server; 0 in an election. */
+  int leaderIndex() {
+    List<String> addresses = servers.stream().map(Machine::address).toList();
+    return cluster(servers.getFirst()).getMembersList().stream()
+        .filter(ClusterInfo.Member::getLeads)
+        .map(member -> addresses.indexOf(member.getAddress()))
+        .findFirst()
+        .orElse(0);
+  }
+
   static ClusterInfo cluster(Machine server) {
     return server
         .api()

@@ -164,7 +164,7 @@ public final class Refusals {
     return new ServiceException(
         Kind.UNAVAILABLE,
         "SB-NODE-503",
-        "this node has not caught up with the token's submission yet; ask again");
+        "this node has not caught up with the token yet; ask again");
   }
 
   private static ServiceException ofTask(Decision.Reason reason, String value) {

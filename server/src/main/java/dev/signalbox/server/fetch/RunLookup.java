@@ -16,9 +16,16 @@ public final class RunLookup {
 
   private RunLookup() {}
 
-  /** Finds a run; a node that lags behind its submission is given time to catch up. */
+  /** Finds a run; a node that knows less of it than the token's holder must catch up first. */
   public static Optional<Run> find(ReplicatedState replica, Token token) {
-    return find(replica, token.run(), token.index()).filter(token::isOf);
+    Optional<Run> run = find(replica, token.run(), token.index()).filter(token::isOf);
+    if (run.isEmpty() || token.cursor().changes() <= run.get().changes().size()) {
+      return run;
+    }
+    if (!replica.catchUp(CATCH_UP_MAX)) {
+      throw Refusals.notAppliedYet();
+    }
+    return find(replica, token.run(), token.index());
   }
 
   private static Optional<Run> find(ReplicatedState replica, RunId id, long index) {

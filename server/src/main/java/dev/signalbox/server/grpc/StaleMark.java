@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import java.util.function.BooleanSupplier;
 
 /** Says in an answer's headers that it may be old, while this server cannot know better. */
@@ -23,12 +24,24 @@ final class StaleMark implements ServerInterceptor {
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     ServerCall<A, B> marking =
         new SimpleForwardingServerCall<>(call) {
+          private boolean headersSent;
+
           @Override
           public void sendHeaders(Metadata answer) {
             if (stale.getAsBoolean()) {
               answer.put(STALE, "true");
             }
+            headersSent = true;
             super.sendHeaders(answer);
+          }
+
+          /** An error usually has no headers, but "not found" can be out of date too. */
+          @Override
+          public void close(Status status, Metadata trailers) {
+            if (!headersSent && status.getCode() == Status.Code.NOT_FOUND && stale.getAsBoolean()) {
+              sendHeaders(new Metadata());
+            }
+            super.close(status, trailers);
           }
         };
     return next.startCall(marking, headers);
