@@ -42,6 +42,8 @@ public final class ClusterOutput implements OutputSource {
   /** For a part of a copy: gigabytes take their time, and a member that is asleep must not. */
   private static final long KEEP_MS_MAX = 10_000;
 
+  private static final long COPY_RETRY_MS = 500;
+
   private static final long KEEP_BYTES = 8 * 1024 * 1024;
 
   private final String self;
@@ -358,33 +360,52 @@ public final class ClusterOutput implements OutputSource {
    */
   public OptionalLong take(AttemptKey key, long offset, byte[] data, boolean last)
       throws IOException {
-    Optional<Run> run =
-        node.live(key.run())
-            .filter(
-                found ->
-                    found.task(found.spec().indexOf(key.task())).live().stream()
-                        .anyMatch(attempt -> attempt.fence() == key.fence()));
+    Optional<Run> run = runOfLive(key);
     if (run.isEmpty()) {
       return OptionalLong.empty();
     }
     int task = run.get().spec().indexOf(key.task());
     long size = copies.append(new Output(key.run(), task, key.number()), offset, data, last);
     node.wakeups().wake(key.run());
-    if (last && size == offset + data.length) {
-      copyElsewhere(key, size);
+    if (last && size == offset + data.length && !tryToCopy(key, size)) {
+      // The worker sends the last piece again.
+      throw new IOException("no other server takes a copy of the output");
     }
     return OptionalLong.of(size);
   }
 
+  /** The attempt's run, unless the attempt has ended or was replaced. */
+  private Optional<Run> runOfLive(AttemptKey key) {
+    return node.live(key.run())
+        .filter(
+            found ->
+                found.task(found.spec().indexOf(key.task())).live().stream()
+                    .anyMatch(attempt -> attempt.fence() == key.fence()));
+  }
+
   /**
-   * Has another member keep a copy of an output that has ended, if there is another one. After this
+   * Waits until another server has a copy of a complete output, or the attempt is lost. After this
    * the loss of one machine loses nothing of it.
    */
   public void copyElsewhere(AttemptKey key, long size) {
+    try {
+      for (boolean first = true; !tryToCopy(key, size); first = false) {
+        if (first) {
+          LOG.warn("event=output-not-copied attempt={} action=wait", key);
+        }
+        Thread.sleep(COPY_RETRY_MS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if a copy is needed, and no other server took it. */
+  private boolean tryToCopy(AttemptKey key, long size) {
     Optional<Run> run = node.live(key.run());
     Optional<Member> me = group.members().find(self);
     if (run.isEmpty() || me.isEmpty()) {
-      return;
+      return true;
     }
     KeepOutputRequest request =
         KeepOutputRequest.newBuilder()
@@ -398,10 +419,12 @@ public final class ClusterOutput implements OutputSource {
     for (Member member : channels.answeringFirst(others)) {
       try {
         while (channels.member(member.address(), KEEP_MS_MAX).keepOutput(request).getMore()) {}
-        return;
+        return true;
       } catch (StatusRuntimeException e) {
         LOG.debug("event=output-not-copied to={} reason=\"{}\"", member.id(), e.getMessage());
       }
     }
+    // A single voter does not depend on its follower, for the log or for output.
+    return group.members().voters().size() < 2 || runOfLive(key).isEmpty();
   }
 }
