@@ -252,14 +252,23 @@ final class Machine {
     return isOn() && Files.exists(inside("/proc/" + servicePid()));
   }
 
-  /** Sends STOP, CONT or TERM to the service alone, not to its tasks. */
+  /** Sends STOP or CONT to the service alone, not to its tasks. */
   void signal(String signal) throws Exception {
     succeeds("kill -$0 $1", signal, servicePid());
   }
 
   /** Sends KILL to the service, and waits until it has ended. */
   void kill() throws Exception {
-    signal("KILL");
+    end("KILL");
+  }
+
+  /** Sends TERM to the service, and waits until it has ended. */
+  void stop() throws Exception {
+    end("TERM");
+  }
+
+  private void end(String signal) throws Exception {
+    signal(signal);
     Await.until("the service of " + name + " ends", () -> !isServiceRunning());
   }
 

@@ -1,0 +1,58 @@
+package dev.signalbox.e2e;
+
+/** The jobs of {@link ChaosLoad}. Their tasks run the script of {@link ChaosWitness}. */
+enum ChaosJob {
+  /** Outlasts the lease, so that a fault leads to a second attempt while the first could live. */
+  LONG("script: exec bash TASK 48", 3),
+  /** The first attempt of "flaky" fails. */
+  PIPELINE(
+      """
+      tasks:
+        first: {script: exec bash TASK 1}
+        flaky: {script: exec bash TASK 1 1, needs: first}
+        beside: {script: exec bash TASK 3, needs: first}
+        last: {script: exec bash TASK 1, needs: [flaky, beside]}
+      """,
+      2),
+  /** Uses up its retries, so "last" must never start. */
+  FAILING(
+      """
+      tasks:
+        first: {script: exec bash TASK 1 99}
+        last: {script: exec bash TASK 1, needs: first}
+      """,
+      1),
+  LIMITED("queue: limited\nscript: exec bash TASK 6", 4),
+  SCHEDULED("schedule: {every: 2s, catchup: all, overlap: allow}\nscript: exec bash TASK 1", 0);
+
+  static final int RETRIES = 2;
+  static final int QUEUE_LIMIT = 2;
+  static final int SCHEDULE_EVERY_S = 2;
+
+  private final String body;
+  private final int clients;
+
+  ChaosJob(String body, int clients) {
+    this.body = body;
+    this.clients = clients;
+  }
+
+  /** How many clients submit it, each one run at a time. */
+  int clients() {
+    return clients;
+  }
+
+  /** The name of a job of this kind. Each submission has its own, which is also its request id. */
+  String jobName(int number) {
+    return name() + "-" + number;
+  }
+
+  static ChaosJob of(String jobName) {
+    return valueOf(jobName.substring(0, jobName.indexOf('-')));
+  }
+
+  String document(String jobName, ChaosWitness witness) {
+    return "name: %s\ndefaults: {retries: {count: %d, delay: 200ms}}\n%s"
+        .formatted(jobName, RETRIES, body.replace("TASK", witness.script().toString()));
+  }
+}

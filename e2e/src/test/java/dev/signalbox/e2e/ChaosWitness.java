@@ -1,0 +1,136 @@
+package dev.signalbox.e2e;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * What really ran. Tasks append to one file while they live, so the order of its lines is the order
+ * of events on all machines. No clock and no server is involved.
+ */
+final class ChaosWitness {
+  /** An attempt. {@code task} has the form RUN/TASK. */
+  record Key(String task, int number) {
+    @Override
+    public String toString() {
+      return task + "/" + number;
+    }
+  }
+
+  /** An attempt that was alive from line {@code first} to line {@code last} of the file. */
+  record Life(Key key, ChaosJob job, String machine, int first, int last, List<String> events) {
+    long count(String event) {
+      return events.stream().filter(event::equals).count();
+    }
+
+    private Life followedBy(Life next) {
+      List<String> all = new ArrayList<>(events);
+      all.addAll(next.events);
+      return new Life(key, job, machine, first, next.last, all);
+    }
+  }
+
+  private final Path directory;
+  private final Path events;
+
+  ChaosWitness(Path directory) throws IOException {
+    this.directory = directory;
+    this.events = Files.createFile(directory.resolve("events"));
+    Files.copy(Launcher.root().resolve("e2e/src/test/machines/chaos-task"), script());
+  }
+
+  Path script() {
+    return directory.resolve("chaos-task");
+  }
+
+  /** Makes tasks end after their next step. */
+  void hurry() throws IOException {
+    Files.createFile(directory.resolve("hurry"));
+  }
+
+  /** Waits until a task gives a new sign of life on the machine. */
+  void awaitTaskOn(Machine machine) throws Exception {
+    try (var file = new RandomAccessFile(events.toFile(), "r")) {
+      file.seek(file.length());
+      Await.until(
+          "a task runs on " + machine,
+          () -> {
+            String line = file.readLine();
+            return line != null && line.contains(" " + machine + " ");
+          });
+    }
+  }
+
+  /** All attempts, in the order of their starts. */
+  Map<Key, Life> lives() throws IOException {
+    String text = Files.readString(events);
+    // A task may be writing the last line.
+    List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
+    Map<Key, Life> lives = new LinkedHashMap<>();
+    for (int i = 0; i < lines.size(); i++) {
+      String[] word = lines.get(i).split(" ", -1);
+      Key key = new Key(word[0] + "/" + word[2], Integer.parseInt(word[3]));
+      Life life = new Life(key, ChaosJob.of(word[1]), word[4], i, i, List.of(word[5]));
+      lives.merge(key, life, Life::followedBy);
+    }
+    return lives;
+  }
+
+  /** Checks the rules that need no answer from a server. */
+  void check(ChaosReport report) throws IOException {
+    Collection<Life> lives = lives().values();
+    for (Life life : lives) {
+      if (life.count("start") > 1) {
+        report.violation("I6", "%s started %d times", life.key(), life.count("start"));
+      }
+      if (life.key().number() > ChaosJob.RETRIES + 1) {
+        report.violation("I6", "%s started, with %d retries", life.key(), ChaosJob.RETRIES);
+      }
+    }
+    for (List<Key> keys : above(1, lives, life -> life.key().task())) {
+      report.violation("I3", "attempts of one task overlapped: %s", keys);
+    }
+    for (List<Key> keys : above(Chaos.SLOTS, lives, Life::machine)) {
+      report.violation("I8", "more than %d attempts ran on one machine: %s", Chaos.SLOTS, keys);
+    }
+    for (List<Key> keys : above(ChaosJob.QUEUE_LIMIT, limited(lives), _ -> "")) {
+      report.violation("I8", "the queue's limit is %d, but %s ran", ChaosJob.QUEUE_LIMIT, keys);
+    }
+  }
+
+  /** A limit that the load never reached was not tested. */
+  void countLimitsReached(ChaosReport report) throws IOException {
+    Collection<Life> lives = lives().values();
+    report.add(Chaos.QUEUE_FULL, above(ChaosJob.QUEUE_LIMIT - 1, limited(lives), _ -> "").size());
+    report.add(Chaos.WORKER_FULL, above(Chaos.SLOTS - 1, lives, Life::machine).size());
+  }
+
+  private static List<Life> limited(Collection<Life> lives) {
+    return lives.stream().filter(life -> life.job() == ChaosJob.LIMITED).toList();
+  }
+
+  /** For each start that took its group above the limit, the attempts that were alive then. */
+  private static List<List<Key>> above(
+      int limit, Collection<Life> lives, Function<Life, String> group) {
+    List<List<Key>> found = new ArrayList<>();
+    for (List<Life> members : lives.stream().collect(Collectors.groupingBy(group)).values()) {
+      List<Life> alive = new ArrayList<>();
+      for (Life life : members) {
+        alive.removeIf(earlier -> earlier.last() < life.first());
+        alive.add(life);
+        if (alive.size() > limit) {
+          found.add(alive.stream().map(Life::key).toList());
+        }
+      }
+    }
+    return found;
+  }
+}
