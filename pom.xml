@@ -11,6 +11,7 @@
     <module>core</module>
     <module>api</module>
     <module>arrow</module>
+    <module>files</module>
     <module>jobfile</module>
     <module>sql</module>
     <module>worker</module>
@@ -104,6 +105,7 @@
       </dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.2</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
       <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>4.10.5</version><scope>provided</scope></dependency>
       <dependency><groupId>org.eclipse.angus</groupId><artifactId>angus-mail</artifactId><version>2.0.5</version></dependency>
@@ -120,6 +122,7 @@
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><version>${project.version}</version></dependency>

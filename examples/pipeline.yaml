@@ -9,10 +9,11 @@ name: weather-pipeline
 params:
   year: "2012"
 timeout: 5m
+assets: [seattle-weather.csv]
 
 tasks:
   check:
-    workdir: .
+    artifacts: [out/weather.csv]
     script: |
       set -eu
       mkdir -p out
@@ -29,12 +30,10 @@ tasks:
   # Runs beside `load`: it needs the checked file, not the table.
   days:
     needs: [check]
-    workdir: .
     command: [grep, -c, "^${params.year}-", out/weather.csv]
 
   load:
     needs: [check]
-    workdir: .
     retries: 2
     timeout: 1m
     sql: |
@@ -46,7 +45,7 @@ tasks:
 
   by-month:
     needs: [load]
-    workdir: .
+    artifacts: [out/by-month.csv]
     sql: |
       COPY (
         SELECT strftime(date, '%m') AS month,
@@ -57,7 +56,7 @@ tasks:
 
   by-kind:
     needs: [load]
-    workdir: .
+    artifacts: [out/by-kind.csv]
     sql: |
       COPY (
         SELECT weather, count(*) AS days
@@ -66,7 +65,6 @@ tasks:
 
   report:
     needs: [by-month, by-kind]
-    workdir: .
     env:
       YEAR: ${params.year}
     script: |

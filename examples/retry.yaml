@@ -6,20 +6,14 @@ timeout: 1m
 
 tasks:
   flaky:
-    workdir: .
     retries: 3
     timeout: 10s
     script: |
-      set -eu
-      mkdir -p out
-      tries=$(($(cat out/retry.count 2>/dev/null || echo 0) + 1))
-      echo "$tries" >out/retry.count
-      if [ "$tries" -lt 3 ]; then
-        echo "try $tries: not today" >&2
+      if [ "$SIGNALBOX_ATTEMPT_NUMBER" -lt 3 ]; then
+        echo "try $SIGNALBOX_ATTEMPT_NUMBER: not today" >&2
         exit 75
       fi
-      rm out/retry.count
-      echo "try $tries: done"
+      echo "try $SIGNALBOX_ATTEMPT_NUMBER: done"
 
   after:
     needs: [flaky]

@@ -3,11 +3,12 @@
 name: storms
 params:
   wind: {type: number, default: "9", help: metres per second from which a day is stormy}
+assets: [seattle-weather.csv]
 tasks:
   count:
     script: |
-      days=$(awk -F, -v wind="$SIGNALBOX_PARAM_wind" 'NR > 1 && $5 >= wind' seattle-weather.csv | wc -l)
-      echo "days=$((days))" >>"$SIGNALBOX_VALUES"
+      awk -F, -v wind="$SIGNALBOX_PARAM_wind" 'NR > 1 && $5 >= wind { days++ }
+        END { print "days=" days + 0 }' seattle-weather.csv >>"$SIGNALBOX_VALUES"
   many:
     needs: count
     if: tasks.count.days > 10

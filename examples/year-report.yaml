@@ -10,8 +10,9 @@ params:
     default: "2014"
     help: a year of the data
 
+assets: [seattle-weather.csv]
+
 defaults:
-  workdir: .
   timeout: 1m
   env: {YEAR: "${params.year}"}
 
@@ -34,8 +35,9 @@ tasks:
   report:
     needs: [rain, year-before]
     when: all-done
-    script: echo "$YEAR" >>out/reports.txt; echo "reports so far - $(wc -l <out/reports.txt)"
+    script: mkdir -p out && grep "^$YEAR-" seattle-weather.csv >"out/$YEAR.csv"
+    artifacts: ["out/${params.year}.csv"]
 
 hooks:
-  before: {script: mkdir -p out}
+  before: {script: test -s seattle-weather.csv}
   always: {script: echo "done with $YEAR"}

@@ -4,6 +4,7 @@
 schedule: {cron: "0 6 * * *", timezone: America/Los_Angeles}
 params:
   day: {type: date, default: 2014-03-05, help: a day from 2012 to 2015}
+assets: [seattle-weather.csv]
 defaults:
   timeout: 1m
   env: {DAY: "${params.day}"}
@@ -13,15 +14,15 @@ tasks:
     needs: whole
     script: |
       set -eu
-      line=$(grep "^$DAY," ../seattle-weather.csv)
+      line=$(grep "^$DAY," seattle-weather.csv)
       echo "$line" | awk -F, '{ print "rain=" $2; print "kind=" $6 }' >>"$SIGNALBOX_VALUES"
   count:
     needs: pick
     for-each: [rain, sun, fog, snow]
-    script: echo "$SIGNALBOX_EACH $(grep "^${DAY%%-*}-.*,$SIGNALBOX_EACH$" ../seattle-weather.csv | wc -l)"
+    script: echo "$SIGNALBOX_EACH $(grep "^${DAY%%-*}-.*,$SIGNALBOX_EACH$" seattle-weather.csv | wc -l)"
   year-before:
     needs: pick
-    script: grep "^$((${DAY%%-*} - 1))-${DAY#*-}," ../seattle-weather.csv
+    script: grep "^$((${DAY%%-*} - 1))-${DAY#*-}," seattle-weather.csv
   warn:
     needs: pick
     if: tasks.pick.rain > 20
@@ -33,7 +34,8 @@ tasks:
   report:
     needs: [pick, count, year-before]
     when: all-done
-    script: echo "$DAY is done" >>../out/daily-weather.txt
+    script: mkdir -p out && echo "the report of $DAY is done" >out/daily-weather.txt
+    artifacts: [out/daily-weather.txt]
 hooks:
-  before: {script: mkdir -p ../out}
-  always: {script: "echo reports so far - $(wc -l <../out/daily-weather.txt)"}
+  before: {script: test -s seattle-weather.csv}
+  always: {script: cat out/daily-weather.txt}

@@ -1,9 +1,10 @@
 # Says whether the data is whole before others build on it: one row for each day, without a gap.
 schedule: "30 5 * * *"
+assets: [seattle-weather.csv]
 sql: |
   SELECT count(*) AS days, min(date) AS first_day, max(date) AS last_day
-  FROM read_csv('../seattle-weather.csv');
+  FROM read_csv('seattle-weather.csv');
 
   SELECT CASE WHEN count(DISTINCT date) = max(date) - min(date) + 1 THEN 'complete'
     ELSE error('a day is missing or there twice') END AS state
-  FROM read_csv('../seattle-weather.csv');
+  FROM read_csv('seattle-weather.csv');

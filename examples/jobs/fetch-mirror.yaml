@@ -1,15 +1,18 @@
 # A copy from a place that is not always there: tried again with longer and longer pauses, and what
 # came is only taken when it is whole.
-params: {from: {default: "../seattle-weather.csv", help: a file on a share}}
+params: {from: {default: "seattle-weather.csv", help: a file on a share}}
+assets: [seattle-weather.csv]
 tasks:
   copy:
     retries: {count: 5, delay: 2s, multiplier: 2, delay-max: 1m, jitter: 0.2}
     timeout: 2m
-    script: mkdir -p ../out && cp "$SIGNALBOX_PARAM_from" ../out/mirror.new
+    script: mkdir -p out && cp "$SIGNALBOX_PARAM_from" out/mirror.new
+    artifacts: [out/mirror.new]
   verify:
     needs: copy
-    script: head -1 ../out/mirror.new | grep -q '^date,' && mv ../out/mirror.new ../out/mirror.csv
+    script: head -1 out/mirror.new | grep -q '^date,' && mv out/mirror.new out/mirror.csv
+    artifacts: [out/mirror.csv]
   refuse:
     needs: verify
     when: any-failed
-    script: rm -f ../out/mirror.new; echo "what came is not the weather; the copy of before stays" >&2
+    script: rm -f out/mirror.new; echo "what came is not the weather" >&2

@@ -2,13 +2,15 @@
 params:
   year: {choices: ["2012", "2013", "2014", "2015"], default: "2015"}
   month: {type: integer, default: "1", help: 1 to 12}
+assets: [seattle-weather.csv]
 tasks:
-  place: {script: mkdir -p ../out}
+  place: {script: mkdir -p out/month, artifacts: [out/month]}
   write:
     needs: place
+    artifacts: [out/month/days.csv]
     sql: |
       COPY (
-        SELECT date, temp_max, temp_min, precipitation AS rain_mm FROM read_csv('../seattle-weather.csv')
+        SELECT date, temp_max, temp_min, precipitation AS rain_mm FROM read_csv('seattle-weather.csv')
         WHERE year(date) = getvariable('year')::INTEGER AND month(date) = getvariable('month')::INTEGER
-      ) TO '../out/month.csv';
-  show: {needs: write, command: [head, -3, ../out/month.csv]}
+      ) TO 'out/month/days.csv';
+  show: {needs: write, command: [head, -3, out/month/days.csv]}

@@ -41,15 +41,26 @@ final class ArchitectureTest {
   /** What each module may use of ours. A module that is not here may be used by nobody. */
   private static final Map<String, List<String>> MAY_USE =
       Map.of(
-          "core", List.of(),
-          "api", List.of(),
-          "armada", List.of("api"),
-          "arrow", List.of("core", "api"),
-          "jobfile", List.of("core"),
-          "sql", List.of("core"),
-          "worker", List.of("core"),
-          "cli", List.of("core", "api", "arrow", "jobfile", "sql"),
-          "server", List.of("core", "api", "armada", "arrow", "jobfile", "sql.split", "worker"));
+          "core",
+          List.of(),
+          "api",
+          List.of(),
+          "armada",
+          List.of("api"),
+          "arrow",
+          List.of("core", "api"),
+          "jobfile",
+          List.of("core"),
+          "sql",
+          List.of("core"),
+          "files",
+          List.of("core"),
+          "worker",
+          List.of("core", "files"),
+          "cli",
+          List.of("core", "api", "arrow", "files", "jobfile", "sql"),
+          "server",
+          List.of("core", "api", "armada", "arrow", "files", "jobfile", "sql.split", "worker"));
 
   /** What a package must not know, as the first lines of each say. */
   private static final Map<String, List<String>> MUST_NOT_KNOW =

@@ -25,10 +25,10 @@ class ExampleJobsTest {
     server = ServerProcess.start(temp.resolve("data"));
     Path examples = Launcher.root().resolve("examples");
     jobs = Files.createDirectories(temp.resolve("work/jobs"));
-    Files.copy(examples.resolve("seattle-weather.csv"), temp.resolve("work/seattle-weather.csv"));
     for (Path file : files(examples.resolve("jobs"))) {
       Files.copy(file, jobs.resolve(file.getFileName().toString()));
     }
+    Files.copy(examples.resolve("seattle-weather.csv"), jobs.resolve("seattle-weather.csv"));
   }
 
   @AfterEach
@@ -38,7 +38,7 @@ class ExampleJobsTest {
 
   private static List<Path> files(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.sorted().toList();
+      return files.filter(file -> file.toString().endsWith(".yaml")).sorted().toList();
     }
   }
 
@@ -74,10 +74,14 @@ class ExampleJobsTest {
   void theDailyPipelineReportsThoughItsComparisonFails() throws Exception {
     succeeding("job apply jobs");
     assertThat(succeeding("run daily-weather"))
-        .contains("46.7 mm of rain", "sun 187", "alone SKIPPED", "reports so far - 1");
+        .contains(
+            "46.7 mm of rain", "sun 187", "alone SKIPPED", "the report of 2014-03-05 is done");
     Shell.Result first = signalbox("run daily-weather -p day=2012-03-01");
     assertThat(first.exitCode()).isEqualTo(1);
     assertThat(first.output())
-        .contains("nothing to compare 2012-03-01 with", "warn SKIPPED", "reports so far - 2");
+        .contains(
+            "nothing to compare 2012-03-01 with",
+            "warn SKIPPED",
+            "the report of 2012-03-01 is done");
   }
 }

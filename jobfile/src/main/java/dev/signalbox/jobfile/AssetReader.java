@@ -22,6 +22,7 @@ final class AssetReader {
   private final AssetSource source;
   private final Map<String, byte[]> files = new TreeMap<>();
   private long bytes;
+  private AssetSource.Rest rest = AssetSource.Rest.NONE;
 
   AssetReader(Problems problems, AssetSource source) {
     this.problems = problems;
@@ -35,6 +36,9 @@ final class AssetReader {
       case YamlNode.Sequence list -> list.items().forEach(this::add);
       case YamlNode.Mapping map -> map.entries().forEach(this::add);
     }
+    if (!(node instanceof YamlNode.Mapping)) {
+      addRest(node.place());
+    }
     if (problems.count() > before) {
       return Assets.NONE;
     }
@@ -42,7 +46,7 @@ final class AssetReader {
       problems.add(
           node.place(),
           Problems.TOO_LARGE,
-          "the assets are "
+          "the templates, and the assets that are written in the job or sent with it, are "
               + files.size()
               + " files of "
               + bytes
@@ -53,7 +57,35 @@ final class AssetReader {
               + " bytes are allowed");
       return Assets.NONE;
     }
-    return Assets.of(files);
+    return Assets.of(files, rest.archive().orElse(null));
+  }
+
+  /** Of all files as tasks find them. */
+  Map<String, Long> sizes() {
+    Map<String, Long> sizes = new TreeMap<>(rest.large());
+    files.forEach((name, content) -> sizes.put(made(name), (long) content.length));
+    return sizes;
+  }
+
+  private static String made(String name) {
+    boolean template = name.endsWith(Assets.TEMPLATE);
+    return name.substring(0, name.length() - (template ? Assets.TEMPLATE.length() : 0));
+  }
+
+  private void addRest(Place place) {
+    try {
+      rest = source.rest();
+    } catch (IOException e) {
+      problems.add(place, Problems.VALUE, "the assets cannot be read: " + e.getMessage());
+    }
+    rest.small().forEach((name, content) -> add(place, name, content));
+    for (String name : rest.large().keySet()) {
+      if (name.endsWith(Assets.TEMPLATE)) {
+        problems.add(place, Problems.VALUE, "the template " + name + " cannot be in the archive");
+      } else if (files.containsKey(name) || files.containsKey(name + Assets.TEMPLATE)) {
+        problems.add(place, Problems.DUPLICATE, "two assets would be " + name);
+      }
+    }
   }
 
   private void add(YamlNode item) {
@@ -109,7 +141,7 @@ final class AssetReader {
 
   private void add(Place place, String name, byte[] content) {
     boolean template = name.endsWith(Assets.TEMPLATE);
-    String made = name.substring(0, name.length() - (template ? Assets.TEMPLATE.length() : 0));
+    String made = made(name);
     if (files.containsKey(template ? made : name + Assets.TEMPLATE)) {
       problems.add(
           place,

@@ -164,12 +164,11 @@ public final class JobFile {
     Schedule schedule = schedule(fields);
     JobAlerts alerts =
         fields.node("alerts").map(new AlertsReader(problems)::read).orElse(JobAlerts.NONE);
-    Assets assets =
-        fields
-            .node(AssetReader.KEY)
-            .map(new AssetReader(problems, defaults.assets())::read)
-            .orElse(Assets.NONE);
-    List<TaskSpec> tasks = root instanceof YamlNode.Mapping ? tasks(fields, name) : List.of();
+    AssetReader assetReader = new AssetReader(problems, defaults.assets());
+    Assets assets = fields.node(AssetReader.KEY).map(assetReader::read).orElse(Assets.NONE);
+    FilesReader files = new FilesReader(problems, assetReader.sizes());
+    List<TaskSpec> tasks =
+        root instanceof YamlNode.Mapping ? tasks(fields, name, files) : List.of();
     if (!problems.isEmpty()) {
       return Optional.empty();
     }
@@ -228,8 +227,8 @@ public final class JobFile {
         .startedBy(fields.node("on").map(data::on).orElse(OnEvent.NONE));
   }
 
-  private List<TaskSpec> tasks(Fields fields, String name) {
-    TaskReader reader = new TaskReader(problems, defaults.directory(), namespace);
+  private List<TaskSpec> tasks(Fields fields, String name, FilesReader files) {
+    TaskReader reader = new TaskReader(problems, defaults.directory(), namespace, files);
     fields.node("defaults").ifPresent(reader::defaults);
     List<TaskSpec> tasks = tasks(reader, fields, name);
     List<TaskSpec> all =
@@ -239,8 +238,9 @@ public final class JobFile {
             .orElse(tasks);
     if (problems.isEmpty()) {
       reader.checkValues(all);
+      files.checkSources(all);
     }
-    return all;
+    return files.withAssetsInWorkdirs(all);
   }
 
   private List<TaskSpec> tasks(TaskReader reader, Fields fields, String name) {

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
@@ -122,6 +123,7 @@ public final class JobWriter {
     action(task.action(), namespace, document);
     put(document, "env", task.env());
     put(document, "workdir", task.workdir());
+    files(task.files(), document);
     if (!task.retry().equals(RetryPolicy.NONE)) {
       document.put("retries", retries(task.retry()));
     }
@@ -139,6 +141,20 @@ public final class JobWriter {
       document.put("container", container(task.container()));
     }
     return document;
+  }
+
+  private static void files(FileSpec files, Map<String, Object> document) {
+    put(document, "workdir", files.workspace());
+    if (!files.sqlFile().isEmpty()) {
+      document.put("sql", Map.of(FilesReader.SQL_FILE, files.sqlFile()));
+    }
+    if (!files.artifacts().isEmpty()) {
+      document.put(FilesReader.ARTIFACTS, files.artifacts());
+    }
+    List<String> sources = files.sources();
+    if (sources != null) {
+      document.put(FilesReader.SOURCES, sources);
+    }
   }
 
   private static Object container(Container container) {

@@ -8,6 +8,7 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the tasks of a job file. */
 final class TaskReader {
@@ -45,7 +47,12 @@ final class TaskReader {
           "grace",
           "limits",
           "runs-on",
-          "container");
+          "container",
+          FilesReader.SOURCES);
+
+  /** What a task that starts a program may have. */
+  static final List<String> PROGRAM_KEYS =
+      Stream.concat(DEFAULT_KEYS.stream(), Stream.of(FilesReader.ARTIFACTS)).toList();
 
   /** What concerns other tasks, too. */
   static final List<String> GRAPH_KEYS = List.of("needs", "when", "for-each", "at-most");
@@ -67,14 +74,16 @@ final class TaskReader {
   private final Map<Need, Place> needPlaces = new HashMap<>();
   private final Map<String, Place> places = new HashMap<>();
   private final ForEach forEach;
+  private final FilesReader files;
   private Optional<Fields> common = Optional.empty();
 
   /**
    * @param directory see {@link JobFile.Defaults}
    * @param namespace of the jobs that tasks run
    */
-  TaskReader(Problems problems, String directory, String namespace) {
+  TaskReader(Problems problems, String directory, String namespace, FilesReader files) {
     this.problems = problems;
+    this.files = files;
     this.directory = directory;
     this.namespace = namespace;
     this.forEach = new ForEach(problems, places);
@@ -85,7 +94,7 @@ final class TaskReader {
     keys.add("if");
     keys.addAll(ACTIONS);
     keys.add(SubJobReader.PARAMS);
-    keys.addAll(DEFAULT_KEYS);
+    keys.addAll(PROGRAM_KEYS);
     return List.copyOf(keys);
   }
 
@@ -195,13 +204,15 @@ final class TaskReader {
             .node("container")
             .map(node -> new ContainerReader(problems, directory).read(fields, node, env))
             .orElse(Container.NONE);
+    String workdir = workdir(fields);
+    boolean own = !workdir.startsWith("/");
     return new TaskSpec(
         name.isEmpty() ? "defaults" : name,
         List.of(),
         Trigger.SUCCESS,
         action,
         env,
-        workdir(fields),
+        own ? "" : workdir,
         fields.node("retries").map(node -> retries(fields, node)).orElse(RetryPolicy.NONE),
         fields.durationMs("timeout").orElse(0),
         fields.durationMs("grace").orElse(TaskSpec.GRACE_MS_DEFAULT),
@@ -210,7 +221,8 @@ final class TaskReader {
         runsOn(fields),
         container,
         FanOut.NONE,
-        "");
+        "",
+        files.read(fields, own ? workdir : ""));
   }
 
   private Map<String, String> variables(Fields fields) {
@@ -311,7 +323,9 @@ final class TaskReader {
 
   private static Action sql(Fields fields) {
     return new Action.Sql(
-        fields.text("sql", Bounds.PROGRAM_BYTES_MAX).orElse(""),
+        FilesReader.hasSqlFile(fields)
+            ? "-- The program is in a file."
+            : fields.text("sql", Bounds.PROGRAM_BYTES_MAX).orElse(""),
         fields.text("datasource", Datasource.BYTES_MAX).orElse(Datasource.DEFAULT),
         fields.text("setup", Bounds.PROGRAM_BYTES_MAX).orElse(""),
         fields
@@ -339,40 +353,30 @@ final class TaskReader {
 
   // ---- how -----------------------------------------------------------------------------------
 
+  /** Absolute, or relative to the attempt's own directory, or empty. */
   private String workdir(Fields fields) {
-    Optional<String> path = fields.checked("workdir", TaskReader::isPath, "a path");
-    if (fields.has("container")) {
-      return workdirInContainer(fields, path.orElse(""));
-    }
+    String path = fields.checked("workdir", TaskReader::isPath, "a path").orElse("");
+    // A container does not have the file's directory.
+    String base = fields.has("container") ? "" : directory;
     if (path.isEmpty()) {
-      return directory;
+      return base;
     }
-    if (directory.isEmpty() && !path.get().startsWith("/")) {
+    if (path.startsWith("/") && fields.has("container")) {
+      return path;
+    }
+    if (path.startsWith("/") || !base.isEmpty()) {
+      return Path.of("/", base).resolve(path).normalize().toString();
+    }
+    if (!PathPattern.isValid(path)) {
       problems.add(
           fields.keyPlace("workdir"),
           Problems.VALUE,
           "\"workdir\" of "
               + fields.what()
-              + " is relative to the file's directory, which the server does not have; write an"
-              + " absolute path");
-      return "";
+              + " is outside the file's directory, which it does not have where it runs; write a"
+              + " path inside that directory, or an absolute one");
     }
-    return Path.of("/", directory).resolve(path.get()).normalize().toString();
-  }
-
-  /** The image's own unless given: the file's directory is not there. */
-  private String workdirInContainer(Fields fields, String path) {
-    if (path.isEmpty() || path.startsWith("/")) {
-      return path;
-    }
-    problems.add(
-        fields.keyPlace("workdir"),
-        Problems.VALUE,
-        "\"workdir\" of "
-            + fields.what()
-            + " is a directory of its container; write an absolute path, and bring files there with"
-            + " mounts");
-    return "";
+    return path;
   }
 
   static boolean isPath(String text) {

@@ -21,7 +21,7 @@ final class WaitForReader {
   }
 
   WaitFor read(Fields task, YamlNode node) {
-    for (String key : TaskReader.DEFAULT_KEYS) {
+    for (String key : TaskReader.PROGRAM_KEYS) {
       if (task.has(key) && !SETTINGS.contains(key)) {
         String why = Problems.quote(key) + " does not go with \"wait-for\", which only waits";
         problems.add(task.keyPlace(key), Problems.VALUE, why);

@@ -12,6 +12,7 @@ import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
 import dev.signalbox.worker.engine.kubernetes.Pods;
 import dev.signalbox.worker.engine.kubernetes.Workload;
 import dev.signalbox.worker.engine.process.Keepers;
+import dev.signalbox.worker.engine.staging.StagingEngine;
 import dev.signalbox.worker.session.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +33,10 @@ final class Containers {
 
   private final ServerConfig config;
   private final DataDir dataDir;
+  private final StagingEngine.Factory staging;
 
-  Containers(ServerConfig config, DataDir dataDir) {
+  Containers(ServerConfig config, DataDir dataDir, StagingEngine.Factory staging) {
+    this.staging = staging;
     this.config = config;
     this.dataDir = dataDir;
   }
@@ -47,7 +50,8 @@ final class Containers {
       Pods pods = new Pods(engine.place(), cluster);
       worker.with(
           List.of(Worker.POD),
-          listener -> new KubernetesEngine(engine, pods, pods.single(), listener));
+          staging.around(
+              Worker.POD, listener -> new KubernetesEngine(engine, pods, pods.single(), listener)));
     }
   }
 
@@ -69,7 +73,9 @@ final class Containers {
     Optional<Workflows> argo = config.engines().argo().map(of -> new Workflows(of, pods, runs));
     Workload.Kind workflows = argo.isPresent() ? argo.get() : pods.single();
     worker.with(
-        List.of(Worker.POD), listener -> new KubernetesEngine(engine, pods, workflows, listener));
+        List.of(Worker.POD),
+        staging.around(
+            Worker.POD, listener -> new KubernetesEngine(engine, pods, workflows, listener)));
     return argo.map(all -> new Suspensions(all::suspend, all::isSuspended))
         .orElse(Suspensions.NONE);
   }
@@ -85,7 +91,9 @@ final class Containers {
               config.outputMax().value(),
               sql);
       worker.with(
-          List.of(Worker.CONTAINER), listener -> new DockerEngine(engine, keepers, listener));
+          List.of(Worker.CONTAINER),
+          staging.around(
+              Worker.CONTAINER, listener -> new DockerEngine(engine, keepers, listener)));
     }
   }
 

@@ -32,6 +32,8 @@ final class DataDir implements AutoCloseable {
   /** Exists if the cluster was founded here although the configuration may have {@code join}. */
   static final String FOUNDED_WITH_JOIN = "founded-with-join";
 
+  static final String BLOBS = "blobs";
+
   private static final int KEY_BYTES = 32;
   private static final long START_BYTES_MIN = 1024 * 1024;
   private static final String WORKER_KEY = "worker.key";

@@ -6,6 +6,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.RunAssets;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.output.OutputStore;
@@ -21,6 +22,7 @@ import dev.signalbox.worker.engine.process.KeeperEngine;
 import dev.signalbox.worker.engine.process.Keepers;
 import dev.signalbox.worker.engine.process.ProcessEngine;
 import dev.signalbox.worker.engine.sql.SqlEngine;
+import dev.signalbox.worker.engine.staging.StagingEngine;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.Worker;
 import dev.signalbox.worker.session.WorkerContext;
@@ -57,9 +59,12 @@ final class LocalWorker implements AutoCloseable {
               .factory());
   private final Worker worker;
 
-  LocalWorker(
-      ServerConfig config, DataDir dataDir, OutputStore output, DataSources sources, Ticker ticker)
+  /** Where attempts read and write. */
+  record Stores(OutputStore output, BlobPort blobs, DataSources sources) {}
+
+  LocalWorker(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
       throws IOException {
+    DataSources sources = stores.sources();
     Path directory = dataDir.dir("worker");
     keepers = Keepers.of(directory, launcher("keeper"));
     Map<String, String> env =
@@ -75,30 +80,37 @@ final class LocalWorker implements AutoCloseable {
             sqlEnvironment(dataDir),
             config.sql().memory().value(),
             sources::connection);
-    WorkerContext context =
-        new WorkerContext(
-            (key, task) -> output.file(key.run(), task, key.number()),
-            orders,
-            ticker::later,
-            () -> ThreadLocalRandom.current().nextDouble(),
-            (key, bytes) -> copies.thenCompose(to -> to.copied(key, bytes)),
-            new NamespaceSecrets(dataDir.key())::open,
-            LocalWorker::compile);
+    var staging = new StagingEngine.Factory(directory, stores.blobs());
     worker =
-        new Worker(context, new NodeReports(node))
+        new Worker(context(stores.output(), dataDir, ticker), new NodeReports(node))
             .with(
                 List.of("command", "script"),
-                listener -> new ProcessEngine(places, keepers, listener))
+                staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
             .with(List.of(WaitFor.KIND), ProbeEngine::new)
-            .with(List.of("sql"), listener -> new SqlEngine(sqlPlaces, child, keepers, listener));
+            .with(
+                List.of("sql"),
+                staging.around(
+                    "sql", listener -> new SqlEngine(sqlPlaces, child, keepers, listener)));
     suspensions =
-        new Containers(config, dataDir)
+        new Containers(config, dataDir, staging)
             .addTo(worker, keepers, new WorkflowRuns(node, service, sources));
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());
       worker.with(List.of("fake"), listener -> new FakeEngine(place, listener));
       ticker.every(FAKE_TICK_MS, () -> place.advance(System.currentTimeMillis()));
     }
+  }
+
+  private WorkerContext context(OutputStore output, DataDir dataDir, Ticker ticker)
+      throws IOException {
+    return new WorkerContext(
+        (key, task) -> output.file(key.run(), task, key.number()),
+        orders,
+        ticker::later,
+        () -> ThreadLocalRandom.current().nextDouble(),
+        (key, bytes) -> copies.thenCompose(to -> to.copied(key, bytes)),
+        new NamespaceSecrets(dataDir.key())::open,
+        LocalWorker::compile);
   }
 
   /** On a thread of its own: the first template takes a second. */

@@ -12,6 +12,8 @@ import dev.signalbox.server.leader.NodeSettings;
 import dev.signalbox.server.log.DiskGate;
 import dev.signalbox.server.log.MemberCalls;
 import dev.signalbox.server.log.ratis.RatisConfig;
+import dev.signalbox.server.secret.DataSources;
+import dev.signalbox.server.service.Pinning;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -64,6 +66,10 @@ record MemberSettings(ServerConfig config, DataDir dataDir, String member) {
         "queues", config.queues().toString(),
         "datasources", config.dataSources().keySet().toString(),
         "alerts", config.alerts().keySet().toString());
+  }
+
+  Pinning pinning(DataSources sources) {
+    return new Pinning(!config.listen().grpc().isLoopback(), config.engines().defaults(), sources);
   }
 
   static NodeClock clock() {

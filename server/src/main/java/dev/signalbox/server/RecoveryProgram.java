@@ -6,6 +6,7 @@ import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.backup.BackupFile;
 import dev.signalbox.server.backup.Unpacking;
+import dev.signalbox.server.blob.BlobStore;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.HistoryConfig;
 import dev.signalbox.server.log.ratis.OfflineLog;
@@ -91,7 +92,11 @@ final class RecoveryProgram {
               + path
               + " did not finish. Delete it, and restore again");
       Unpacking.Unpacked unpacked =
-          new Unpacking(history, new OutputStore(dataDir.dir("output")), dataDir.defaultDatabase())
+          new Unpacking(
+                  history,
+                  new OutputStore(dataDir.dir("output")),
+                  new BlobStore(dataDir.dir(DataDir.BLOBS), 0),
+                  dataDir.defaultDatabase())
               .unpack(backup);
       dataDir.writeKey(unpacked.key());
       syncAll(dataDir.root());

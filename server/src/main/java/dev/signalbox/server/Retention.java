@@ -23,13 +23,20 @@ final class Retention implements AutoCloseable {
     boolean expire(long endedBeforeMs) throws IOException, InterruptedException;
   }
 
+  /** Deletes the blobs that were last used before a time. */
+  interface BlobExpiry {
+    void expire(long usedBeforeMs) throws IOException;
+  }
+
   private final Ticker ticker = new Ticker("signalbox-retention");
   private final Path file;
   private final long keptMs;
   private final Expiry expiry;
+  private final BlobExpiry blobs;
   private final RetentionClock clock;
 
-  Retention(Path file, Duration kept, Expiry expiry) throws IOException {
+  Retention(Path file, Duration kept, Expiry expiry, BlobExpiry blobs) throws IOException {
+    this.blobs = blobs;
     this.file = file;
     this.keptMs = kept.toMillis();
     this.expiry = expiry;
@@ -56,6 +63,9 @@ final class Retention implements AutoCloseable {
     boolean more = now.isPresent();
     while (more) {
       more = expiry.expire(now.getAsLong() - keptMs);
+    }
+    if (now.isPresent()) {
+      blobs.expire(now.getAsLong() - keptMs);
     }
     Seen seen = clock.seen();
     Path fresh = file.resolveSibling(file.getFileName() + ".new");

@@ -12,6 +12,7 @@ import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.ClusterOutput;
 import dev.signalbox.server.cluster.ClusterWatch;
 import dev.signalbox.server.cluster.EarlierRuns;
+import dev.signalbox.server.cluster.MemberBlobCalls;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.MembersCalls;
 import dev.signalbox.server.cluster.SignOff;
@@ -76,6 +77,7 @@ final class Server implements AutoCloseable {
   private final Wakeups wakeups = new Wakeups();
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
+  private final FileParts files;
   private volatile @Nullable Throwable failure;
   private String member = "";
 
@@ -83,6 +85,7 @@ final class Server implements AutoCloseable {
   private volatile String httpAddress = "";
 
   private Server(ServerConfig config, DataDir dataDir) {
+    this.files = new FileParts(config, dataDir);
     this.config = config;
     this.dataDir = dataDir;
     this.format = new DataFormat(dataDir);
@@ -142,13 +145,22 @@ final class Server implements AutoCloseable {
     NamespaceSecrets secrets = new NamespaceSecrets(dataDir.key());
     WorkerCalls.Parts parts = new WorkerCalls.Parts(node, cluster, outputs, secrets::open);
     Receivers receivers = new Receivers(config.alerts(), System::getenv);
+    files.connect(member, log.group(), channels, node, archive);
     var rules =
-        new SubmissionRules(gate.limits(), sources, secrets, receivers, worker.suspensions());
+        new SubmissionRules(
+            gate.limits(),
+            sources,
+            secrets,
+            receivers,
+            worker.suspensions(),
+            files,
+            settings().pinning(sources));
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
     RunService service = calls(listeners, rules, parts, states, armada);
     worker.reportTo(node, copies(cluster, outputs), service);
     watch(cluster, node, loop, listeners);
-    var backup = new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase());
+    var backup =
+        new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase(), files);
     listeners.serveBackups(new Backups(member, log.group(), channels, backup));
     log.start();
     node.begin();
@@ -158,7 +170,7 @@ final class Server implements AutoCloseable {
     serve(listeners, gate);
     rounds(node, archive, outputs);
     sendAlerts(receivers, node);
-    fetchEarlier(new EarlierRuns(node, cluster, outputs, archive));
+    fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
@@ -254,7 +266,8 @@ final class Server implements AutoCloseable {
 
   private LocalWorker worker(boolean local, OutputStore output, DataSources sources)
       throws IOException {
-    LocalWorker worker = new LocalWorker(config, dataDir, output, sources, ticker);
+    LocalWorker worker =
+        new LocalWorker(config, dataDir, new LocalWorker.Stores(output, files, sources), ticker);
     closing.add("worker", worker);
     if (local) {
       // Somebody waits for the first run.
@@ -263,10 +276,11 @@ final class Server implements AutoCloseable {
     return worker;
   }
 
-  private static List<ServerServiceDefinition> forMembers(
+  private List<ServerServiceDefinition> forMembers(
       MembersCalls members, WorkerCalls workers, ArmadaServices armada) {
     List<ServerServiceDefinition> all =
         new ArrayList<>(List.of(members.guarded(), workers.guarded()));
+    all.add(members.guarded(new MemberBlobCalls(files.blobs(), blocking).bindService()));
     armada.members().map(members::guarded).ifPresent(all::add);
     return all;
   }
@@ -387,7 +401,11 @@ final class Server implements AutoCloseable {
     History.Dropping dropping = runs -> outputs.delete(runs, node.oldestLive());
     Path seen = dataDir.root().resolve("clock");
     Retention retention =
-        new Retention(seen, config.retention(), before -> archive.expire(before, dropping));
+        new Retention(
+            seen,
+            config.retention(),
+            before -> archive.expire(before, dropping),
+            files.upkeep()::expire);
     closing.add("retention", retention);
     retention.begin();
   }
@@ -422,6 +440,8 @@ final class Server implements AutoCloseable {
     Ticker fetching = new Ticker("signalbox-earlier-runs");
     closing.add("earlier runs", fetching);
     fetching.again(runs::fetch, MEMBER_ROUND_MS);
+    closing.add("blobs", files);
+    files.beginFetching(MEMBER_ROUND_MS);
   }
 
   /** This member's state is not that of the others: it stops, and stays so. */

@@ -7,6 +7,7 @@ import dev.signalbox.worker.engine.probe.ProbeEngine;
 import dev.signalbox.worker.engine.process.KeeperEngine;
 import dev.signalbox.worker.engine.process.Keepers;
 import dev.signalbox.worker.engine.process.ProcessEngine;
+import dev.signalbox.worker.engine.staging.StagingEngine;
 import dev.signalbox.worker.session.Worker;
 import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
@@ -54,13 +55,14 @@ final class SessionWorker implements AutoCloseable {
             session.copies(),
             UnaryOperator.identity(),
             LocalWorker::compile);
+    var staging = new StagingEngine.Factory(directory, session.blobs());
     worker =
         new Worker(context, session)
             .with(
                 List.of("command", "script"),
-                listener -> new ProcessEngine(places, keepers, listener))
+                staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
             .with(List.of(WaitFor.KIND), ProbeEngine::new);
-    new Containers(config, dataDir).addTo(worker, keepers);
+    new Containers(config, dataDir, staging).addTo(worker, keepers);
     keepers.begin();
   }
 

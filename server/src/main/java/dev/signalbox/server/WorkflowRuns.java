@@ -74,9 +74,11 @@ record WorkflowRuns(
     if (!(task.action() instanceof Action.Sql sql)) {
       return List.of();
     }
-    // Each step would run the setup again.
+    // Each step would run the setup again, and would not have the files of the step before.
     List<Integer> all =
-        sql.setup().isEmpty() ? Steps.of(sql.text(), sources.kind(sql.datasource())) : List.of(1);
+        sql.setup().isEmpty() && task.files().artifacts().isEmpty()
+            ? Steps.of(sql.text(), sources.kind(sql.datasource()))
+            : List.of(1);
     String resumed = task.env().getOrDefault(ContainerOrder.FROM_VARIABLE, "");
     int from =
         resumed.matches("[0-9]{1,10}")

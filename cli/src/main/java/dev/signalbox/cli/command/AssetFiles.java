@@ -1,7 +1,13 @@
 package dev.signalbox.cli.command;
 
 import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.files.FileSet;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import java.io.IOException;
@@ -14,15 +20,24 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The files beside a job file that it names; what was read is remembered, to be handed in. */
+/**
+ * The files beside a job file that it names. They go into the log with the job if they fit.
+ * Otherwise all but the templates and the smallest files go into an archive.
+ */
 final class AssetFiles implements AssetSource {
+  /** These stay in the log, so that editing a script does not upload the data again. */
+  private static final int SMALL_BYTES_MAX = 64 * 1024;
+
   private final Path directory;
-  private final Map<String, byte[]> read = new TreeMap<>();
+  private final Map<String, Long> sizes = new TreeMap<>();
+  private final Map<String, byte[]> small = new TreeMap<>();
+  private final Map<String, Long> large = new TreeMap<>();
 
   AssetFiles(Path directory) {
     this.directory = directory;
@@ -50,8 +65,7 @@ final class AssetFiles implements AssetSource {
       Path beside = place.getParent();
       if (beside != null && Files.size(place) <= JobFile.BYTES_MAX) {
         of(Files.readAllBytes(place), beside)
-            .read
-            .keySet()
+            .names()
             .forEach(name -> assets.add(beside.resolve(name).normalize()));
       }
     }
@@ -60,40 +74,81 @@ final class AssetFiles implements AssetSource {
         .toList();
   }
 
-  /** As a document is handed in with them. */
-  Map<String, ByteString> forServer() {
-    Map<String, ByteString> files = new TreeMap<>();
-    read.forEach((name, bytes) -> files.put(name, ByteString.copyFrom(bytes)));
-    return files;
+  Set<String> names() {
+    return sizes.keySet();
+  }
+
+  /** Puts the small files into the document, and uploads the others. */
+  JobDocument.Builder addTo(JobDocument.Builder document, Session session) {
+    small.forEach((name, bytes) -> document.putAssets(name, ByteString.copyFrom(bytes)));
+    return large.isEmpty() ? document : document.setAssetArchive(upload(session));
+  }
+
+  private dev.signalbox.api.v1.Blob upload(Session session) {
+    try {
+      FileSet files = new FileSet();
+      for (String name : large.keySet()) {
+        files.add(name, directory.resolve(name), true);
+      }
+      Blob archive = files.blob();
+      files.upload(new SessionBlobs(session), archive);
+      return SessionBlobs.message(archive);
+    } catch (IOException e) {
+      throw new CliException(ExitCode.USAGE, FileProblem.describe("send the assets", e), e);
+    }
   }
 
   @Override
   public Map<String, byte[]> read(String path) throws IOException {
     Path place = directory.resolve(path);
-    Map<String, byte[]> found = new TreeMap<>();
-    if (Files.isDirectory(place)) {
-      long bytes = 0;
-      for (Path file : below(place)) {
-        // The rest would be refused anyway.
-        if (bytes <= Assets.BYTES_MAX) {
-          byte[] content = bytes(file);
-          bytes += content.length;
-          found.put(path + "/" + place.relativize(file), content);
-        }
-      }
-    } else if (Files.exists(place)) {
-      found.put(path, bytes(place));
-    }
-    if (found.isEmpty()) {
+    List<Path> files = Files.exists(place) ? below(place) : List.of();
+    if (files.isEmpty()) {
       throw new IOException("there is no such file in " + directory);
     }
-    read.putAll(found);
-    return found;
+    Map<String, byte[]> templates = new TreeMap<>();
+    for (Path file : files) {
+      String name = directory.relativize(file).toString();
+      if (!Files.isReadable(file)) {
+        throw new IOException(name + ": permission denied");
+      }
+      sizes.put(name, Files.size(file));
+      if (name.endsWith(Assets.TEMPLATE)) {
+        templates.put(name, bytes(file));
+      }
+    }
+    small.putAll(templates);
+    return templates;
+  }
+
+  @Override
+  public Rest rest() throws IOException {
+    long total = sizes.values().stream().mapToLong(Long::longValue).sum();
+    if (sizes.size() > Blob.FILES_MAX || total > Blob.BYTES_MAX) {
+      throw new IOException("a job has at most 100,000 files of 16 GiB together");
+    }
+    boolean allFit = sizes.size() <= Assets.COUNT_MAX && total <= Assets.BYTES_MAX;
+    long room = Assets.BYTES_MAX - small.values().stream().mapToLong(each -> each.length).sum();
+    Map<String, byte[]> more = new TreeMap<>();
+    for (Map.Entry<String, Long> file : sizes.entrySet()) {
+      long size = file.getValue();
+      if (small.containsKey(file.getKey())) {
+        continue;
+      }
+      boolean fits = size <= room && small.size() + more.size() < Assets.COUNT_MAX;
+      if (allFit || (fits && size <= SMALL_BYTES_MAX)) {
+        more.put(file.getKey(), bytes(directory.resolve(file.getKey())));
+        room -= size;
+      } else {
+        large.put(file.getKey(), size);
+      }
+    }
+    small.putAll(more);
+    return new Rest(more, large, Optional.empty());
   }
 
   private static List<Path> below(Path place) throws IOException {
     try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
-      return all.filter(Files::isRegularFile).limit(Assets.COUNT_MAX + 1L).toList();
+      return all.filter(Files::isRegularFile).limit(Blob.FILES_MAX + 1L).toList();
     } catch (UncheckedIOException e) {
       throw new IOException("it cannot be read: " + e.getCause(), e);
     }

@@ -44,6 +44,7 @@ final class CommandTree {
     commands.put("graph", GraphCommand::new);
     commands.put("logs", LogsCommand::new);
     commands.put("results", ResultsCommand::new);
+    commands.put("artifacts", ArtifactsCommand::new);
     commands.put("retry", RetryCommand::new);
     commands.put("cancel", CancelCommand::new);
     commands.put("suspend", SuspendCommand::new);

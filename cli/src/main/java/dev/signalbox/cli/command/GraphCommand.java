@@ -11,15 +11,19 @@ import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.FileProblem;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -90,8 +94,19 @@ final class GraphCommand implements Callable<Integer> {
     JobDocument document = session.jobs(stub -> stub.get(request)).getDocument();
     Map<String, byte[]> files = new TreeMap<>();
     document.getAssetsMap().forEach((path, bytes) -> files.put(path, bytes.toByteArray()));
-    var defaults = new JobFile.Defaults(job, "/", AssetSource.of(files));
+    var large = new AssetSource.Rest(Map.of(), largeAssets(session, document), Optional.empty());
+    var defaults = new JobFile.Defaults(job, "/", AssetSource.of(files, large));
     return withoutStates(JobFile.parse(document.getTextBytes().toByteArray(), defaults), job);
+  }
+
+  private static Map<String, Long> largeAssets(Session session, JobDocument document) {
+    try {
+      return document.hasAssetArchive()
+          ? Archives.list(new SessionBlobs(session), SessionBlobs.blob(document.getAssetArchive()))
+          : Map.of();
+    } catch (IOException e) {
+      throw new CliException(ExitCode.UNREACHABLE, FileProblem.describe("list the assets", e), e);
+    }
   }
 
   private Run file() {

@@ -16,6 +16,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,9 +29,7 @@ final class InputFile {
     JOB
   }
 
-  /** What reads a file of any size; its name follows. */
-  private static final String OWN_CLIENT =
-      ". Let the database's own client run it: signalbox run -- psql -f ";
+  private static final String AS_FILE = ". Up to 256 MiB run from a file: signalbox run FILE.sql";
 
   private static final List<String> ENDINGS = List.of(".sql", ".yaml", ".yml", ".json");
   private static final int FILES_COMPARED_MAX = 10_000;
@@ -43,6 +42,7 @@ final class InputFile {
   private final String directory;
   private final Kind kind;
   private final byte[] bytes;
+  private Optional<String> largeSqlFile = Optional.empty();
 
   private InputFile(String shownName, String name, String directory, Kind kind, byte[] bytes) {
     this.shownName = shownName;
@@ -54,6 +54,27 @@ final class InputFile {
 
   static InputFile read(ProcessContext context, @Nullable String file) {
     return read(context, file, JobFile.BYTES_MAX);
+  }
+
+  /** A SQL file that is too large for the log is not read: it is sent as an asset. */
+  static InputFile readToRun(ProcessContext context, String file) {
+    Path path = path(context, file);
+    if (path.toFile().length() <= Bounds.PROGRAM_BYTES_MAX
+        || file.equals("-")
+        || kind(file) != Kind.SQL) {
+      return read(context, file);
+    }
+    String last = String.valueOf(path.getFileName());
+    InputFile large =
+        new InputFile(
+            file, sanitise(stem(last)), String.valueOf(path.getParent()), Kind.SQL, new byte[0]);
+    large.largeSqlFile = Optional.of(last);
+    return large;
+  }
+
+  /** Its name in its directory, if it was too large to be read. */
+  Optional<String> largeSqlFile() {
+    return largeSqlFile;
   }
 
   /** Up to so many bytes: a program may be looked at that is too large to be run. */
@@ -125,7 +146,7 @@ final class InputFile {
 
   /** The bytes as text; for SQL. */
   String text() {
-    if (isTooLargeToRun()) {
+    if (bytes.length > Bounds.PROGRAM_BYTES_MAX) {
       throw CliException.usage("SB-CLI-413: " + tooLarge());
     }
     String text = exactText();
@@ -144,18 +165,13 @@ final class InputFile {
     return text;
   }
 
-  boolean isTooLargeToRun() {
-    return bytes.length > Bounds.PROGRAM_BYTES_MAX;
-  }
-
-  String tooLarge() {
+  private String tooLarge() {
     return shownName
         + " has "
         + bytes.length
-        + " bytes; a SQL program has at most "
+        + " bytes; a SQL program that is sent as text has at most "
         + Bounds.PROGRAM_BYTES_MAX
-        + OWN_CLIENT
-        + shownName;
+        + AS_FILE;
   }
 
   /** The bytes as text, a byte order mark included; places in it are places in the file. */
@@ -261,7 +277,7 @@ final class InputFile {
   private static byte[] bounded(InputStream in, String what, int bytesMax) throws IOException {
     byte[] bytes = in.readNBytes(bytesMax + 1);
     if (bytes.length > bytesMax) {
-      String advice = what.toLowerCase(Locale.ROOT).endsWith(".sql") ? OWN_CLIENT + what : "";
+      String advice = what.toLowerCase(Locale.ROOT).endsWith(".sql") ? AS_FILE : "";
       throw CliException.usage(
           "SB-CLI-413: " + what + " has more than " + bytesMax + " bytes" + advice);
     }

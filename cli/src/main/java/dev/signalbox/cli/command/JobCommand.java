@@ -277,16 +277,16 @@ final class JobCommand extends CommandGroup {
     try (Session session = Session.open(context, target)) {
       KeptJob found = get(session, namespace.job(context, job), version);
       if (into != null) {
-        return write(found, context.directory().resolve(into).normalize());
+        return write(session, found, context.directory().resolve(into).normalize());
       }
       String text = found.getDocument().getText();
       return print(target, found, text.endsWith("\n") ? text : text + "\n");
     }
   }
 
-  private int write(KeptJob job, Path to) {
+  private int write(Session session, KeptJob job, Path to) {
     try {
-      Path file = JobExport.write(to, job.getName(), job.getDocument());
+      Path file = JobExport.write(session, to, job.getName(), job.getDocument());
       context.terminal().printOut(file + "\n");
       return ExitCode.SUCCEEDED;
     } catch (IOException e) {
@@ -334,7 +334,7 @@ final class JobCommand extends CommandGroup {
       for (KeptJob job : jobs) {
         String name = job.getName();
         JobDocument document = get(session, name, 0).getDocument();
-        Path file = JobExport.write(to, name, document);
+        Path file = JobExport.write(session, to, name, document);
         if (!List.of("", String.valueOf(file.getParent())).contains(document.getDirectory())) {
           elsewhere.computeIfAbsent(document.getDirectory(), any -> new ArrayList<>()).add(name);
         }

@@ -2,7 +2,9 @@ package dev.signalbox.cli.command;
 
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.files.Archives;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,11 +20,11 @@ final class JobExport {
    *
    * @return the job file
    */
-  static Path write(Path to, String job, JobDocument document) throws IOException {
+  static Path write(Session session, Path to, String job, JobDocument document) throws IOException {
     // NAME.test.yaml would be a file of tests, which apply leaves out.
     String ending = job.endsWith(".test") ? ".yml" : ".yaml";
     Path place = to.resolve(job + ending);
-    if (document.getAssetsCount() > 0) {
+    if (document.getAssetsCount() > 0 || document.hasAssetArchive()) {
       place = to.resolve(job).resolve(FullName.name(job) + ending);
     }
     Path directory = Objects.requireNonNull(place.getParent());
@@ -32,6 +34,10 @@ final class JobExport {
       Path file = directory.resolve(asset.getKey());
       Files.createDirectories(Objects.requireNonNull(file.getParent()));
       Files.write(file, asset.getValue().toByteArray());
+    }
+    if (document.hasAssetArchive()) {
+      InputStream archive = new SessionBlobs(session).open(document.getAssetArchive());
+      Archives.extract(archive, directory, _ -> true, Archives.Check.NONE);
     }
     return place;
   }

@@ -56,7 +56,7 @@ final class JobFiles {
     List<InputFile> files = new ArrayList<>();
     ApplyJobsRequest.Builder request =
         ApplyJobsRequest.newBuilder().setAuthor(author(context)).setPrune(prune);
-    boolean sameMachine = session.isSameMachine();
+    JobUpload upload = new JobUpload(context, session, Destination.of(session));
     for (String file : files(context)) {
       InputFile input = InputFile.read(context, file);
       if (input.kind() != InputFile.Kind.JOB) {
@@ -65,7 +65,7 @@ final class JobFiles {
       }
       files.add(input);
       noteDeprecations(session, input);
-      request.addDocuments(document(context, input, sameMachine));
+      request.addDocuments(document(context, input, upload));
     }
     if (files.isEmpty()) {
       throw CliException.usage(
@@ -95,13 +95,18 @@ final class JobFiles {
     }
   }
 
-  private JobDocument document(ProcessContext context, InputFile file, boolean sameMachine) {
-    return JobDocument.newBuilder()
-        .setText(file.exactText())
-        .setName(namespace.document(context, name(file)))
-        .setDirectory(sameMachine ? file.directory() : "")
-        .putAllAssets(AssetFiles.of(file).forServer())
-        .build();
+  private JobDocument document(ProcessContext context, InputFile file, JobUpload upload) {
+    String name = namespace.document(context, name(file));
+    Path directory = Path.of(file.directory());
+    if (!upload.hasOtherMachines()) {
+      return upload.document(file.exactText(), name, directory, AssetFiles.of(file));
+    }
+    AssetFiles assets = new AssetFiles(directory);
+    var defaults = new JobFile.Defaults(name, upload.destination().directory(directory), assets);
+    if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
+      upload.warn(good.spec(), directory, assets.names(), file.shownName());
+    }
+    return upload.document(file.exactText(), name, directory, assets);
   }
 
   /** What the job is called that has no name of its own; empty if no job can be called so. */

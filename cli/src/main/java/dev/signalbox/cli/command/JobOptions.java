@@ -79,6 +79,18 @@ final class JobOptions {
   @Nullable String image;
 
   @Option(
+      names = "--asset",
+      paramLabel = "PATH",
+      description = "A file or directory to send with a SQL program or a command; may be repeated.")
+  List<String> assets = new ArrayList<>();
+
+  @Option(
+      names = "--artifact",
+      paramLabel = "PATH",
+      description = "A file that it writes, to download with signalbox artifacts; may be repeated.")
+  List<String> artifacts = new ArrayList<>();
+
+  @Option(
       names = "--fetch-timeout",
       paramLabel = "DURATION",
       description = "Cancel the run if nobody fetches for this long.")

@@ -1,32 +1,30 @@
 package dev.signalbox.cli.command;
 
-import dev.signalbox.api.v1.Command;
-import dev.signalbox.api.v1.JobDocument;
-import dev.signalbox.api.v1.JobSpec;
-import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
-import dev.signalbox.api.v1.SqlProgram;
-import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Durations;
-import dev.signalbox.cli.text.JsonText;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
+import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
-import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.jobfile.Problem;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,20 +34,20 @@ final class JobSource {
 
   private final ProcessContext context;
   private final JobOptions options;
-  private final Consumer<String> notices;
+  private final Session session;
 
-  JobSource(ProcessContext context, JobOptions options, Consumer<String> notices) {
+  JobSource(ProcessContext context, JobOptions options, Session session) {
     this.context = context;
     this.options = options;
-    this.notices = notices;
+    this.session = session;
   }
 
-  /**
-   * The request.
-   *
-   * @param sameMachine whether this machine's paths mean something to the server
-   */
-  RunRequest request(boolean sameMachine) {
+  /** The request. Large assets are uploaded on the way. */
+  RunRequest request() {
+    return request(false);
+  }
+
+  private RunRequest request(boolean input) {
     RunRequest.Builder request = RunRequest.newBuilder();
     List<String> command = context.tail();
     if (options.file == null && command.isEmpty()) {
@@ -65,9 +63,9 @@ final class JobSource {
       String job = options.namespace.job(context, String.valueOf(options.file));
       override(job, request.setJob(job));
     } else if (command.isEmpty()) {
-      fromFile(InputFile.read(context, options.file), sameMachine, request);
+      fromFile(InputFile.readToRun(context, String.valueOf(options.file)), request);
     } else {
-      fromCommand(command, sameMachine, request);
+      fromCommand(command, input, request);
     }
     // An id of our own makes it safe to repeat a submission whose answer was lost.
     request.setRequestId(
@@ -76,7 +74,7 @@ final class JobSource {
   }
 
   /** The same for a command that reads what its client does. */
-  RunRequest requestWithInput(boolean sameMachine) {
+  RunRequest requestWithInput() {
     if (context.tail().isEmpty()) {
       throw CliException.usage("SB-CLI-403: --input goes with a command after --");
     }
@@ -84,8 +82,10 @@ final class JobSource {
       throw CliException.usage(
           "SB-CLI-403: a command in a container reads no input: leave --input out");
     }
-    RunRequest.Builder request = request(sameMachine).toBuilder();
-    request.getSpecBuilder().getTasksBuilder(0).setInput(true);
+    if (!options.assets.isEmpty() || !options.artifacts.isEmpty()) {
+      throw CliException.usage("SB-CLI-403: --input does not go with --asset or --artifact");
+    }
+    RunRequest.Builder request = request(true).toBuilder();
     if (!request.hasFetchTimeout()) {
       // Else a command whose client is gone would wait for the rest for ever.
       request.setFetchTimeout(Times.duration(INPUT_FETCH_TIMEOUT));
@@ -93,45 +93,49 @@ final class JobSource {
     return request.build();
   }
 
-  private void fromFile(InputFile file, boolean sameMachine, RunRequest.Builder request) {
-    String directory = sameMachine ? file.directory() : "";
+  private void fromFile(InputFile file, RunRequest.Builder request) {
     if (file.kind() == InputFile.Kind.SQL) {
-      if (options.image != null) {
-        throw CliException.usage("SB-CLI-403: --image goes with a command after --");
-      }
-      SqlProgram.Builder sql = SqlProgram.newBuilder().setText(file.text());
-      if (options.datasource != null) {
-        sql.setDatasource(options.datasource);
-      }
-      if (options.parallel != null) {
-        sql.setParallel(true);
-        Deprecations.parallel(notices, "--parallel");
-      }
-      TaskSpec.Builder task = TaskSpec.newBuilder().setName(file.name()).setSql(sql);
-      single(file.name(), task.setWorkdir(directory), request);
+      fromSql(file, request);
       return;
     }
     refuseForJobFile();
+    JobUpload upload = new JobUpload(context, session, Destination.of(session));
+    Path directory = Path.of(file.directory());
     // Read here too, so that a slip is told before anybody is asked.
     String name = options.namespace.document(context, file.name());
-    AssetFiles assets = new AssetFiles(Path.of(file.directory()));
-    switch (JobFile.parse(file.bytes(), new JobFile.Defaults(name, directory, assets))) {
+    AssetFiles assets = new AssetFiles(directory);
+    var defaults = new JobFile.Defaults(name, upload.destination().directory(directory), assets);
+    switch (JobFile.parse(file.bytes(), defaults)) {
       case Good good -> {
-        request.setDocument(
-            JobDocument.newBuilder()
-                .setText(file.exactText())
-                .setName(name)
-                .setDirectory(directory)
-                .putAllAssets(assets.forServer()));
-        Deprecations.check(notices, file.shownName(), good.spec());
+        Deprecations.check(session.link()::notice, file.shownName(), good.spec());
         override(good.spec().name(), request);
         check(good.spec(), request);
+        upload.warn(good.spec(), directory, assets.names(), file.shownName());
+        request.setDocument(upload.document(file.exactText(), name, directory, assets));
       }
       case Bad bad -> throw CliException.usage(lines(file.shownName(), bad.problems()));
     }
   }
 
-  private static void check(dev.signalbox.core.job.JobSpec job, RunRequest.Builder request) {
+  private void fromSql(InputFile file, RunRequest.Builder request) {
+    if (options.image != null) {
+      throw CliException.usage("SB-CLI-403: --image goes with a command after --");
+    }
+    if (options.parallel != null) {
+      Deprecations.parallel(session.link()::notice, "--parallel");
+    }
+    String given = options.datasource;
+    String datasource = given == null || given.isEmpty() ? Datasource.DEFAULT : given;
+    Optional<String> large = file.largeSqlFile();
+    Action sql =
+        new Action.Sql(
+            large.isPresent() ? "" : file.text(), datasource, "", options.parallel != null, false);
+    TaskSpec task =
+        TaskSpec.of(file.name(), sql).withFiles(FileSpec.NONE.withSqlFile(large.orElse("")));
+    single(task, Path.of(file.directory()), request);
+  }
+
+  private static void check(JobSpec job, RunRequest.Builder request) {
     Parameters.problem(job, new TreeMap<>(request.getParamsMap()))
         .ifPresent(
             problem -> {
@@ -144,7 +148,7 @@ final class JobSource {
     return problems.stream().map(p -> p.show(file)).collect(Collectors.joining("\n"));
   }
 
-  private void fromCommand(List<String> command, boolean sameMachine, RunRequest.Builder request) {
+  private void fromCommand(List<String> command, boolean input, RunRequest.Builder request) {
     refuseForCommand(options.parallel, "--parallel");
     refuseForCommand(options.datasource, "--datasource");
     if (command.getFirst().isEmpty()) {
@@ -152,39 +156,14 @@ final class JobSource {
     }
     String program = command.getFirst();
     String name = InputFile.sanitise(program.substring(program.lastIndexOf('/') + 1));
-    if (options.image != null) {
-      inContainer(options.image, name, command, request);
-      return;
-    }
-    TaskSpec.Builder task =
-        TaskSpec.newBuilder()
-            .setName(name)
-            .setCommand(Command.newBuilder().addAllArgv(command))
-            .setWorkdir(sameMachine ? context.directory().toString() : "");
-    single(name, task, request);
-    Action action = new Action.Command(command);
-    check(
-        dev.signalbox.core.job.JobSpec.of(name, dev.signalbox.core.job.TaskSpec.of(name, action)),
-        request);
-  }
-
-  /** As a document: that has words for all that a job can say. */
-  private void inContainer(
-      String image, String name, List<String> command, RunRequest.Builder request) {
-    if (!Container.isImage(image)) {
+    TaskSpec task = TaskSpec.of(name, new Action.Command(command));
+    String image = options.image;
+    if (image != null && !Container.isImage(image)) {
       throw CliException.usage(
           "SB-CLI-402: --image is \"" + image + "\"; it must name an image, such as python:3.13");
     }
-    var task =
-        dev.signalbox.core.job.TaskSpec.of(name, new Action.Command(command))
-            .withContainer(Container.of(image))
-            .withRetry(new dev.signalbox.core.job.RetryPolicy(retries(), 0, 1, 0, 0))
-            .withRunsOn(options.runsOn.toArray(String[]::new));
-    var job = dev.signalbox.core.job.JobSpec.of(options.namespace.job(context, name), task);
-    request.setDocument(
-        JobDocument.newBuilder().setText(JsonText.of(JobWriter.document(job, 0))).setName(name));
-    override(job.name(), request);
-    check(job, request);
+    task = image == null ? task : task.withContainer(Container.of(image));
+    single(input ? task.withInput() : task, context.directory(), request);
   }
 
   private int retries() {
@@ -199,14 +178,34 @@ final class JobSource {
     return retries;
   }
 
-  private void single(String name, TaskSpec.Builder task, RunRequest.Builder request) {
-    if (options.retries != null) {
-      task.setRetry(RetryPolicy.newBuilder().setCount(retries()));
-    }
-    task.addAllRunsOn(options.runsOn);
-    String job = options.namespace.job(context, name);
-    request.setSpec(JobSpec.newBuilder().setName(job).addTasks(task));
+  private void single(TaskSpec plain, Path directory, RunRequest.Builder request) {
+    TaskSpec task =
+        plain
+            .withRetry(new RetryPolicy(retries(), 0, 1, 0, 0))
+            .withRunsOn(options.runsOn.toArray(String[]::new))
+            .withFiles(plain.files().withArtifacts(options.artifacts));
+    String job = options.namespace.job(context, task.name());
     override(job, request);
+    check(JobSpec.of(job, task), request);
+    List<String> assets = new ArrayList<>();
+    options.assets.forEach(path -> assets.add(asset(path, directory)));
+    if (!task.files().sqlFile().isEmpty()) {
+      assets.add(task.files().sqlFile());
+    }
+    new SingleTask(context, session, directory, task).addTo(request, job, assets);
+  }
+
+  /** The user's path is relative to the current directory, an asset's to the task's. */
+  private String asset(String path, Path directory) {
+    Path file = context.directory().resolve(path).normalize();
+    if (!file.startsWith(directory) || file.equals(directory)) {
+      throw CliException.usage(
+          "SB-CLI-402: --asset is \""
+              + path
+              + "\"; it must be a file or directory in "
+              + directory);
+    }
+    return directory.relativize(file).toString();
   }
 
   /** What the options name without a namespace belongs to that of the job. */
@@ -280,6 +279,8 @@ final class JobSource {
     refuseForJobFile(options.runsOn.isEmpty() ? null : options.runsOn, "--runs-on");
     refuseForJobFile(options.parallel, "--parallel");
     refuseForJobFile(options.image, "--image");
+    refuseForJobFile(options.assets.isEmpty() ? null : options.assets, "--asset");
+    refuseForJobFile(options.artifacts.isEmpty() ? null : options.artifacts, "--artifact");
   }
 
   private static void refuseForJobFile(@Nullable Object value, String option) {

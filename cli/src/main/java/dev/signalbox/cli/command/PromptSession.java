@@ -65,9 +65,8 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     synchronized (opening) {
       TypedRun now = run;
       if (now == null) {
-        RunRequest.Builder request = SqlRuns.request(context, session, datasource, PROGRAM);
+        RunRequest.Builder request = SqlRuns.request(context, session, datasource, PROGRAM, true);
         request.setFetchTimeout(Times.duration(FETCH_TIMEOUT));
-        request.getSpecBuilder().getTasksBuilder(0).setInput(true);
         Job job = session.submit(request.build());
         now = new TypedRun(session, job, view);
         run = now;

@@ -70,11 +70,8 @@ final class RunCommand implements Callable<Integer> {
     ResultShape shape = output.shape(target.json);
     try (Session session =
         quiet ? Session.openQuietly(context, target) : Session.open(context, target)) {
-      JobSource source = new JobSource(context, job, session.link()::notice);
-      RunRequest request =
-          input
-              ? source.requestWithInput(session.isSameMachine())
-              : source.request(session.isSameMachine());
+      JobSource source = new JobSource(context, job, session);
+      RunRequest request = input ? source.requestWithInput() : source.request();
       return new RunDisplay(context, session, target.json, shape, quiet).run(request);
     }
   }

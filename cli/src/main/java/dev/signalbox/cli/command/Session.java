@@ -33,11 +33,12 @@ final class Session implements AutoCloseable {
   private static final Duration JOBS_TIME = Duration.ofMinutes(3);
 
   private final Link link;
-  private final boolean local;
+  private final Optional<Path> local;
   private final Optional<RemoteEndpoint> remote;
   private final String options;
 
-  private Session(Link link, boolean local, Optional<RemoteEndpoint> remote, String options) {
+  private Session(
+      Link link, Optional<Path> local, Optional<RemoteEndpoint> remote, String options) {
     this.link = link;
     this.local = local;
     this.remote = remote;
@@ -59,12 +60,12 @@ final class Session implements AutoCloseable {
     if (server.isPresent()) {
       RemoteEndpoint remote = RemoteEndpoint.parse(server.get());
       String named = options.server == null ? "" : "--server " + remote.describe() + " ";
-      return new Session(new Link(remote, notices), false, Optional.of(remote), named);
+      return new Session(new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
     LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
     String named = options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
-    return new Session(new Link(node, notices), true, Optional.empty(), named);
+    return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);
   }
 
   /** The server that is named; nothing means the data directory's own node. */
@@ -114,23 +115,29 @@ final class Session implements AutoCloseable {
 
   /** Whether it is the data directory's own node, which this program may start again. */
   boolean isLocal() {
-    return local;
+    return local.isPresent();
   }
 
   /**
-   * Whether this machine's paths mean something to the server. A loopback address may be the end of
-   * a tunnel: so the server's data directory must be here, with this very server in it.
+   * The server's data directory, if the server runs on this machine. A loopback address may be the
+   * end of a tunnel: so the directory must be here, with this very server in it.
    */
-  boolean isSameMachine() {
-    return local || (remote.isPresent() && remote.get().loopback() && isHere(remote.get()));
+  Optional<Path> dataDirHere() {
+    return local.or(() -> remote.filter(RemoteEndpoint::loopback).flatMap(this::dataDirHere));
   }
 
-  private boolean isHere(RemoteEndpoint server) {
+  private Optional<Path> dataDirHere(RemoteEndpoint server) {
     ServerInfo info = call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
-    return !info.getDataDir().isEmpty()
-        && AddressFile.alive(Path.of(info.getDataDir()))
-            .filter(address -> server.hasPort(address.getPort()))
-            .isPresent();
+    return Optional.of(info.getDataDir())
+        .filter(text -> !text.isEmpty())
+        .map(Path::of)
+        .filter(
+            dir -> AddressFile.alive(dir).filter(at -> server.hasPort(at.getPort())).isPresent());
+  }
+
+  /** That release has no clusters. */
+  boolean isFirstRelease() {
+    return call(stub -> OldServer.isFirstRelease(stub.getChannel()));
   }
 
   /** Hands a run in, once: if the answer is lost, it is asked for under the same request id. */
@@ -192,7 +199,7 @@ final class Session implements AutoCloseable {
   }
 
   RetryPeriod patience() {
-    return local ? RetryPeriod.LOCAL : RetryPeriod.NONE;
+    return isLocal() ? RetryPeriod.LOCAL : RetryPeriod.NONE;
   }
 
   @Override

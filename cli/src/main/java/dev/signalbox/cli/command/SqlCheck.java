@@ -54,9 +54,6 @@ final class SqlCheck {
         show(program, graph);
       }
     }
-    if (input.isTooLargeToRun()) {
-      terminal.printErr("it cannot be run: " + input.tooLarge() + "\n");
-    }
     return problems.isEmpty() ? ExitCode.SUCCEEDED : ExitCode.USAGE;
   }
 

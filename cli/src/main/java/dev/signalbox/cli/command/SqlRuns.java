@@ -3,17 +3,18 @@ package dev.signalbox.cli.command;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.Job;
-import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
-import dev.signalbox.api.v1.SqlProgram;
-import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.Follower;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.follow.ResultView;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Screen;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class SqlRuns {
   JobStatus status(String program) {
     Screen screen = Screen.plain(context.terminal());
     ErrorWatch view = new ErrorWatch(new ResultView(screen, shape));
-    RunRequest request = request(context, session, datasource, program).build();
+    RunRequest request = request(context, session, datasource, program, false).build();
     Job job = session.submit(request);
     submitted(job.getId());
     JobStatus status = new Follower(session.link(), view, job.getToken()).follow();
@@ -83,15 +84,12 @@ final class SqlRuns {
 
   /** A request for a program, as the only task of its run. */
   static RunRequest.Builder request(
-      ProcessContext context, Session session, String datasource, String program) {
-    SqlProgram.Builder sql = SqlProgram.newBuilder().setText(program).setDatasource(datasource);
-    TaskSpec.Builder task = TaskSpec.newBuilder().setName("sql").setSql(sql);
-    if (session.isSameMachine()) {
-      task.setWorkdir(context.directory().toString());
-    }
-    return RunRequest.newBuilder()
-        .setRequestId("cli-" + UUID.randomUUID())
-        .setSpec(JobSpec.newBuilder().setName("sql").addTasks(task));
+      ProcessContext context, Session session, String datasource, String program, boolean input) {
+    Action sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
+    TaskSpec task = input ? TaskSpec.of("sql", sql).withInput() : TaskSpec.of("sql", sql);
+    RunRequest.Builder request = RunRequest.newBuilder().setRequestId("cli-" + UUID.randomUUID());
+    new SingleTask(context, session, context.directory(), task).addTo(request, "sql", List.of());
+    return request;
   }
 
   /** Remembers whether a statement's error was among what was shown. */

@@ -96,7 +96,7 @@ final class StatusCommand implements Callable<Integer> {
       GetRequest request = GetRequest.newBuilder().setRun(namespace.run(context, run)).build();
       String file = assets;
       if (file != null) {
-        RunFiles.print(context.terminal(), RunFiles.of(session, request.getRun()), file);
+        RunFiles.print(session, context.terminal(), request.getRun(), file);
         return ExitCode.SUCCEEDED;
       }
       Run found = session.call(stub -> stub.get(request));

@@ -44,8 +44,7 @@ final class SubmitCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     try (Session session = Session.open(context, target)) {
-      RunRequest request =
-          new JobSource(context, job, session.link()::notice).request(session.isSameMachine());
+      RunRequest request = new JobSource(context, job, session).request();
       Job accepted = session.submit(request);
       context
           .terminal()

@@ -62,7 +62,7 @@ public final class OldServer implements ClientInterceptor {
   }
 
   /** The first two releases report the same version, but only the first lacks the Why call. */
-  private static boolean isFirstRelease(Channel channel) {
+  public static boolean isFirstRelease(Channel channel) {
     try {
       var _ =
           SignalboxGrpc.newBlockingStub(channel)

@@ -20,7 +20,20 @@ public final class AddressFile {
 
   /** The address of a node that takes connections; a file left by a dead one does not count. */
   public static Optional<InetSocketAddress> alive(Path dataDir) {
-    return read(dataDir).filter(address -> takesConnections(address) && mayBeHeld(dataDir));
+    return read(dataDir)
+        .map(AddressFile::reachable)
+        .filter(address -> takesConnections(address) && mayBeHeld(dataDir));
+  }
+
+  /** Whether other machines may reach the node. */
+  public static boolean listensOnNetwork(Path dataDir) {
+    return read(dataDir).filter(address -> !address.getAddress().isLoopbackAddress()).isPresent();
+  }
+
+  private static InetSocketAddress reachable(InetSocketAddress address) {
+    return address.getAddress().isAnyLocalAddress()
+        ? new InetSocketAddress(InetAddress.getLoopbackAddress(), address.getPort())
+        : address;
   }
 
   /** False if no server has its lock: what answers is a tunnel then, or the original of a copy. */
@@ -62,10 +75,7 @@ public final class AddressFile {
     try {
       String host = line.substring(0, colon).replace("[", "").replace("]", "");
       int port = Integer.parseInt(line.substring(colon + 1));
-      InetAddress address = InetAddress.getByName(host);
-      return Optional.of(
-          new InetSocketAddress(
-              address.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address, port));
+      return Optional.of(new InetSocketAddress(InetAddress.getByName(host), port));
     } catch (IllegalArgumentException | java.net.UnknownHostException e) {
       return Optional.empty();
     }

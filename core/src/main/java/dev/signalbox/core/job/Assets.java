@@ -4,16 +4,21 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,19 +27,21 @@ import org.jspecify.annotations.Nullable;
  * have the same. Where it is enough to know which they are, their id stands for them.
  */
 public final class Assets {
-  /** Of one job. */
+  /** Of one job, without those in its archive. */
   public static final int COUNT_MAX = 256;
 
   /**
-   * Of one job, all files together. They go through the log with the rest of the job, and are in
-   * memory on every server.
+   * Of one job, without those in its archive. They go through the log with the rest of the job, and
+   * are in memory on every server.
    */
   public static final int BYTES_MAX = 1024 * 1024;
 
   /** What the name of a template ends with; the file that is made of it has the rest. */
   public static final String TEMPLATE = ".j2";
 
-  public static final Assets NONE = new Assets("", new byte[0]);
+  public static final Assets NONE = new Assets("", new byte[0], null);
+
+  private static final Extensions.Field ARCHIVE = new Extensions.Field(1, Feature.FILES);
 
   /** For their names, and what stands between them. */
   private static final int UNPACKED_BYTES_MAX =
@@ -48,7 +55,11 @@ public final class Assets {
   /** Found when it is asked for the first time, since each run asks. */
   private volatile @Nullable Set<String> variables;
 
-  private Assets(String id, byte[] packed) {
+  /** The files that are too large or too many for the log. */
+  private final @Nullable Blob archive;
+
+  private Assets(String id, byte[] packed, @Nullable Blob archive) {
+    this.archive = archive;
     this.id = id;
     this.packed = packed;
   }
@@ -59,7 +70,12 @@ public final class Assets {
    * @param files by their paths, as the job names them
    */
   public static Assets of(Map<String, byte[]> files) {
-    if (files.isEmpty()) {
+    return of(files, null);
+  }
+
+  /** The same with more files in an archive. */
+  public static Assets of(Map<String, byte[]> files, @Nullable Blob archive) {
+    if (files.isEmpty() && archive == null) {
       return NONE;
     }
     ByteWriter all = new ByteWriter(1024);
@@ -67,7 +83,10 @@ public final class Assets {
     new TreeMap<>(files).forEach((name, bytes) -> all.string(name).bytes(bytes));
     ByteWriter packed = new ByteWriter(all.size() + 8);
     Deflated.write(all, packed);
-    return new Assets(hash(all.toByteArray()), packed.toByteArray());
+    if (archive != null) {
+      archive.write(all);
+    }
+    return new Assets(hash(all.toByteArray()), packed.toByteArray(), archive);
   }
 
   private static String hash(byte[] bytes) {
@@ -78,7 +97,12 @@ public final class Assets {
     }
   }
 
-  /** The files by their paths; they must be known. */
+  /** Empty if all files are in the log, or only the id is known. */
+  public Optional<Blob> archive() {
+    return Optional.ofNullable(archive);
+  }
+
+  /** The files that are in the log, by their paths; they must be known. */
   public SortedMap<String, byte[]> files() {
     SortedMap<String, byte[]> files = new TreeMap<>();
     if (id.isEmpty()) {
@@ -132,7 +156,7 @@ public final class Assets {
 
   /** Their id alone. */
   public Assets reference() {
-    return packed.length == 0 ? this : new Assets(id, new byte[0]);
+    return packed.length == 0 ? this : new Assets(id, new byte[0], null);
   }
 
   /** Whether the files of a job can be called so: a path below the job's own place. */
@@ -165,6 +189,16 @@ public final class Assets {
             .allMatch(task -> !(task.action() instanceof Action.SubJob s) || s.assets().isWhole());
   }
 
+  /** Visits those of the job, and of the jobs within it. */
+  public static void forEach(JobSpec job, Consumer<Assets> action) {
+    action.accept(job.assets());
+    for (TaskSpec task : job.tasks()) {
+      if (task.action() instanceof Action.SubJob sub) {
+        action.accept(sub.assets());
+      }
+    }
+  }
+
   /** The job with other files instead of those that it, and jobs within it, have. */
   public static JobSpec map(JobSpec job, UnaryOperator<Assets> change) {
     JobSpec own = job.assets().isNone() ? job : job.withAssets(change.apply(job.assets()));
@@ -180,16 +214,20 @@ public final class Assets {
   }
 
   public void write(ByteWriter out) {
+    if (archive != null) {
+      new Extensions().put(ARCHIVE, archive::write).write(out);
+    }
     out.string(id).bytes(packed);
   }
 
   public static Assets read(ByteReader in) {
+    Blob archive = Extensions.read(in, List.of(ARCHIVE)).get(ARCHIVE).map(Blob::read).orElse(null);
     String id = in.string();
     byte[] packed = in.bytes();
     if (id.isEmpty()) {
       throw new MalformedException("files without an id");
     }
-    return new Assets(id, packed);
+    return new Assets(id, packed, archive);
   }
 
   @Override

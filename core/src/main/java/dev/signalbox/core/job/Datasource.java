@@ -44,6 +44,17 @@ public final class Datasource {
     return (colon < 0 ? text : text.substring(0, colon)).toLowerCase(Locale.ROOT);
   }
 
+  /** Whether a URL names a SQLite or DuckDB file, rather than memory or a server. */
+  public static boolean isFile(String url) {
+    String text = withoutJdbc(url);
+    String rest = text.substring(text.indexOf(':') + 1);
+    return isUrl(url)
+        && FILES.contains(kind(url))
+        && !rest.isEmpty()
+        && !rest.contains(":memory:")
+        && !rest.contains("mode=memory");
+  }
+
   /** Whether a URL has a password in a place that is known for it. */
   public static boolean holdsPassword(String url) {
     String text = withoutJdbc(url);

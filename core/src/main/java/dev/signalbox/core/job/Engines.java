@@ -22,7 +22,7 @@ public final class Engines {
   private Engines() {}
 
   /** Whether the task starts a program, as opposed to waiting or standing for others. */
-  static boolean isProgram(TaskSpec task) {
+  public static boolean isProgram(TaskSpec task) {
     Action action = task.action();
     return action instanceof Action.Command
         || action instanceof Action.Script
@@ -72,6 +72,10 @@ public final class Engines {
     }
     if (task.container().isNone() && !task.limits().umask().isEmpty()) {
       return Optional.of("a step on Argo has a umask of its own: set it in the script");
+    }
+    if (!task.files().sqlFile().isEmpty()) {
+      return Optional.of(
+          "SQL from a file runs on a server: write runs-on: server and no container");
     }
     if (task.input()) {
       return Optional.of("a task in a container cannot have an input");

@@ -96,6 +96,7 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
     return task.withName(name)
         .withEnv(env)
         .withAction(action)
-        .withWorkdir(task.workdir().replace(ITEM, item));
+        .withWorkdir(task.workdir().replace(ITEM, item))
+        .withFiles(task.files().replaced(text -> text.replace(ITEM, item)));
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -111,6 +112,11 @@ public final class KeptJobs {
         .flatMap(kept -> kept.versions().stream())
         .forEach(version -> known.put(version.assets().id(), version.assets()));
     return part -> part.isWhole() ? part : known.getOrDefault(part.id(), part);
+  }
+
+  /** The archives of the large assets of all versions; some may come twice. */
+  public void forEachBlob(Consumer<Blob> action) {
+    all().forEach(job -> job.versions().forEach(each -> each.assets().archive().ifPresent(action)));
   }
 
   /** In the order of their names. */

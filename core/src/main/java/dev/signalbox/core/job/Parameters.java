@@ -142,6 +142,8 @@ public final class Parameters {
     texts(task.action()).forEach(text -> references(text, names));
     task.env().values().forEach(value -> references(value, names));
     references(task.workdir(), names);
+    references(task.files().workspace(), names);
+    task.files().artifacts().forEach(pattern -> references(pattern, names));
     if (!task.fanOut().over().isEmpty()) {
       names.add(key(task.fanOut().over()));
     }
@@ -319,7 +321,17 @@ public final class Parameters {
     }
     return task.withAction(action)
         .withEnv(resolve(task.env(), params))
-        .withWorkdir(resolve(task.workdir(), params));
+        .withWorkdir(resolve(task.workdir(), params))
+        .withFiles(resolve(task.files(), params));
+  }
+
+  private static FileSpec resolve(FileSpec files, Map<String, String> params)
+      throws UnknownParameterException {
+    List<String> patterns = new ArrayList<>();
+    for (String pattern : files.artifacts()) {
+      patterns.add(resolve(pattern, params));
+    }
+    return files.withArtifacts(patterns).withWorkspace(resolve(files.workspace(), params));
   }
 
   /**

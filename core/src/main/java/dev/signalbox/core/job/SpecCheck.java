@@ -144,6 +144,7 @@ public final class SpecCheck {
   private void task(TaskSpec task, Set<String> names) {
     at = "tasks." + task.name();
     bytesTotal += Bounds.TASK_BYTES;
+    bytesTotal += task.files().bytes();
     count(task.name());
     needs(task, names);
     action(task.action());
@@ -326,6 +327,7 @@ public final class SpecCheck {
         .withNeeds(task.needs().toArray(String[]::new))
         .withWhen(task.when())
         .withFanOut(task.fanOut())
+        .withFiles(FileSpec.NONE.withInherited(task.files().inherited()))
         .withParent(task.parent());
   }
 

@@ -28,7 +28,8 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
    * @param places by name
    * @param dependents the places of those that need a task, by its place
    */
-  private record Lookup(Map<String, Integer> places, List<List<Integer>> dependents) {}
+  private record Lookup(
+      Map<String, Integer> places, List<List<Integer>> dependents, boolean hasArtifacts) {}
 
   public static TaskGraph of(List<TaskSpec> tasks) {
     return tasks instanceof TaskGraph graph ? graph : new TaskGraph(List.copyOf(tasks));
@@ -57,6 +58,15 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return tasks.size() == 1 ? List.of() : lookup().dependents().get(place);
   }
 
+  /** Whether any task declares or has inherited artifacts. */
+  public boolean hasArtifacts() {
+    return tasks.size() == 1 ? hasArtifacts(tasks.getFirst()) : lookup().hasArtifacts();
+  }
+
+  private static boolean hasArtifacts(TaskSpec task) {
+    return !task.files().artifacts().isEmpty() || !task.files().inherited().isEmpty();
+  }
+
   private Lookup lookup() {
     Lookup made = lookup;
     if (made == null) {
@@ -81,6 +91,6 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
         }
       }
     }
-    return new Lookup(places, dependents);
+    return new Lookup(places, dependents, tasks.stream().anyMatch(TaskGraph::hasArtifacts));
   }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
  * @param container what it runs in
  * @param fanOut whether it runs for each of several items
  * @param parent the task that runs another job, if this one belongs to that; else empty
+ * @param files which files it receives and passes on
  */
 public record TaskSpec(
     String name,
@@ -37,7 +38,8 @@ public record TaskSpec(
     List<String> runsOn,
     Container container,
     FanOut fanOut,
-    String parent) {
+    String parent,
+    FileSpec files) {
   public static final long GRACE_MS_DEFAULT = 10_000;
 
   public TaskSpec {
@@ -74,7 +76,8 @@ public record TaskSpec(
         List.of(),
         Container.NONE,
         FanOut.NONE,
-        "");
+        "",
+        FileSpec.NONE);
   }
 
   /** A task with nothing but a name and an action. */
@@ -101,14 +104,14 @@ public record TaskSpec(
   public TaskSpec withName(String other) {
     return new TaskSpec(
         other, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withNeeds(String... names) {
     List<String> after = List.of(names);
     return new TaskSpec(
         name, after, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withWhen(TriggerRule rule) {
@@ -118,50 +121,50 @@ public record TaskSpec(
   public TaskSpec withWhen(Trigger other) {
     return new TaskSpec(
         name, needs, other, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withAction(Action other) {
     return new TaskSpec(
         name, needs, when, other, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withEnv(Map<String, String> own) {
     return new TaskSpec(
         name, needs, when, action, own, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withWorkdir(String path) {
     return new TaskSpec(
         name, needs, when, action, env, path, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withRetry(RetryPolicy policy) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, policy, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withLimits(ResourceLimits of) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, of, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   public TaskSpec withTimeoutMs(long ms) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, ms, graceMs, limits, input, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   /** The same task with an input. */
   public TaskSpec withInput() {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, true, runsOn,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   /** The same task for workers with these labels only. */
@@ -169,27 +172,33 @@ public record TaskSpec(
     List<String> where = List.of(labels);
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, where,
-        container, fanOut, parent);
+        container, fanOut, parent, files);
   }
 
   /** The same task in a container, or in none. */
   public TaskSpec withContainer(Container other) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        other, fanOut, parent);
+        other, fanOut, parent, files);
   }
 
   public TaskSpec withFanOut(FanOut other) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, other, parent);
+        container, other, parent, files);
   }
 
   /** The same task as a part of the job that another one runs. */
   public TaskSpec withParent(String task) {
     return new TaskSpec(
         name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, task);
+        container, fanOut, task, files);
+  }
+
+  public TaskSpec withFiles(FileSpec other) {
+    return new TaskSpec(
+        name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
+        container, fanOut, parent, other);
   }
 
   /** Whether others were made of it, with which it ends: it has no attempt of its own. */

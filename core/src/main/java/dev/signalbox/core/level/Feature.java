@@ -20,7 +20,8 @@ public enum Feature {
   WORKER_POLICY(FeatureLevel.L3, "draining"),
   SERVER_ALERTS(FeatureLevel.L3, "alerts for servers"),
   /** Before, a token could read another run that got its id after a restore. */
-  DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time");
+  DATED_TOKENS(FeatureLevel.L3, "tokens with their run's creation time"),
+  FILES(FeatureLevel.L3, "artifacts, large assets, and assets in the working directory");
 
   private final FeatureLevel since;
   private final String description;

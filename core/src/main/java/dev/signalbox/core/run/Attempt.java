@@ -1,6 +1,8 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Blob;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One try of one task on one worker. Times are wall time of the leader, milliseconds since 1970; 0
@@ -20,6 +22,7 @@ import java.util.Map;
  * @param message for people: how it ended, or why it does not run yet
  * @param silent it has ended, and has written nothing
  * @param values what it has handed on to later tasks
+ * @param artifacts the files that it has passed on
  */
 public record Attempt(
     int number,
@@ -35,7 +38,8 @@ public record Attempt(
     int signal,
     String message,
     boolean silent,
-    Map<String, String> values) {
+    Map<String, String> values,
+    @Nullable Blob artifacts) {
 
   public static Attempt assigned(int number, int ordinal, WorkerId worker, long fence, long nowMs) {
     return new Attempt(
@@ -52,7 +56,8 @@ public record Attempt(
         0,
         "",
         false,
-        Map.of());
+        Map.of(),
+        null);
   }
 
   public Attempt started(long ms) {
@@ -70,7 +75,8 @@ public record Attempt(
         0,
         "",
         false,
-        Map.of());
+        Map.of(),
+        null);
   }
 
   public Attempt waiting(String why) {
@@ -96,7 +102,8 @@ public record Attempt(
         0,
         text,
         false,
-        Map.of());
+        Map.of(),
+        null);
   }
 
   /** As if the clock had always been so much further. */
@@ -115,7 +122,8 @@ public record Attempt(
         0,
         message,
         false,
-        Map.of());
+        Map.of(),
+        null);
   }
 
   public Attempt ended(Outcome outcome, long ms) {
@@ -133,6 +141,7 @@ public record Attempt(
         outcome.signal(),
         outcome.message(),
         outcome.silent(),
-        outcome.values());
+        outcome.values(),
+        outcome.artifacts());
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.JobVersion;
 import dev.signalbox.core.job.KeptJob;
@@ -105,6 +106,7 @@ final class MadeTasks {
         .withAction(NOTHING)
         .withEnv(Map.of())
         .withWorkdir("")
+        .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
         .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }

@@ -1,7 +1,9 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How an attempt ended.
@@ -12,6 +14,7 @@ import java.util.Map;
  * @param message for people; empty when there is nothing to say
  * @param silent it has written nothing: so nobody needs to look for its output anywhere
  * @param values what it hands on to later tasks
+ * @param artifacts the files that it has passed on
  */
 public record Outcome(
     AttemptState state,
@@ -19,7 +22,8 @@ public record Outcome(
     int signal,
     String message,
     boolean silent,
-    Map<String, String> values) {
+    Map<String, String> values,
+    @Nullable Blob artifacts) {
   /** All that an attempt hands on, as it has written it. */
   public static final int VALUES_BYTES_MAX = 16 * 1024;
 
@@ -36,30 +40,40 @@ public record Outcome(
 
   /** Of an attempt that may have written something. */
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
-    this(state, exitCode, signal, message, false, Map.of());
+    this(state, exitCode, signal, message, false, Map.of(), null);
   }
 
   /** The same of an attempt that has written nothing. */
   public Outcome silently() {
-    return new Outcome(state, exitCode, signal, message, true, values);
+    return new Outcome(state, exitCode, signal, message, true, values, artifacts);
   }
 
   /** The same of an attempt that hands on values. */
   public Outcome with(Map<String, String> handedOn) {
-    return new Outcome(state, exitCode, signal, message, silent, handedOn);
+    return new Outcome(state, exitCode, signal, message, silent, handedOn, artifacts);
+  }
+
+  public Outcome withArtifacts(Blob archive) {
+    return new Outcome(state, exitCode, signal, message, silent, values, archive);
   }
 
   /** With what the program itself has said of it. An error code of ours says it all. */
   public Outcome because(String error) {
     String why =
         error.isEmpty() ? message : error.startsWith("SB-") ? error : message + ": " + error;
-    return new Outcome(state, exitCode, signal, why, silent, values);
+    return new Outcome(state, exitCode, signal, why, silent, values, artifacts);
   }
 
   /** With the beginning of its message only. */
   public Outcome brief() {
     return new Outcome(
-        state, exitCode, signal, Bounds.cut(message, Bounds.BRIEF_CHARS_MAX), silent, values);
+        state,
+        exitCode,
+        signal,
+        Bounds.cut(message, Bounds.BRIEF_CHARS_MAX),
+        silent,
+        values,
+        artifacts);
   }
 
   /** The outcome of a process that exited with this code. */

@@ -1,8 +1,10 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.TaskSpec;
@@ -26,6 +28,9 @@ public final class Rerun {
   private final Set<String> idle = new TreeSet<>();
 
   private final Set<String> again = new TreeSet<>();
+
+  /** Those of them that will make their tasks anew. */
+  private final Set<String> remade = new TreeSet<>();
 
   private Rerun(Run run) {
     this.run = run;
@@ -51,6 +56,7 @@ public final class Rerun {
     return TaskSpec.of(task.name(), new Action.Command(List.of("echo", "done by hand")))
         .withNeeds(task.needs().toArray(String[]::new))
         .withWhen(task.when().rule())
+        .withFiles(FileSpec.NONE.withInherited(task.files().inherited()))
         .withParent(task.parent())
         .withFanOut(task.fanOut().isOfItem() ? task.fanOut() : FanOut.NONE);
   }
@@ -185,6 +191,10 @@ public final class Rerun {
   }
 
   private JobSpec left(JobSpec job) {
+    job.tasks().stream()
+        .filter(task -> again.contains(task.name()) && !task.standsForOthers())
+        .filter(task -> task.fanOut().isDue() || task.action() instanceof Action.SubJob)
+        .forEach(task -> remade.add(task.name()));
     return job.withTasks(
         job.tasks().stream()
             .filter(task -> again.contains(task.name()))
@@ -206,9 +216,28 @@ public final class Rerun {
     return false;
   }
 
+  /** With the artifacts of the upstream tasks that are left out. */
+  private TaskSpec withInherited(TaskSpec task) {
+    List<Artifact> inherited =
+        Artifacts.upstreamOf(run, run.spec().indexOf(task.name())).stream()
+            .filter(artifact -> !runsAgain(artifact.task()))
+            .toList();
+    return task.withFiles(task.files().withInherited(inherited));
+  }
+
+  private boolean runsAgain(String task) {
+    for (int dot = task.indexOf('.'); dot > 0; dot = task.indexOf('.', dot + 1)) {
+      if (remade.contains(task.substring(0, dot))) {
+        return true;
+      }
+    }
+    return again.contains(task);
+  }
+
   private TaskSpec withoutDone(TaskSpec task) {
     String[] needs = task.needs().stream().filter(again::contains).toArray(String[]::new);
-    TaskSpec left = task.withNeeds(needs);
+    TaskSpec left =
+        needs.length == task.needs().size() ? task : withInherited(task).withNeeds(needs);
     return needs.length == 0 ? left.withWhen(TriggerRule.ALL_SUCCEEDED) : left;
   }
 }

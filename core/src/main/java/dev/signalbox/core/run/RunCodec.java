@@ -3,21 +3,25 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.SpecCodec;
+import dev.signalbox.core.level.Feature;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a run, as snapshots and history keep them. Each begins with a version. This layout
- * is frozen: new fields are {@link dev.signalbox.core.codec.Extensions}.
+ * is frozen: new fields are {@link Extensions}.
  */
 public final class RunCodec {
   private static final int VERSION = 1;
@@ -39,6 +43,11 @@ public final class RunCodec {
 
   /** Beside the cause, too: after that come its scope and its note. */
   private static final int HAS_NOTE = 0x20;
+
+  private static final Extensions.Field ARTIFACTS = new Extensions.Field(1, Feature.FILES);
+
+  /** Of attempts and of outcomes. */
+  private static final List<Extensions.Field> ATTEMPT_FIELDS = List.of(ARTIFACTS);
 
   private RunCodec() {}
 
@@ -226,6 +235,7 @@ public final class RunCodec {
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
     for (Attempt a : task.attempts()) {
+      writeArtifacts(a.artifacts(), out);
       out.varint(a.number()).varint(a.ordinal()).string(a.worker().value()).varint(a.fence());
       out.u8(a.state().ordinal()).u8(a.stop().ordinal());
       out.varint(a.assignedMs()).varint(a.startedMs()).varint(a.endedMs());
@@ -255,6 +265,7 @@ public final class RunCodec {
   }
 
   private static Attempt readAttempt(ByteReader in) {
+    Blob artifacts = readArtifacts(in);
     int number = in.count(Integer.MAX_VALUE);
     int ordinal = in.count(Integer.MAX_VALUE);
     WorkerId worker = new WorkerId(in.string());
@@ -280,10 +291,12 @@ public final class RunCodec {
         signal & (SILENT - 1),
         in.string(),
         (signal & SILENT) != 0,
-        readValues(signal, in));
+        readValues(signal, in),
+        artifacts);
   }
 
   public static void writeOutcome(Outcome outcome, ByteWriter out) {
+    writeArtifacts(outcome.artifacts(), out);
     out.u8(outcome.state().ordinal()).zigzag(outcome.exitCode());
     out.varint(signal(outcome.signal(), outcome.silent(), outcome.values()));
     out.string(outcome.message());
@@ -291,6 +304,7 @@ public final class RunCodec {
   }
 
   public static Outcome readOutcome(ByteReader in) {
+    Blob artifacts = readArtifacts(in);
     AttemptState state = in.oneOf(AttemptState.values());
     int exitCode = in.zigzagInt();
     int signal = in.count(Integer.MAX_VALUE);
@@ -300,7 +314,18 @@ public final class RunCodec {
         signal & (SILENT - 1),
         in.string(),
         (signal & SILENT) != 0,
-        readValues(signal, in));
+        readValues(signal, in),
+        artifacts);
+  }
+
+  private static void writeArtifacts(@Nullable Blob artifacts, ByteWriter out) {
+    if (artifacts != null) {
+      new Extensions().put(ARTIFACTS, artifacts::write).write(out);
+    }
+  }
+
+  private static @Nullable Blob readArtifacts(ByteReader in) {
+    return Extensions.read(in, ATTEMPT_FIELDS).get(ARTIFACTS).map(Blob::read).orElse(null);
   }
 
   private static int signal(int signal, boolean silent, Map<String, String> values) {

@@ -17,30 +17,56 @@ import java.util.Map;
  * @param defaultDatabasePath where the file of the {@code default} data source lies
  * @param valuesFile for what the program hands on to later tasks
  * @param statementRetry how the child retries a failed read-only statement
+ * @param programFile has the statements instead of {@code sql}, if it is not empty
  */
 public record SqlOrder(
     Action.Sql sql,
     Map<String, String> params,
     String defaultDatabasePath,
     String valuesFile,
-    RetryPolicy statementRetry) {
+    RetryPolicy statementRetry,
+    String programFile) {
   private static final int VERSION = 3;
 
   /** Used only with statement retries, so that older children can read all other orders. */
   private static final int VERSION_WITH_RETRY = 4;
 
+  private static final int VERSION_WITH_FILE = 5;
+
   public SqlOrder {
     params = Bounds.copy(params);
   }
 
+  /** With the statements in the order itself. */
+  public SqlOrder(
+      Action.Sql sql,
+      Map<String, String> params,
+      String defaultDatabasePath,
+      String valuesFile,
+      RetryPolicy statementRetry) {
+    this(sql, params, defaultDatabasePath, valuesFile, statementRetry, "");
+  }
+
+  /** With the statements that were read from its file. */
+  public SqlOrder withProgram(String text) {
+    Action.Sql read = new Action.Sql(text, sql.datasource(), sql.setup());
+    return new SqlOrder(read, params, defaultDatabasePath, valuesFile, statementRetry);
+  }
+
   public byte[] toBytes() {
-    boolean retries = statementRetry.count() > 0;
+    int version =
+        !programFile.isEmpty()
+            ? VERSION_WITH_FILE
+            : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
-    out.u8(retries ? VERSION_WITH_RETRY : VERSION).string(sql.datasource()).string(sql.text());
+    out.u8(version).string(sql.datasource()).string(sql.text());
     // A child that was started by the version before reads up to here, and leaves the rest.
     out.string(sql.setup()).map(params).string(defaultDatabasePath).string(valuesFile);
-    if (retries) {
+    if (version >= VERSION_WITH_RETRY) {
       statementRetry.write(out);
+    }
+    if (version >= VERSION_WITH_FILE) {
+      out.string(programFile);
     }
     return out.toByteArray();
   }
@@ -53,7 +79,7 @@ public record SqlOrder(
   public static SqlOrder fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();
-    if (version != VERSION && version != VERSION_WITH_RETRY) {
+    if (version < VERSION || version > VERSION_WITH_FILE) {
       throw new MalformedException("a SQL order of version " + version);
     }
     String datasource = in.string();
@@ -63,6 +89,7 @@ public record SqlOrder(
         in.map(),
         in.string(),
         in.string(),
-        version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in));
+        version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in),
+        version == VERSION_WITH_FILE ? in.string() : "");
   }
 }

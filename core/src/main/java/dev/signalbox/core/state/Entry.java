@@ -109,13 +109,15 @@ public record Entry(long timeMs, List<Command> commands) {
     write(command, out);
     return out.newestFeature()
         .filter(feature -> !level.has(feature))
-        .map(
-            feature ->
-                new Decision.Rejected(
-                    Decision.Reason.FEATURE_LEVEL,
-                    "the cluster is at feature level %d, and level %d is required for %s"
-                        .formatted(
-                            level.number(), feature.since().number(), feature.description())));
+        .map(feature -> rejection(level, feature));
+  }
+
+  /** For a feature that the level lacks. */
+  public static Decision.Rejected rejection(FeatureLevel level, Feature feature) {
+    return new Decision.Rejected(
+        Decision.Reason.FEATURE_LEVEL,
+        "the cluster is at feature level %d, and level %d is required for %s"
+            .formatted(level.number(), feature.since().number(), feature.description()));
   }
 
   /** The time of an entry, without reading the rest. */

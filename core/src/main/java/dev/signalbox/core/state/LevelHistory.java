@@ -69,4 +69,9 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
                     "SB-UPGRADE-505: the cluster is at feature level %d, but this server supports levels up to %d. Install the release that the other servers run"
                         .formatted(number, FeatureLevel.CURRENT.number())));
   }
+
+  /** The cluster's level now. */
+  public FeatureLevel latest() {
+    return raises.isEmpty() ? first : raises.getLast().level();
+  }
 }

@@ -11,6 +11,7 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.JobCodec;
 import dev.signalbox.core.job.KeptJob;
@@ -20,6 +21,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -46,6 +48,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -109,6 +112,12 @@ public final class StateCodec {
       alerts = state.alerts();
       runs = new ArrayList<>(state.runs().values());
       requests = state.requests().rings().stream().map(RequestRing::copy).toList();
+    }
+
+    /** Every blob that a job or a live run refers to; some may come twice. */
+    public void forEachBlob(Consumer<Blob> action) {
+      jobs.forEachBlob(action);
+      runs.forEach(run -> Artifacts.forEachBlob(run, action));
     }
 
     /** Writes it. The caller buffers and closes the stream. */

@@ -3,10 +3,16 @@ package dev.signalbox.server.backup;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.members.v1.BackupPart;
 import dev.signalbox.api.v1.BackupRequest;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
 import dev.signalbox.server.backup.BackupFile.Parts;
 import dev.signalbox.server.cluster.ClusterOutput;
 import dev.signalbox.server.output.OutputStore;
@@ -19,6 +25,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +34,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes a backup of this server while it keeps working.
@@ -35,7 +44,8 @@ import java.util.function.BiFunction;
  * @param database the file of the default data source
  */
 public record BackupSource(
-    Node node, ClusterOutput outputs, OutputStore own, byte[] key, Path database) {
+    Node node, ClusterOutput outputs, OutputStore own, byte[] key, Path database, BlobPort blobs) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
   private static final int RUNS_PER_PAGE = 500;
 
   /**
@@ -48,22 +58,29 @@ public record BackupSource(
         out,
         parts -> {
           parts.add(BackupPart.newBuilder().setKey(ByteString.copyFrom(key)).build());
+          Set<Blob> used = new LinkedHashSet<>();
           if (request.getWithoutDatabase()) {
-            writeState(parts);
+            writeState(parts, used);
           } else {
-            writeStateAndDatabase(parts, waiting);
+            writeStateAndDatabase(parts, used, waiting);
           }
-          writeRuns(parts, request.getOutputs());
+          writeRuns(parts, used, request.getOutputs());
+          for (Blob blob : used) {
+            writeBlob(parts, blob);
+          }
         });
   }
 
-  private void writeState(Parts parts) throws IOException {
+  private void writeState(Parts parts, Set<Blob> used) throws IOException {
+    StateCodec.Copy state = node.copyState();
+    state.forEachBlob(used::add);
     try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
-      node.copyState().write(out);
+      state.write(out);
     }
   }
 
-  private void writeStateAndDatabase(Parts parts, Runnable waiting) throws IOException {
+  private void writeStateAndDatabase(Parts parts, Set<Blob> used, Runnable waiting)
+      throws IOException {
     try (FileChannel lock =
         FileChannel.open(
             Path.of(database + ".lock"),
@@ -71,7 +88,7 @@ public record BackupSource(
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
       acquire(lock, waiting);
-      writeState(parts);
+      writeState(parts, used);
       writeFile(database, pieces(parts, BackupPart.Builder::setDatabase));
       writeFile(Path.of(database + ".wal"), pieces(parts, BackupPart.Builder::setDatabaseLog));
     }
@@ -119,7 +136,7 @@ public record BackupSource(
   }
 
   /** Includes every run that ended before the state was copied, and some that ended later. */
-  private void writeRuns(Parts parts, boolean withOutputs) throws IOException {
+  private void writeRuns(Parts parts, Set<Blob> used, boolean withOutputs) throws IOException {
     for (List<RunId> page = before(Long.MAX_VALUE);
         !page.isEmpty();
         page = before(page.getLast().value())) {
@@ -132,8 +149,22 @@ public record BackupSource(
         }
         if (run.isPresent() && withOutputs) {
           writeOutputs(parts, run.get());
+          Artifacts.forEachBlob(run.get(), used::add);
         }
       }
+    }
+  }
+
+  private void writeBlob(Parts parts, Blob blob) throws IOException {
+    var head = BackupPart.BlobPiece.newBuilder().setSha256(blob.sha256()).setSize(blob.bytes());
+    try (OutputStream out = pieces(parts, (part, piece) -> part.setBlob(head.setData(piece)))) {
+      new Download(blobs, blob).transferTo(out);
+    } catch (FileProblem e) {
+      // As with lost output, the rest is still worth a backup.
+      if (!String.valueOf(e.getMessage()).startsWith("SB-FILE-410")) {
+        throw e;
+      }
+      LOG.warn("event=blob-lost sha256={}", blob.sha256());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.signalbox.server.backup;
 
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.members.v1.BackupPart;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.run.Attempt;
@@ -10,6 +11,7 @@ import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.blob.BlobStore;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.output.OutputStore;
 import java.io.BufferedInputStream;
@@ -32,6 +34,7 @@ public final class Unpacking {
 
   private final HistoryArchive history;
   private final OutputStore outputs;
+  private final BlobStore blobs;
   private final Path database;
   private final Path stateFile;
   private final List<Run> batch = new ArrayList<>();
@@ -39,7 +42,8 @@ public final class Unpacking {
   private byte[] key = new byte[0];
   private @Nullable State state;
 
-  public Unpacking(HistoryArchive history, OutputStore outputs, Path database) {
+  public Unpacking(HistoryArchive history, OutputStore outputs, BlobStore blobs, Path database) {
+    this.blobs = blobs;
     this.history = history;
     this.outputs = outputs;
     this.database = database;
@@ -79,7 +83,16 @@ public final class Unpacking {
       case DATABASE_LOG -> append(Path.of(database + ".wal"), part.getDatabaseLog());
       case RUN -> addRun(part.getRun());
       case OUTPUT -> addOutput(part.getOutput());
+      case BLOB -> addBlob(part.getBlob());
       case CONTENT_NOT_SET -> throw new IOException("the backup needs a newer release");
+    }
+  }
+
+  private void addBlob(BackupPart.BlobPiece piece) throws IOException {
+    Blob blob = new Blob(piece.getSha256(), piece.getSize());
+    long offset = blobs.append(blob, 0, new byte[0]);
+    if (blobs.append(blob, offset, piece.getData().toByteArray()) == blob.bytes()) {
+      blobs.complete(blob);
     }
   }
 

@@ -35,9 +35,12 @@ public final class EarlierRuns {
   private final Cluster cluster;
   private final ClusterOutput outputs;
   private final HistoryArchive archive;
+  private final BlobUpkeep blobs;
   private long roundMs = ROUND_MS;
 
-  public EarlierRuns(Node node, Cluster cluster, ClusterOutput outputs, HistoryArchive archive) {
+  public EarlierRuns(
+      Node node, Cluster cluster, ClusterOutput outputs, HistoryArchive archive, BlobUpkeep blobs) {
+    this.blobs = blobs;
     this.node = node;
     this.cluster = cluster;
     this.outputs = outputs;
@@ -107,7 +110,7 @@ public final class EarlierRuns {
   private boolean hasOutputs(Run run) {
     try {
       outputs.fetchEnded(run);
-      return true;
+      return blobs.fetchFor(run);
     } catch (OutputAway e) {
       LOG.info("event=earlier-output-missing reason=\"{}\"", e.getMessage());
       return false;

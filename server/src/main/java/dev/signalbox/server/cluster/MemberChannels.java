@@ -72,23 +72,38 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   /** To call a member; throws {@link StatusRuntimeException} if there is no answer in time. */
   MembersBlockingStub member(String address, long msMax) {
+    return stub(awake(address), msMax);
+  }
+
+  /** The same connection, for another service. */
+  ManagedChannel awake(String address) {
     if (address.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription("its address is not known yet").asRuntimeException();
     }
-    return stub(channels.computeIfAbsent(address, this::connect), msMax);
+    return awake(channels.computeIfAbsent(address, this::connect));
   }
 
   private static MembersBlockingStub stub(ManagedChannel channel, long msMax) {
+    return MembersGrpc.newBlockingStub(awake(channel))
+        .withDeadlineAfter(msMax, TimeUnit.MILLISECONDS);
+  }
+
+  private static ManagedChannel awake(ManagedChannel channel) {
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Left alone, gRPC would let a member that is back wait for up to two minutes.
       channel.resetConnectBackoff();
     }
-    return MembersGrpc.newBlockingStub(channel).withDeadlineAfter(msMax, TimeUnit.MILLISECONDS);
+    return channel;
+  }
+
+  /** Whether its last call ran out of time. */
+  boolean isSilent(Member member) {
+    return silent.contains(member.address());
   }
 
   /** The same members, those last that did not answer when they were asked last. */
   List<Member> answeringFirst(Stream<Member> members) {
-    return members.sorted(Comparator.comparing(each -> silent.contains(each.address()))).toList();
+    return members.sorted(Comparator.comparing(this::isSilent)).toList();
   }
 
   private ManagedChannel connect(String address) {

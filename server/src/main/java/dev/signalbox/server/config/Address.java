@@ -1,5 +1,7 @@
 package dev.signalbox.server.config;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.stream.IntStream;
 
 /**
@@ -44,6 +46,15 @@ public record Address(String host, int port, boolean orNext) {
   /** The ports that will do, the best one first. */
   public IntStream ports() {
     return IntStream.range(port, orNext ? Math.min(port + PORTS_TRIED, PORT_MAX + 1) : port + 1);
+  }
+
+  /** False for a name that cannot be resolved. */
+  public boolean isLoopback() {
+    try {
+      return InetAddress.getByName(host).isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 
   @Override

@@ -156,6 +156,7 @@ public final class GrpcServer implements AutoCloseable {
         marked(guarded(new JobCalls(service.jobs(), service.events(), answering), gate), service),
         marked(guarded(new BackfillCalls(service.backfills(), answering), gate), service),
         guarded(new AssetCalls(service.assets(), answering), gate),
+        guarded(new FileCalls(service.files(), answering), gate),
         guarded(new SecretCalls(service.values().secrets(), answering), gate),
         guarded(new VariableCalls(service.values().variables(), answering), gate),
         marked(guarded(new AlertCalls(service.alerts(), answering), gate), service),

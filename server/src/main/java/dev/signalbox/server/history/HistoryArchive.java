@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   private volatile boolean lacksRuns;
   private int gaps;
+  private volatile Consumer<Run> onEnded = _ -> {};
 
   public HistoryArchive(Path dir, HistoryConfig config) throws IOException {
     this.history = History.open(dir, config);
@@ -39,8 +41,14 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     this.lacksRuns = Files.exists(gap);
   }
 
+  /** The listener is called while the log is applied, and must not wait. */
+  public void onEnded(Consumer<Run> listener) {
+    onEnded = listener;
+  }
+
   @Override
   public void append(long index, List<Run> ended) {
+    ended.forEach(onEnded);
     history.append(index, ended.stream().map(HistoryArchive::row).toList());
   }
 

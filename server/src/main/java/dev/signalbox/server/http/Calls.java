@@ -82,6 +82,7 @@ final class Calls {
             new ClusterRoutes(service.cluster(), answers, bodies).routes().stream(),
             new AlertRoutes(service.alerts(), answers).routes().stream(),
             new LimitRoutes(service.queues(), answers, bodies).routes().stream(),
+            new FileRoutes(service.files(), answers, bodies).routes().stream(),
             more.stream().map(this::route))
         .flatMap(routes -> routes)
         .toList();
@@ -392,7 +393,7 @@ final class Calls {
   }
 
   /** URLs end up in logs and histories, which is no place for a token. */
-  private static String idOf(Visit visit) {
+  static String idOf(Visit visit) {
     if (TokenCodec.looksLikeToken(visit.named())) {
       throw bad("a token does not belong in a URL; use the run's id, or POST /v1/fetch");
     }

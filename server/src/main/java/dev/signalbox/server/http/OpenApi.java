@@ -175,7 +175,7 @@ final class OpenApi {
   }
 
   private Map<String, Object> content(String mediaType, @Nullable Descriptor message) {
-    if (mediaType.equals(ArrowPages.MEDIA_TYPE)) {
+    if (mediaType.equals(ArrowPages.MEDIA_TYPE) || mediaType.equals(FileRoutes.BYTES)) {
       return ordered(mediaType, ordered()); // Bytes: no words of JSON Schema describe them.
     }
     Object schema =

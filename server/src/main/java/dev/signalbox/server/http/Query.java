@@ -121,7 +121,7 @@ final class Query {
     return text("version").map(value -> number("version", value)).orElse(0);
   }
 
-  private Optional<String> text(String name) {
+  Optional<String> text(String name) {
     List<String> values = query.getValuesOrEmpty(name);
     if (values.size() > 1) {
       throw bad(name, "is there more than once");

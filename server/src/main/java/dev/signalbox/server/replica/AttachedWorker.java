@@ -5,6 +5,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -116,7 +117,10 @@ public final class AttachedWorker {
         state.levels().of(run.id()).has(Feature.REFERENCES)
             ? run
             : FirstRelease.withLiteralReferences(run);
-    return new WorkerPort.Held(key, given, task, TaskSecrets.of(given, task, state.values()));
+    FilePlan files =
+        state.levels().of(run.id()).has(Feature.FILES) ? FilePlan.of(run, task) : FilePlan.NONE;
+    return new WorkerPort.Held(
+        key, given, task, TaskSecrets.of(given, task, state.values()), files);
   }
 
   /**

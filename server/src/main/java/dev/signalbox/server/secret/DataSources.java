@@ -91,6 +91,13 @@ public final class DataSources {
     return Datasource.isUrl(url) ? Datasource.kind(url) : "";
   }
 
+  /** Whether a data source, as {@link #kept} gave it, is a file other than the default one. */
+  public boolean isFile(String kept) {
+    DataSourceConfig config = named.get(kept);
+    String url = SecretSeal.isSealed(kept) ? seal.open(kept).orElse("") : kept;
+    return Datasource.isFile(config == null ? url : config.url());
+  }
+
   /**
    * How a program's child opens a data source.
    *

@@ -3,27 +3,37 @@ package dev.signalbox.server.service;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.v1.Asset;
 import dev.signalbox.api.v1.GetAssetsRequest;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.RunAssets;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.blob.BlobMessages;
 import java.util.function.Function;
 
 /** The files that runs were made of. */
 public final class AssetService {
   private final Function<String, Run> runs;
+  private final BlobPort blobs;
 
   /**
    * @param runs finds one with its files; may read a disk
    */
-  AssetService(Function<String, Run> runs) {
+  AssetService(Function<String, Run> runs, BlobPort blobs) {
+    this.blobs = blobs;
     this.runs = runs;
   }
 
   /** May read a disk or wait. */
   public dev.signalbox.api.v1.RunAssets get(Caller caller, GetAssetsRequest request) {
-    TaskFiles files = RunAssets.of(runs.apply(request.getRun()));
+    Run run = runs.apply(request.getRun());
+    TaskFiles files = RunAssets.of(run);
     if (!files.problem().isEmpty()) {
       throw ServiceException.of(ServiceException.Kind.INVALID, files.problem());
     }
@@ -35,7 +45,27 @@ public final class AssetService {
                 answer.addAssets(
                     Asset.newBuilder()
                         .setName(name)
+                        .setSize(bytes.length)
                         .setContent(UnsafeByteOperations.unsafeWrap(bytes))));
+    addLarge("", run.spec().assets(), answer);
+    for (TaskSpec task : run.spec().tasks()) {
+      if (task.action() instanceof Action.SubJob job) {
+        addLarge(task.name() + "/", job.assets(), answer);
+      }
+    }
     return answer.build();
+  }
+
+  private void addLarge(String prefix, Assets assets, dev.signalbox.api.v1.RunAssets.Builder to) {
+    for (Blob archive : assets.archive().stream().toList()) {
+      FileService.refusing(() -> Archives.list(blobs, archive))
+          .forEach(
+              (path, size) ->
+                  to.addAssetsBuilder()
+                      .setName(prefix + path)
+                      .setSize(size)
+                      .setArchive(BlobMessages.of(archive))
+                      .setArchivePath(path));
+    }
   }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobDefinition;
 import dev.signalbox.core.job.JobSpec;
@@ -14,6 +15,7 @@ import dev.signalbox.core.job.SpecCheck.Problem;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.files.Archives;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
@@ -21,10 +23,12 @@ import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.NamespaceWriter;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.blob.BlobMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads jobs from the documents that they are written in. */
@@ -47,14 +51,23 @@ final class Documents {
     if (!document.getDirectory().isEmpty() && !document.getDirectory().startsWith("/")) {
       problems.add(new Problem("document.directory", "it is not an absolute path"));
     }
+    if (!document.getWorker().isEmpty()) {
+      SpecCheck.name("document.worker", document.getWorker()).ifPresent(problems::add);
+    }
     refuse(problems);
     byte[] text = document.getText().getBytes(StandardCharsets.UTF_8);
     var defaults =
         new JobFile.Defaults(
-            document.getName(), document.getDirectory(), AssetSource.of(assets(document)));
+            document.getName(),
+            document.getDirectory(),
+            AssetSource.of(assets(document), largeAssets(document, rules)));
     return switch (JobFile.parse(text, defaults)) {
       case Good good ->
-          new Good(accepted(good.spec(), rules), good.priority(), good.schedule(), good.alerts());
+          new Good(
+              pinned(accepted(good.spec(), rules), document, rules.pinning()),
+              good.priority(),
+              good.schedule(),
+              good.alerts());
       case Bad bad -> throw Refusals.badDocument(document.getName(), bad.problems());
     };
   }
@@ -104,15 +117,33 @@ final class Documents {
         document.getDirectory());
   }
 
+  private static JobSpec pinned(JobSpec job, JobDocument document, Pinning pinning) {
+    return pinning.toDatabaseFiles(
+        pinning.toDirectory(job, document.getDirectory(), document.getWorker()));
+  }
+
+  private static AssetSource.Rest largeAssets(JobDocument document, SubmissionRules rules) {
+    return !document.hasAssetArchive()
+        ? AssetSource.Rest.NONE
+        : FileService.refusing(
+            () -> {
+              Blob archive = BlobMessages.blob(document.getAssetArchive());
+              return new AssetSource.Rest(
+                  Map.of(), Archives.list(rules.blobs(), archive), Optional.of(archive));
+            });
+  }
+
   private static Map<String, byte[]> assets(JobDocument document) {
     Map<String, byte[]> files = new TreeMap<>();
     document.getAssetsMap().forEach((name, bytes) -> files.put(name, bytes.toByteArray()));
     return files;
   }
 
-  /** Whether a version has just the files that came with a document. */
+  /** Whether a version is known to have just the files that came with a document. */
   static boolean hasAssets(JobVersion version, JobDocument document) {
-    return document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document)));
+    return !document.hasAssetArchive()
+        && version.assets().archive().isEmpty()
+        && (document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document))));
   }
 
   /** The files that a version's document names; none if it has them in itself. */

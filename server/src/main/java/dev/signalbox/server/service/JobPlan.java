@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobChange;
@@ -68,6 +69,10 @@ final class JobPlan {
     plan.read(documents, rules);
     plan.wanted.values().forEach(job -> plan.refuseWrongParams(job.spec()));
     plan.wanted.forEach(plan::change);
+    plan.wanted.values().stream()
+        .flatMap(job -> rules.pinning().warning(job.spec()).stream())
+        .limit(PROBLEMS_TOLD)
+        .forEach(plan.answer::addWarnings);
     if (prune) {
       String filter = plan.onlyNamespace() + "/";
       now.all().stream()
@@ -239,7 +244,7 @@ final class JobPlan {
   }
 
   private Reading reading(JobDocument document, SubmissionRules rules) {
-    if (isThere(document)) {
+    if (document.getWorker().isEmpty() && isThere(document)) {
       return new Reading(name(document), null, null);
     }
     try {
@@ -316,6 +321,10 @@ final class JobPlan {
             .setVersion(job.latest().number()));
   }
 
+  private static String describe(Blob archive) {
+    return "(large assets: %d bytes, %.12s)".formatted(archive.bytes(), archive.sha256());
+  }
+
   private String difference(KeptJob before, JobDefinition after) {
     if (differencesChars > DIFFERENCES_CHARS_MAX) {
       return "(not shown: there are too many)";
@@ -327,6 +336,11 @@ final class JobPlan {
     }
     lines.addAll(
         FileDifference.of(before.latest().assets().files(), after.spec().assets().files()));
+    Optional<Blob> large = after.spec().assets().archive();
+    if (!before.latest().assets().archive().equals(large)) {
+      before.latest().assets().archive().ifPresent(old -> lines.add("- " + describe(old)));
+      large.ifPresent(archive -> lines.add("+ " + describe(archive)));
+    }
     String difference = String.join("\n", lines);
     differencesChars += difference.length();
     return difference;

@@ -30,6 +30,7 @@ import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
+import dev.signalbox.server.blob.BlobMessages;
 import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -149,17 +150,23 @@ public final class JobService {
               .setAuthor(each.author())
               .setTime(RunMessages.time(each.timeMs())));
     }
+    version
+        .assets()
+        .archive()
+        .map(BlobMessages::of)
+        .ifPresent(message.getDocumentBuilder()::setAssetArchive);
     return message
         .addAllParameters(parameters(job.spec()))
         .setVersion(version.number())
         .setAuthor(version.author())
         .setTime(RunMessages.time(version.timeMs()))
-        .setDocument(
+        .mergeDocument(
             JobDocument.newBuilder()
                 .setText(version.text())
                 .putAllAssets(Documents.assetsBeside(version))
                 .setName(job.name())
-                .setDirectory(version.directory()))
+                .setDirectory(version.directory())
+                .build())
         .build();
   }
 

@@ -97,7 +97,7 @@ public final class RunService {
     this.events = new EventService(jobs, this::runMany, limits.batchMax());
     this.alerts = new AlertService(replica, rules.alerts());
     this.queues = new LimitService(replica);
-    this.assets = new AssetService(run -> jobs.withAssets(found(run)));
+    this.assets = new AssetService(run -> jobs.withAssets(found(run)), rules.blobs());
     this.inputs = new Inputs(replica);
     this.fetching = new Fetching(replica, output, tokens, limits);
     this.rowPages = new RowPages(fetching, replica, output, tokens, rules.dataSources());
@@ -141,6 +141,10 @@ public final class RunService {
   /** The files that they find. */
   public AssetService assets() {
     return assets;
+  }
+
+  public FileService files() {
+    return new FileService(this::found, rules.blobs(), () -> replica.levels().latest());
   }
 
   // ---- submitting ----------------------------------------------------------------------------

@@ -13,6 +13,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.KeptJob;
 import dev.signalbox.core.job.Parameters;
 import dev.signalbox.core.job.ResourceLimits;
@@ -129,12 +130,15 @@ final class SpecConversion {
     return checked(
         submission(
             request,
-            new dev.signalbox.core.job.JobSpec(
-                spec.getName(),
-                spec.getParamsMap(),
-                queue(spec),
-                ms("spec.timeout", spec.hasTimeout(), spec.getTimeout()),
-                spec.getTasksList().stream().map(this::converted).toList()),
+            rules
+                .pinning()
+                .toDatabaseFiles(
+                    new dev.signalbox.core.job.JobSpec(
+                        spec.getName(),
+                        spec.getParamsMap(),
+                        queue(spec),
+                        ms("spec.timeout", spec.hasTimeout(), spec.getTimeout()),
+                        spec.getTasksList().stream().map(this::converted).toList())),
             request.getPriority(),
             cause(spec)));
   }
@@ -245,7 +249,8 @@ final class SpecConversion {
         task.getRunsOnList(),
         Container.NONE,
         FanOut.NONE,
-        "");
+        "",
+        FileSpec.NONE);
   }
 
   private Action action(TaskSpec task) {

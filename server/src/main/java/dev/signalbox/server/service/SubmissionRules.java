@@ -1,5 +1,6 @@
 package dev.signalbox.server.service;
 
+import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.access.ServiceLimits;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.secret.DataSources;
@@ -11,4 +12,6 @@ public record SubmissionRules(
     DataSources dataSources,
     NamespaceSecrets secrets,
     Receivers alerts,
-    Suspensions suspensions) {}
+    Suspensions suspensions,
+    BlobPort blobs,
+    Pinning pinning) {}

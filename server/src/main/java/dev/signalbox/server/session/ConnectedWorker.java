@@ -90,7 +90,7 @@ final class ConnectedWorker implements WorkerPort {
 
   private dev.signalbox.api.members.v1.Held told(Held held) {
     return SessionMessages.held(
-        new Held(held.key(), held.run(), held.task(), opening.apply(held.secrets())));
+        new Held(held.key(), held.run(), held.task(), opening.apply(held.secrets()), held.files()));
   }
 
   @Override

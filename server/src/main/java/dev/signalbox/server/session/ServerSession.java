@@ -11,11 +11,14 @@ import dev.signalbox.api.members.v1.TakeInputRequest;
 import dev.signalbox.api.members.v1.WorkRequest;
 import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.server.blob.RemoteBlobs;
 import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
@@ -52,6 +55,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   private static final long FIRST_ROUND_MS = 50;
 
   private static final long CALL_MS_MAX = 2_000;
+  private static final long BLOB_MS_MAX = 60_000;
   private static final long REPORT_MS_MAX = 15_000;
 
   /** The last piece of an output is answered when it has a copy on another server. */
@@ -244,6 +248,17 @@ public final class ServerSession implements Reports, AutoCloseable {
   /** Where an attempt writes. */
   public Path outputFile(AttemptKey key) {
     return uploads.file(key);
+  }
+
+  /** The cluster's blobs, through this server. */
+  public BlobPort blobs() {
+    return new RemoteBlobs(
+        request -> files().writeBlob(request), request -> files().readBlob(request));
+  }
+
+  private FileServiceGrpc.FileServiceBlockingStub files() {
+    return FileServiceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(BLOB_MS_MAX, TimeUnit.MILLISECONDS);
   }
 
   /** Outputs are copied to the server. */

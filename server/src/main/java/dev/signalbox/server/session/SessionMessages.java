@@ -7,6 +7,7 @@ import dev.signalbox.api.members.v1.Input;
 import dev.signalbox.api.members.v1.Stop;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -39,6 +40,7 @@ final class SessionMessages {
     return Held.newBuilder()
         .setRun(UnsafeByteOperations.unsafeWrap(run))
         .setNamespace(held.secrets().namespace())
+        .setFiles(UnsafeByteOperations.unsafeWrap(held.files().toBytes()))
         .putAllSecrets(held.secrets().values())
         .build();
   }
@@ -49,7 +51,8 @@ final class SessionMessages {
         run.key(0, run.liveAttempt(0)),
         run,
         0,
-        new TaskSecrets(held.getNamespace(), held.getSecretsMap()));
+        new TaskSecrets(held.getNamespace(), held.getSecretsMap()),
+        FilePlan.fromBytes(held.getFiles().toByteArray()));
   }
 
   static Input input(AttemptKey key, InputPart part) {

@@ -3,9 +3,11 @@ package dev.signalbox.server.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.ListJobsRequest;
+import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.Problem;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.Test;
 final class BrokenJobFilesTest {
   private static final long SEED = 20_261_217;
   private static final int COUNT = 300;
+  private static final String ASSET = "seattle-weather.csv";
   private static final Path EXAMPLES =
       Path.of(System.getProperty("signalbox.test.root", "..")).resolve("examples/jobs");
 
@@ -75,7 +79,7 @@ final class BrokenJobFilesTest {
   private static List<String> examples() throws IOException {
     List<String> texts = new ArrayList<>();
     try (Stream<Path> files = Files.list(EXAMPLES)) {
-      for (Path file : files.sorted().toList()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".yaml")).sorted().toList()) {
         texts.add(Files.readString(file));
       }
     }
@@ -104,14 +108,21 @@ final class BrokenJobFilesTest {
     RunService runs = new FakeReplica().service(ServiceLimits.DEFAULT, Thread::startVirtualThread);
     for (String text : broken()) {
       byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      assertThat(JobFile.parse(bytes, new JobFile.Defaults("bad", "/d")))
+      assertThat(
+              JobFile.parse(
+                  bytes,
+                  new JobFile.Defaults("bad", "/d", AssetSource.of(Map.of(ASSET, new byte[0])))))
           .as(text)
           .isInstanceOfSatisfying(
               Bad.class, bad -> assertThat(bad.problems()).allSatisfy(p -> isClear(p, text)));
       ApplyJobsRequest request =
           ApplyJobsRequest.newBuilder()
               .addDocuments(JobDocument.newBuilder().setName("first").setText("script: x"))
-              .addDocuments(JobDocument.newBuilder().setName("bad").setText(text))
+              .addDocuments(
+                  JobDocument.newBuilder()
+                      .setName("bad")
+                      .setText(text)
+                      .putAssets(ASSET, ByteString.EMPTY))
               .addDocuments(JobDocument.newBuilder().setName("last").setText("script: x"))
               .build();
       ServiceException refused =

@@ -3,6 +3,7 @@ package dev.signalbox.server.service;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.job.DefaultEngines;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.KeptJobs;
 import dev.signalbox.core.level.FeatureLevel;
@@ -36,6 +37,10 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.ServiceLimits;
+import dev.signalbox.server.blob.BlobStore;
+import dev.signalbox.server.cluster.ClusterBlobs;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.log.Group;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.replica.ClusterAdmin;
@@ -46,6 +51,7 @@ import dev.signalbox.server.replica.Wakeups;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
 import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,12 +92,19 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   /** With no data source but the default one. */
   public static SubmissionRules rules(ServiceLimits limits) {
     SecretSeal seal = new SecretSeal(new byte[32]);
+    DataSources sources = new DataSources(new TreeMap<>(), seal, variable -> null);
     return new SubmissionRules(
         limits,
-        new DataSources(new TreeMap<>(), seal, variable -> null),
+        sources,
         new NamespaceSecrets(new byte[32]),
         new Receivers(new TreeMap<>(), variable -> null),
-        Suspensions.NONE);
+        Suspensions.NONE,
+        new ClusterBlobs(
+            "n1",
+            Group.ALONE,
+            new MemberChannels(new byte[32], Runnable::run),
+            new BlobStore(Path.of("/nonexistent"), 0)),
+        new Pinning(false, DefaultEngines.NONE, sources));
   }
 
   /** All of the API before this node. */

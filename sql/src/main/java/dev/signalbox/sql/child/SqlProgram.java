@@ -19,6 +19,7 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -141,8 +142,22 @@ public final class SqlProgram {
         () -> {
           SqlOrder order = SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())));
           workdir.change(handover.workdir());
-          return run(order, OrderRunner.Range.ALL, handover.connection(), input);
+          return run(withProgram(order), OrderRunner.Range.ALL, handover.connection(), input);
         });
+  }
+
+  private static SqlOrder withProgram(SqlOrder order) throws IOException, RefusedException {
+    if (order.programFile().isEmpty()) {
+      return order;
+    }
+    try {
+      String text = Files.readString(Path.of(order.programFile()));
+      return order.withProgram(text.startsWith("\ufeff") ? text.substring(1) : text);
+    } catch (CharacterCodingException e) {
+      throw new RefusedException(
+          "SB-SQL-400: the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
+              + " MySQL or MariaDB is text if it was made with --hex-blob");
+    }
   }
 
   /** Runs a program, and says whether it has succeeded. */

@@ -33,7 +33,7 @@ public record AttemptOrder(
     Map<String, byte[]> files,
     Set<String> secretFiles) {
   /** The variable that names the directory of its files; programs of SQL have it, too. */
-  private static final String ASSETS = "SIGNALBOX_ASSETS";
+  public static final String ASSETS = "SIGNALBOX_ASSETS";
 
   // Where there are secrets the two lie apart: whoever copies the assets copies no secret.
   private static final String ASSETS_PART = "assets";
@@ -88,10 +88,36 @@ public record AttemptOrder(
     return new AttemptOrder(key, job, task, params, output, all, variables);
   }
 
+  /** Its files without the secrets, by their paths in the job. */
+  Map<String, byte[]> assets() {
+    if (secretFiles.isEmpty()) {
+      return files;
+    }
+    Map<String, byte[]> assets = new TreeMap<>();
+    files.forEach(
+        (path, bytes) -> {
+          if (path.startsWith(ASSETS_PART + "/")) {
+            assets.put(path.substring(ASSETS_PART.length() + 1), bytes);
+          }
+        });
+    return assets;
+  }
+
+  /** The same with only its secrets left for the engine to write. */
+  AttemptOrder withAssetsAlreadyIn(String directory) {
+    Map<String, String> more = new TreeMap<>(params);
+    more.put(ASSETS, directory);
+    Map<String, byte[]> secrets = new TreeMap<>(files);
+    secrets.keySet().removeIf(path -> secretFiles.isEmpty() || path.startsWith(ASSETS_PART + "/"));
+    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles);
+  }
+
   /** The same once its files are in this directory. */
   public AttemptOrder withFilesIn(String directory) {
     Map<String, String> more = new TreeMap<>(params);
-    more.put(ASSETS, secretFiles.isEmpty() ? directory : directory + "/" + ASSETS_PART);
+    if (!assets().isEmpty() || !more.containsKey(ASSETS)) {
+      more.put(ASSETS, secretFiles.isEmpty() ? directory : directory + "/" + ASSETS_PART);
+    }
     Map<String, String> env = new TreeMap<>(task.env());
     secretFiles.forEach(
         variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));

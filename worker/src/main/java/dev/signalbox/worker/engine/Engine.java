@@ -31,6 +31,12 @@ public interface Engine extends AutoCloseable {
   /** The attempt goes on with what an earlier one has made. Told when {@link #hide} is. */
   default void adopt(AttemptKey key, Adoption adoption) {}
 
+  /** Which files the attempt receives and passes on. Told when {@link #hide} is. */
+  default void expect(AttemptKey key, Transfer transfer) {}
+
+  /** Where those files are on this machine, for an engine that must copy them. */
+  default void attach(AttemptKey key, Workspace workspace) {}
+
   /** Whether another worker may have adopted an attempt that the state no longer has here. */
   default boolean isShared() {
     return false;

@@ -21,6 +21,7 @@ import dev.signalbox.core.state.Effect;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -129,6 +130,7 @@ public final class Worker implements WorkerPort, AttemptListener {
         .orders()
         .execute(
             () -> {
+              delayed.remove(key);
               ending.remove(key);
               startedMs.remove(key);
               waits.remove(key);
@@ -178,6 +180,24 @@ public final class Worker implements WorkerPort, AttemptListener {
     places.put(attempt.key(), place);
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
+    place.expect(attempt.key(), transfer(attempt));
+  }
+
+  private static Transfer transfer(Held attempt) {
+    Run run = attempt.run();
+    TaskSpec task = run.taskSpec(attempt.task());
+    Transfer written = new Transfer(task, run.assets(attempt.task()).archive(), attempt.files());
+    try {
+      return written.isNone()
+          ? written
+          : new Transfer(
+              Parameters.resolve(task, run.inputs(attempt.task())),
+              written.largeAssets(),
+              written.plan());
+    } catch (Parameters.UnknownParameterException e) {
+      // Such an attempt fails before it starts.
+      return written;
+    }
   }
 
   private void neverHeardOf(Held attempt) {

@@ -5,6 +5,8 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.Collected;
+import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
@@ -34,6 +36,7 @@ final class ContainerAttempt {
    * What all attempts share.
    *
    * @param secrets what their output must not show, of those that have any
+   * @param workspaces of those that receive or pass on files
    */
   record Tools(
       DockerApi docker,
@@ -42,7 +45,8 @@ final class ContainerAttempt {
       long outputBytesMax,
       SqlContainers sql,
       Lease lease,
-      Map<AttemptKey, List<String>> secrets) {}
+      Map<AttemptKey, List<String>> secrets,
+      Map<AttemptKey, Workspace> workspaces) {}
 
   /** How it ended, and what there is of its output. */
   private record End(Outcome outcome, long outputBytes, long endedMs) {
@@ -259,9 +263,18 @@ final class ContainerAttempt {
       return false;
     }
     boolean fresh = maker.get().make();
+    Optional<ContainerFiles> files = files();
+    if (files.isPresent()) {
+      files.get().copyIn();
+    }
     note(Optional.empty());
     maker = Optional.empty();
     return fresh;
+  }
+
+  private Optional<ContainerFiles> files() {
+    return Optional.ofNullable(tools.workspaces().get(key))
+        .map(workspace -> new ContainerFiles(tools.docker(), container, workspace));
   }
 
   private End start() throws IOException, InterruptedException, CannotRunException {
@@ -356,6 +369,10 @@ final class ContainerAttempt {
                   + container
                   + " is gone: somebody has removed it, or its worker was away for longer than its"
                   + " lease");
+    }
+    Optional<ContainerFiles> files = files();
+    if (files.isPresent() && Collected.appliesTo(outcome)) {
+      outcome = files.get().collect().addTo(outcome);
     }
     if (daemonWasAway && !noted.sql() && outcome.message().isEmpty()) {
       outcome =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -23,6 +24,7 @@ final class DockerApi {
   private static final int MINOR_MAX = 51;
 
   private static final String JSON_TYPE = "Content-Type: application/json";
+  private static final String TAR_TYPE = "Content-Type: application/x-tar";
   private static final byte[] NOTHING = {};
 
   private final DockerHost host;
@@ -83,18 +85,23 @@ final class DockerApi {
 
   /** Unpacks a tar archive at the container's root. */
   void unpack(String name, byte[] tar) throws IOException {
-    call(
-        new Request(
-            "PUT",
-            "/containers/" + name + "/archive?path=/",
-            "Content-Type: application/x-tar",
-            tar));
+    call(new Request("PUT", "/containers/" + name + "/archive?path=/", TAR_TYPE, tar));
+  }
+
+  /** The same for an archive in a file. */
+  void unpack(String name, Path tar) throws IOException {
+    String target = "/containers/" + name + "/archive?path=/";
+    call(new Request("PUT", target, TAR_TYPE, NOTHING, Optional.of(tar)));
+  }
+
+  /** A tar archive of a path in a container, which may have ended. */
+  HttpExchange archive(String name, String path) throws IOException {
+    return open(request("GET", "/containers/" + name + "/archive?path=" + encoded(path)));
   }
 
   /** The first bytes of a file in a container, which may have ended; empty if either is missing. */
   Optional<byte[]> file(String name, String path, int bytesMax) throws IOException {
-    try (HttpExchange exchange =
-        open(request("GET", "/containers/" + name + "/archive?path=" + encoded(path)))) {
+    try (HttpExchange exchange = archive(name, path)) {
       return Optional.of(
           TarArchive.firstFile(exchange.body(), bytesMax)
               .orElseThrow(() -> new RefusedException(400, path + " is no plain file")));
@@ -224,10 +231,7 @@ final class DockerApi {
       ping();
     }
     HttpExchange exchange =
-        new HttpExchange(
-            host.address(),
-            new Request(
-                request.method(), version + request.target(), request.header(), request.body()));
+        new HttpExchange(host.address(), request.to(version + request.target()));
     try {
       check(exchange);
       return exchange;

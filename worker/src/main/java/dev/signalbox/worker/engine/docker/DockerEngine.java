@@ -6,6 +6,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
@@ -61,6 +62,8 @@ public final class DockerEngine implements Engine {
   /** Of attempts that have any. */
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
 
+  private final Map<AttemptKey, Workspace> workspaces = new ConcurrentHashMap<>();
+
   /** By the names of their containers. */
   private final Map<String, ContainerAttempt> attempts = new ConcurrentHashMap<>();
 
@@ -74,7 +77,15 @@ public final class DockerEngine implements Engine {
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("docker"));
       tools =
-          new Tools(docker, notes, listener, config.outputBytesMax(), config.sql(), lease, secrets);
+          new Tools(
+              docker,
+              notes,
+              listener,
+              config.outputBytesMax(),
+              config.sql(),
+              lease,
+              secrets,
+              workspaces);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -86,6 +97,11 @@ public final class DockerEngine implements Engine {
     if (!hidden.isEmpty()) {
       secrets.put(key, List.copyOf(hidden));
     }
+  }
+
+  @Override
+  public void attach(AttemptKey key, Workspace workspace) {
+    workspaces.put(key, workspace);
   }
 
   @Override
@@ -153,6 +169,7 @@ public final class DockerEngine implements Engine {
   public void forget(AttemptKey key) {
     String container = owner.container(key);
     secrets.remove(key);
+    workspaces.remove(key);
     if (attempts.remove(container) != null) {
       lease.release(key);
       tools.notes().remove(container);

@@ -4,16 +4,19 @@ import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -29,8 +32,17 @@ final class HttpExchange implements AutoCloseable {
    *
    * @param target path and query
    * @param header one more line of the head, such as the type of the body
+   * @param file the body, if it is too large for memory
    */
-  record Request(String method, String target, String header, byte[] body) {}
+  record Request(String method, String target, String header, byte[] body, Optional<Path> file) {
+    Request(String method, String target, String header, byte[] body) {
+      this(method, target, header, body, Optional.empty());
+    }
+
+    Request to(String other) {
+      return new Request(method, other, header, body, file);
+    }
+  }
 
   private final SocketChannel channel;
   private final InputStream in;
@@ -81,13 +93,14 @@ final class HttpExchange implements AutoCloseable {
   }
 
   private void send(Request request) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(bytes(request));
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
+    OutputStream out = Channels.newOutputStream(channel);
+    out.write(bytes(request));
+    if (request.file().isPresent()) {
+      Files.copy(request.file().get(), out);
     }
   }
 
-  /** As it is sent. */
+  /** As it is sent, without the content of its file. */
   static byte[] bytes(Request request) {
     String head =
         request.method()
@@ -96,7 +109,10 @@ final class HttpExchange implements AutoCloseable {
             + " HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n"
             + request.header()
             + "\r\nContent-Length: "
-            + request.body().length
+            + request
+                .file()
+                .map(file -> file.toFile().length())
+                .orElse((long) request.body().length)
             + "\r\n\r\n";
     byte[] first = head.getBytes(StandardCharsets.US_ASCII);
     byte[] all = Arrays.copyOf(first, first.length + request.body().length);

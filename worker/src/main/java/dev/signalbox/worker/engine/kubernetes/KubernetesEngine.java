@@ -9,6 +9,7 @@ import dev.signalbox.core.sql.FrameLine;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.CannotRunException;
@@ -79,6 +80,7 @@ public final class KubernetesEngine implements Engine {
   private final Map<AttemptKey, PodAttempt> attempts = new ConcurrentHashMap<>();
   private final Map<AttemptKey, Adoption> adoptions = new ConcurrentHashMap<>();
   private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
+  private final Map<AttemptKey, Workspace> workspaces = new ConcurrentHashMap<>();
   private volatile long leaseEndNs = Long.MAX_VALUE;
 
   /**
@@ -99,7 +101,9 @@ public final class KubernetesEngine implements Engine {
     try {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("kubernetes"));
 
-      tools = new PodAttempt.Tools(pods, notes, listener, config, secrets, this::leaseIsOver);
+      tools =
+          new PodAttempt.Tools(
+              pods, notes, listener, config, secrets, workspaces, this::leaseIsOver);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -162,6 +166,11 @@ public final class KubernetesEngine implements Engine {
   }
 
   @Override
+  public void attach(AttemptKey key, Workspace workspace) {
+    workspaces.put(key, workspace);
+  }
+
+  @Override
   public void start(AttemptOrder order) {
     if (attempts.containsKey(order.key())) {
       return;
@@ -177,7 +186,13 @@ public final class KubernetesEngine implements Engine {
         });
     try {
       PodSpecs specs =
-          new PodSpecs(inPod(order), name, owner, template, tools.secrets(order.key()));
+          new PodSpecs(
+              inPod(order),
+              name,
+              owner,
+              template,
+              tools.secrets(order.key()),
+              tools.workspace(order.key()));
       attempts.computeIfAbsent(
           order.key(),
           key ->
@@ -269,6 +284,7 @@ public final class KubernetesEngine implements Engine {
       tools.notes().remove(PodAttempt.noteName(key, attempt.name()));
     }
     secrets.remove(key);
+    workspaces.remove(key);
     adoptions.remove(key);
   }
 

@@ -6,6 +6,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.AttemptNotes.Progress;
@@ -45,6 +46,7 @@ final class PodAttempt {
    * What all attempts share.
    *
    * @param secrets what their output must not show, of those that have any
+   * @param workspaces of those that receive or pass on files
    */
   record Tools(
       Pods pods,
@@ -52,7 +54,12 @@ final class PodAttempt {
       AttemptListener listener,
       KubernetesEngine.Config config,
       Map<AttemptKey, List<String>> secrets,
+      Map<AttemptKey, Workspace> workspaces,
       BooleanSupplier leaseIsOver) {
+    Optional<Workspace> workspace(AttemptKey key) {
+      return Optional.ofNullable(workspaces.get(key));
+    }
+
     List<String> secrets(AttemptKey key) {
       return secrets.getOrDefault(key, List.of());
     }
@@ -272,10 +279,14 @@ final class PodAttempt {
 
   private Outcome follow(String podName, PodOutput output)
       throws IOException, InterruptedException, CannotRunException {
+    BooleanSupplier mayWork = () -> !tools.leaseIsOver().getAsBoolean();
+    Optional<PodFiles> files =
+        tools.workspace(key).map(each -> new PodFiles(tools.pods(), podName, each, mayWork));
     try (WatchedPod pod = new WatchedPod(tools.pods(), podName)) {
       long startedMs = awaitStart(pod, output).startedMs();
       if (startedMs > 0) {
         started(startedMs, output);
+        files.ifPresent(PodFiles::begin);
         output.read(pod);
       }
       PodState end = pod.state();
@@ -285,8 +296,11 @@ final class PodAttempt {
       if (outcome.state() == AttemptState.SUCCEEDED) {
         outcome = end.message().addTo(outcome, tools.secrets(key));
       }
+      outcome = files.isPresent() ? files.get().addTo(outcome) : outcome;
       // One that has ended before it was deleted was faster than the stop.
       return end.deleted() ? unlessStopped(outcome) : outcome;
+    } finally {
+      files.ifPresent(PodFiles::close);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.RegistryLogin;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -26,6 +27,7 @@ import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -43,13 +45,15 @@ import java.util.function.Supplier;
  *
  * @param template what all pods have besides, as its owner has written it
  * @param secrets what must not stand in the pod's own text
+ * @param workspace if it receives or passes on files
  */
 public record PodSpecs(
     AttemptOrder order,
     String name,
     Owner owner,
     Supplier<Pod> template,
-    Collection<String> secrets) {
+    Collection<String> secrets,
+    Optional<Workspace> workspace) {
   static final String CONTAINER = "main";
   public static final String CLUSTER_LABEL = "dev.signalbox/cluster";
   static final String WORKER_LABEL = "dev.signalbox/worker";
@@ -72,6 +76,7 @@ public record PodSpecs(
 
   private static final String SCRIPT = "script";
   private static final String VOLUME = "signalbox-files";
+  private static final String WORKSPACE = "signalbox-workspace";
   private static final String DIRECTORY = "/signalbox";
   private static final String ASSETS = "assets";
 
@@ -133,7 +138,8 @@ public record PodSpecs(
             name,
             owner,
             template,
-            secrets)
+            secrets,
+            workspace)
         : this;
   }
 
@@ -152,9 +158,7 @@ public record PodSpecs(
                   case NEVER -> "Never";
                 })
             .addAllToEnv(environment());
-    if (!order.task().workdir().isEmpty()) {
-      main.withWorkingDir(order.task().workdir());
-    }
+    workdir(main, volumes);
     program(main, asked);
     files(main, volumes);
     mounts(main, asked, volumes);
@@ -178,6 +182,20 @@ public record PodSpecs(
     }
     network(pod, asked.network());
     return pod.build();
+  }
+
+  private void workdir(ContainerBuilder main, List<Volume> volumes) {
+    if (workspace.isPresent()) {
+      // The wrapper changes the directory. The runtime would create it for root only.
+      main.addToVolumeMounts(
+          new VolumeMountBuilder()
+              .withName(WORKSPACE)
+              .withMountPath(Workspace.CONTAINER_HOME)
+              .build());
+      volumes.add(new VolumeBuilder().withName(WORKSPACE).withNewEmptyDir().endEmptyDir().build());
+    } else if (!order.task().workdir().isEmpty()) {
+      main.withWorkingDir(order.task().workdir());
+    }
   }
 
   private static void network(PodBuilder pod, String network) throws CannotRunException {
@@ -252,13 +270,16 @@ public record PodSpecs(
     }
     // Argo would have to ask the registry for the image's own entry point.
     boolean whole =
-        order.task().action() instanceof Action.Script || Engines.isInWorkflow(order.task());
+        order.task().action() instanceof Action.Script
+            || Engines.isInWorkflow(order.task())
+            || workspace.isPresent();
     int first = whole ? argv.size() : asked.entrypoint().size();
     main.withCommand(argv.subList(0, first)).withArgs(argv.subList(first, argv.size()));
   }
 
   private List<String> argv() {
-    List<String> argv = new ArrayList<>(order.task().container().entrypoint());
+    List<String> argv = new ArrayList<>(workspace.map(PodFiles::wrapper).orElse(List.of()));
+    argv.addAll(order.task().container().entrypoint());
     if (order.task().action() instanceof Action.Command command) {
       argv.addAll(command.argv());
     } else if (order.task().action() instanceof Action.Script script) {

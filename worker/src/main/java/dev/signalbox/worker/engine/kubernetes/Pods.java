@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.ContainerResource;
 import io.fabric8.kubernetes.client.dsl.ExecWatch;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -213,10 +214,11 @@ public final class Pods implements AutoCloseable {
 
   /** Labels a pod, if it is there, as this worker's: the one before must not clear it away. */
   void claim(String name, String worker) {
-    String patch =
-        client()
-            .getKubernetesSerialization()
-            .asJson(Map.of("metadata", Map.of("labels", Map.of(PodSpecs.WORKER_LABEL, worker))));
+    patchMetadata(name, Map.of("labels", Map.of(PodSpecs.WORKER_LABEL, worker)));
+  }
+
+  private void patchMetadata(String name, Map<String, Map<String, String>> metadata) {
+    String patch = client().getKubernetesSerialization().asJson(Map.of("metadata", metadata));
     try {
       client()
           .pods()
@@ -279,14 +281,7 @@ public final class Pods implements AutoCloseable {
   /** What a command writes that is run beside the program of a pod. */
   InputStream exec(String name, String... argv) throws IOException, CannotRunException {
     try {
-      ExecWatch command =
-          client()
-              .pods()
-              .inNamespace(namespace)
-              .withName(name)
-              .inContainer(PodSpecs.CONTAINER)
-              .redirectingOutput()
-              .exec(argv);
+      ExecWatch command = container(name).redirectingOutput().exec(argv);
       return new FilterInputStream(command.getOutput()) {
         @Override
         public void close() {
@@ -294,15 +289,33 @@ public final class Pods implements AutoCloseable {
         }
       };
     } catch (KubernetesClientException e) {
-      if (e.getCode() == FORBIDDEN
-          || (e.getCause() instanceof WebSocketHandshakeException refused
-              && refused.getResponse().code() == FORBIDDEN)) {
-        throw new CannotRunException(
-            "SB-CONTAINER-400: large results are read by pods/exec, which Kubernetes refuses this"
-                + " server: allow it to get and create that");
-      }
+      failIfExecIsForbidden(e);
       throw new IOException(e);
     }
+  }
+
+  ContainerResource container(String pod) {
+    return client().pods().inNamespace(namespace).withName(pod).inContainer(PodSpecs.CONTAINER);
+  }
+
+  static void failIfExecIsForbidden(KubernetesClientException e) throws CannotRunException {
+    if (e.getCode() == FORBIDDEN
+        || (e.getCause() instanceof WebSocketHandshakeException refused
+            && refused.getResponse().code() == FORBIDDEN)) {
+      throw new CannotRunException(
+          "SB-CONTAINER-400: files and large results go through pods/exec, which Kubernetes refuses"
+              + " this server: allow it to get and create that");
+    }
+  }
+
+  /** From the API server; empty if the pod is gone. */
+  Optional<String> annotation(String name, String key) {
+    return Optional.ofNullable(client().pods().inNamespace(namespace).withName(name).get())
+        .map(pod -> pod.getMetadata().getAnnotations().get(key));
+  }
+
+  void annotate(String name, String key, String value) {
+    patchMetadata(name, Map.of("annotations", Map.of(key, value)));
   }
 
   /** Those that have these labels. */

@@ -13,6 +13,7 @@ import dev.signalbox.worker.engine.process.KeeperEngine;
 import dev.signalbox.worker.engine.process.Keepers;
 import dev.signalbox.worker.keeper.Message.Mode;
 import dev.signalbox.worker.keeper.Message.Order;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,10 @@ import java.util.TreeMap;
  */
 public final class SqlEngine extends KeeperEngine {
   private static final long MEBIBYTE = 1024 * 1024;
+  private static final long HEAP_MIB = 1024;
+
+  /** The child holds a program about three times, with up to two bytes for each character. */
+  private static final int HEAP_PER_FILE_BYTE = 12;
 
   /**
    * How programs are run.
@@ -54,7 +59,7 @@ public final class SqlEngine extends KeeperEngine {
     }
 
     /** With the options of its JVM. */
-    private Map<String, String> env(long memoryBytes, long outputBytesMax) {
+    private Map<String, String> env(long memoryBytes, long outputBytesMax, long fileBytes) {
       long bytes = memoryBytes == 0 ? memoryBytesMax : Math.min(memoryBytes, memoryBytesMax);
       Map<String, String> all = new TreeMap<>(env);
       all.put(
@@ -62,7 +67,10 @@ public final class SqlEngine extends KeeperEngine {
           "-Dsignalbox.sql.memory="
               + Math.ceilDiv(bytes, MEBIBYTE)
               + "MiB -Dsignalbox.sql.output="
-              + outputBytesMax);
+              + outputBytesMax
+              + (fileBytes < MEBIBYTE
+                  ? ""
+                  : " -Xmx" + (HEAP_MIB + HEAP_PER_FILE_BYTE * fileBytes / MEBIBYTE) + "m"));
       return all;
     }
   }
@@ -93,11 +101,15 @@ public final class SqlEngine extends KeeperEngine {
     Map<String, String> connection = child.sources().connection(sql.datasource());
     ResourceLimits limits = order.task().limits();
     RetryPolicy retry = sql.retryStatement() ? order.task().retry() : RetryPolicy.NONE;
+    String asset = order.task().files().sqlFile();
+    String programFile =
+        asset.isEmpty() ? "" : order.params().get(AttemptOrder.ASSETS) + "/" + asset;
     boolean serial =
         limits.equals(ResourceLimits.NONE)
             && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
-            // After an upgrade, an idle child may be too old to retry statements.
+            // After an upgrade, an idle child may be too old for these two.
             && !sql.retryStatement()
+            && programFile.isEmpty()
             && !order.task().input();
     SqlOrder wanted =
         new SqlOrder(
@@ -105,7 +117,8 @@ public final class SqlEngine extends KeeperEngine {
             order.params(),
             child.defaultDatabase().toString(),
             valuesFile(order.key()).toString(),
-            retry);
+            retry,
+            programFile);
     String file = made.write(order.key(), wanted.toBytes()).toString();
     byte[] handover =
         new SqlHandover(file, workdir, connection, !serial, order.task().input()).toBytes();
@@ -115,7 +128,7 @@ public final class SqlEngine extends KeeperEngine {
     return new Launch(
         Mode.FRAMES,
         child.command(),
-        child.env(limits.memoryBytes(), outputBytesMax),
+        child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length()),
         handover,
         // Its engine keeps to what it may take. The address space of a JVM is many times that.
         limits.withoutMemory(),

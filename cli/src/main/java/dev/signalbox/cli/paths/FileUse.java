@@ -1,0 +1,89 @@
+package dev.signalbox.cli.paths;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.TaskTexts;
+import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.SqlToken;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The paths that a task seems to read and write, as they stand in its text. A path that it writes
+ * is not among those that it reads.
+ */
+public record FileUse(Set<String> reads, Set<String> writes) {
+  private static final String PATH_CHARS = "\\p{L}\\p{N}_./*?@%+~-";
+
+  /** Not the rest of a URL, or of a path that starts with a variable. */
+  private static final Pattern WORD =
+      Pattern.compile("(?<![:$}" + PATH_CHARS + "])(?<![\\w}]\")[" + PATH_CHARS + "]++");
+
+  private static final Pattern BEFORE_WRITTEN =
+      Pattern.compile(
+          "(>|\\s-o|\\s--output|\\btee(\\s+-a)?|\\btouch|\\bmkdir(\\s+-p)?)[\\s=\"']*$");
+  private static final int LOOK_BACK_CHARS = 24;
+  private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*#.*");
+  private static final Pattern READER =
+      Pattern.compile("READ_\\w+|\\w+_SCAN|PARQUET_\\w+|SNIFF_CSV|ST_READ|GLOB");
+
+  public static FileUse of(TaskSpec task) {
+    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>());
+    if (task.action() instanceof Action.Sql sql) {
+      use.addSql(SqlToken.of(sql.setup() + ";\n" + sql.text(), Dialect.DUCKDB));
+    } else {
+      TaskTexts.of(task).forEach(use::addWords);
+    }
+    use.reads.removeAll(use.writes);
+    return use;
+  }
+
+  /** The same for a text that is not code, such as a parameter's default. */
+  static Set<String> words(String text) {
+    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>());
+    use.addWords(text);
+    return use.reads;
+  }
+
+  private void addWords(String script) {
+    String text = COMMENT_LINE.matcher(script).replaceAll("");
+    WORD.matcher(text)
+        .results()
+        // A bare word is more likely a program or an argument than a file.
+        .filter(word -> word.group().matches(".*[./].*") && !word.group().matches("[./*]*|-.*"))
+        .forEach(
+            word -> {
+              String before =
+                  text.substring(Math.max(0, word.start() - LOOK_BACK_CHARS), word.start());
+              (BEFORE_WRITTEN.matcher(before).find() ? writes : reads).add(plain(word.group()));
+            });
+  }
+
+  private void addSql(List<SqlToken> tokens) {
+    boolean inPaths = false;
+    boolean inList = false;
+    boolean copies = false;
+    for (int i = 1; i < tokens.size(); i++) {
+      SqlToken token = tokens.get(i);
+      String before = tokens.get(i - 1).upper();
+      copies = before.equals("COPY") || (copies && !before.equals(";"));
+      inList = (inPaths && token.text().equals("[")) || (inList && !token.text().equals("]"));
+      if (token.text().length() > 2 && token.text().matches("(?s)'.*'")) {
+        String path =
+            plain(token.text().substring(1, token.text().length() - 1).replace("''", "'"));
+        if (copies && before.equals("TO")) {
+          writes.add(path);
+        } else if (inPaths || inList || before.equals("FROM") || before.equals("JOIN")) {
+          reads.add(path);
+        }
+      }
+      inPaths = token.text().equals("(") && READER.matcher(before).matches();
+    }
+  }
+
+  private static String plain(String path) {
+    return path.startsWith("./") ? path.substring(2) : path;
+  }
+}

@@ -1,0 +1,217 @@
+package dev.signalbox.cli.paths;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.TaskTexts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reports what a job would miss on a server that does not see this machine's files. */
+public final class LocalPaths {
+  private static final int WARNINGS_MAX = 5;
+
+  private final Path directory;
+  private final Optional<Path> home;
+  private final Set<String> assets;
+  private final boolean hasJobFile;
+
+  /** By path, so that each is reported once. */
+  private final Map<String, String> warnings = new LinkedHashMap<>();
+
+  /**
+   * @param directory what the job's relative paths are relative to
+   * @param assets the files that are sent, by path
+   * @param hasJobFile whether to advise keys of a job file, or else options
+   */
+  public LocalPaths(Path directory, Optional<Path> home, Set<String> assets, boolean hasJobFile) {
+    this.directory = directory;
+    this.home = home;
+    this.assets = assets;
+    this.hasJobFile = hasJobFile;
+  }
+
+  /** The existing files below the directory that a SQL program reads. */
+  public static List<String> readBy(TaskSpec task, Path directory) {
+    List<String> files = new ArrayList<>();
+    for (String path : FileUse.of(task).reads()) {
+      if (PathPattern.isValid(path)) {
+        files.addAll(matches(PathPattern.of(path), directory));
+      }
+    }
+    return files.stream().filter(name -> !name.endsWith(Assets.TEMPLATE)).distinct().toList();
+  }
+
+  private static List<String> matches(PathPattern pattern, Path directory) {
+    boolean literal = pattern.root().equals(pattern.toString());
+    int depth =
+        pattern.names().contains("**")
+            ? Integer.MAX_VALUE
+            : pattern.names().size() - PathPattern.of(pattern.root()).names().size();
+    try (Stream<Path> all =
+        Files.walk(directory.resolve(pattern.root()), depth, FileVisitOption.FOLLOW_LINKS)) {
+      return all.filter(Files::isRegularFile)
+          .map(file -> directory.relativize(file).toString())
+          .filter(name -> literal || pattern.matches(name))
+          .limit(Blob.FILES_MAX + 1L)
+          .toList();
+    } catch (IOException | UncheckedIOException | InvalidPathException e) {
+      // The database reports a file that it cannot open.
+      return List.of();
+    }
+  }
+
+  /** At most a few sentences. They are guesses from the job's text. */
+  public List<String> warnings(JobSpec job) {
+    Map<String, TaskSpec> writers = new HashMap<>();
+    List<FileUse> uses = job.tasks().stream().map(FileUse::of).toList();
+    List<PathPattern> artifacts =
+        job.tasks().stream().flatMap(LocalPaths::artifacts).distinct().toList();
+    for (int i = 0; i < uses.size(); i++) {
+      TaskSpec task = job.tasks().get(i);
+      uses.get(i).writes().forEach(path -> writers.putIfAbsent(path, task));
+    }
+    for (int i = 0; i < uses.size() && warnings.size() < WARNINGS_MAX; i++) {
+      TaskSpec task = job.tasks().get(i);
+      checkSettings(task, uses.get(i));
+      boolean seesImage = !task.container().isNone() && task.files().workspace().isEmpty();
+      for (String path : seesImage ? Set.<String>of() : uses.get(i).reads()) {
+        if (path.startsWith("/") || artifacts.stream().noneMatch(each -> each.matches(path))) {
+          check(task, path, Optional.ofNullable(writers.get(path)));
+        }
+      }
+    }
+    job.params().values().stream()
+        .flatMap(value -> FileUse.words(value).stream())
+        .filter(path -> !isAsset(path))
+        .forEach(path -> check(job.tasks().getFirst(), path, Optional.empty()));
+    return warnings.values().stream().limit(WARNINGS_MAX).toList();
+  }
+
+  private static Stream<PathPattern> artifacts(TaskSpec task) {
+    return task.files().artifacts().stream()
+        .map(pattern -> PathPattern.of(pattern.replaceAll("\\$\\{[^}]*}", "*")));
+  }
+
+  private void checkSettings(TaskSpec task, FileUse use) {
+    Stream.concat(
+            Stream.of(task.container().isNone() ? task.workdir() : ""),
+            task.container().mounts().stream().map(mount -> mount.split(":", 2)[0]))
+        .filter(path -> path.startsWith("/"))
+        .forEach(path -> checkAbsolute(task, path));
+    if (task.action() instanceof Action.Sql sql && task.workdir().isEmpty()) {
+      String url = Datasource.withoutJdbc(sql.datasource());
+      String file = url.substring(url.indexOf(':') + 1).replaceFirst("^file:", "");
+      if (Datasource.isFile(url) && !file.startsWith("/") && !file.contains(":")) {
+        warn(
+            task,
+            file.replaceFirst("\\?.*", ""),
+            "is a database in a directory that is deleted after each attempt; write an absolute path"
+                + " on the server");
+      }
+      use.writes().stream()
+          .filter(path -> !hasJobFile && PathPattern.isValid(path) && !path.contains(":"))
+          .filter(path -> artifacts(task).noneMatch(each -> each.matches(path)))
+          .forEach(
+              path ->
+                  warn(task, path, "is deleted on the server; keep it with --artifact " + path));
+    }
+  }
+
+  private void check(TaskSpec task, String path, Optional<TaskSpec> writer) {
+    if (path.startsWith("/")) {
+      checkAbsolute(task, path);
+    } else if (!task.workdir().isEmpty()) {
+      return;
+    } else if (writer.isPresent()) {
+      // A task output that names the file passes it on.
+      if (TaskTexts.of(writer.get()).noneMatch(text -> text.contains("=" + path))) {
+        String advice =
+            "is written by task %s, maybe on another machine; give that task artifacts: [%s]";
+        warn(task, path, advice.formatted(writer.get().name(), path));
+      }
+    } else {
+      checkRelative(task, path);
+    }
+  }
+
+  private void checkRelative(TaskSpec task, String path) {
+    Optional<Path> file = existing(directory.resolve(task.files().workspace()), path);
+    if (file.isEmpty() || directory.startsWith(file.get())) {
+      return;
+    }
+    String name = directory.relativize(file.get()).toString();
+    if (!file.get().startsWith(directory)) {
+      warn(
+          task,
+          path,
+          "is on this machine only, and only files below " + directory + " can be assets");
+    } else if (!isAsset(name)) {
+      String advice = hasJobFile ? "assets: [" + name + "]" : "--asset " + name;
+      warn(task, path, "is on this machine only; send it with " + advice);
+    } else if (task.files().workspace().isEmpty()) {
+      warn(
+          task,
+          path,
+          "is in $SIGNALBOX_ASSETS; add \"workdir: .\" for a copy in the task's directory");
+    }
+  }
+
+  private boolean isAsset(String name) {
+    PathPattern pattern = PathPattern.of(name);
+    return assets.contains(name + Assets.TEMPLATE) || assets.stream().anyMatch(pattern::matches);
+  }
+
+  private void checkAbsolute(TaskSpec task, String path) {
+    boolean personal =
+        existing(directory, path)
+            .filter(
+                file ->
+                    Stream.concat(Stream.of(directory), home.stream())
+                        .anyMatch(own -> own.getNameCount() > 0 && file.startsWith(own)))
+            .isPresent();
+    if (personal && task.runsOn().isEmpty()) {
+      warn(
+          task,
+          path,
+          "is a path of this machine; use a relative path and assets, or runs-on for a worker that"
+              + " has it");
+    }
+  }
+
+  /** Of a glob, the directory that it searches. */
+  private static Optional<Path> existing(Path base, String path) {
+    try {
+      PathPattern pattern = PathPattern.of(path);
+      Path from = path.startsWith("/") ? Path.of("/") : base;
+      Path root = from.resolve(pattern.root()).normalize();
+      if (pattern.root().isEmpty() && !path.startsWith("/") && !path.contains("**")) {
+        return matches(pattern, from).stream().findFirst().map(from::resolve);
+      }
+      return Optional.of(root).filter(Files::exists);
+    } catch (InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
+  private void warn(TaskSpec task, String path, String problem) {
+    warnings.putIfAbsent(
+        path, (hasJobFile ? "task " + task.name() + ": " : "") + path + " " + problem);
+  }
+}

@@ -1,0 +1,27 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The files that one task has passed on.
+ *
+ * @param depth 1, plus the greatest depth among the artifacts upstream of the task. A deeper
+ *     artifact replaces files of the same name.
+ */
+public record Artifact(String task, int depth, Blob archive) {
+  public static void write(List<Artifact> artifacts, ByteWriter out) {
+    out.varint(artifacts.size());
+    artifacts.forEach(each -> each.archive.write(out.string(each.task).varint(each.depth)));
+  }
+
+  public static List<Artifact> read(ByteReader in) {
+    List<Artifact> artifacts = new ArrayList<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      artifacts.add(new Artifact(in.string(), in.count(Integer.MAX_VALUE), Blob.read(in)));
+    }
+    return artifacts;
+  }
+}

@@ -1,0 +1,37 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.HexFormat;
+
+/**
+ * A reference to a tar archive that servers store outside the log.
+ *
+ * @param sha256 of its content, as 64 lower-case hex digits
+ * @param bytes its size
+ */
+public record Blob(String sha256, long bytes) {
+  public static final long BYTES_MAX = 16L << 30;
+  public static final int FILES_MAX = 100_000;
+
+  public Blob {
+    if (!isValid(sha256, bytes)) {
+      throw new IllegalArgumentException("no blob: " + SpecCheck.quote(sha256) + ", " + bytes);
+    }
+  }
+
+  public static boolean isValid(String sha256, long bytes) {
+    return bytes > 0
+        && bytes <= BYTES_MAX
+        && sha256.length() == 64
+        && sha256.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
+  }
+
+  public void write(ByteWriter out) {
+    out.bytes(HexFormat.of().parseHex(sha256)).varint(bytes);
+  }
+
+  public static Blob read(ByteReader in) {
+    return new Blob(HexFormat.of().formatHex(in.bytes()), in.varint());
+  }
+}

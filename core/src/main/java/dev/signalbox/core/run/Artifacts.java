@@ -1,0 +1,178 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.Parameters;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Decides which tasks of a run receive whose files. */
+public final class Artifacts {
+  private static final Pattern OUTPUT_IN_SQL =
+      Pattern.compile("'(tasks\\.[A-Za-z0-9_.-]+\\.[A-Za-z0-9_]+)'");
+
+  private final Run run;
+  private final Map<String, Artifact> found = new TreeMap<>();
+
+  /** By task: the greatest depth of an artifact at or upstream of it. */
+  private final Map<Integer, Integer> depths = new TreeMap<>();
+
+  private Artifacts(Run run) {
+    this.run = run;
+  }
+
+  /** What a task finds in its working directory, shallowest first. */
+  static List<Artifact> receivedBy(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!Engines.isProgram(spec) || List.of().equals(spec.files().sources())) {
+      return List.of();
+    }
+    return upstreamOf(run, task).stream().filter(each -> wants(spec, each.task())).toList();
+  }
+
+  /** All that can reach a task, whichever sources it names. */
+  static List<Artifact> upstreamOf(Run run, int task) {
+    Artifacts walk = new Artifacts(run);
+    if (run.spec().tasks().hasArtifacts()) {
+      walk.visitUpstream(task);
+    }
+    walk.addNamedByOutputs(run.taskSpec(task));
+    return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
+  }
+
+  private static boolean wants(TaskSpec task, String producer) {
+    List<String> sources = task.files().sources();
+    return sources == null
+        || sources.stream()
+            .map(source -> fullName(task, source))
+            .anyMatch(source -> producer.equals(source) || producer.startsWith(source + "."));
+  }
+
+  /** Without recursion: a chain may be 10,000 tasks long. */
+  private void visitUpstream(int start) {
+    Set<Integer> opened = new TreeSet<>();
+    Deque<Integer> stack = new ArrayDeque<>(List.of(start));
+    while (!stack.isEmpty()) {
+      int task = stack.element();
+      if (opened.add(task)) {
+        needs(task).stream().filter(need -> !opened.contains(need)).forEach(stack::push);
+      } else if (!depths.containsKey(stack.pop())) {
+        depths.put(task, visit(task, task != start));
+      }
+    }
+  }
+
+  private List<Integer> needs(int task) {
+    return run.taskSpec(task).needs().stream().map(run.spec()::indexOf).toList();
+  }
+
+  private int visit(int task, boolean isUpstream) {
+    int depth = needs(task).stream().mapToInt(n -> depths.getOrDefault(n, 0)).max().orElse(0);
+    TaskSpec spec = run.taskSpec(task);
+    for (Artifact each : inherited(spec)) {
+      found.put(each.task(), each);
+      depth = Math.max(depth, each.depth());
+    }
+    Optional<Blob> own =
+        isUpstream && !spec.files().artifacts().isEmpty() ? passedOn(task) : Optional.empty();
+    if (own.isPresent()) {
+      found.put(spec.name(), new Artifact(spec.name(), ++depth, own.get()));
+    }
+    return depth;
+  }
+
+  /** The tasks of a job within the run also get what the task that runs it has inherited. */
+  private List<Artifact> inherited(TaskSpec task) {
+    List<Artifact> all = new ArrayList<>(task.files().inherited());
+    int parent = task.parent().isEmpty() ? -1 : run.spec().indexOf(task.parent());
+    if (parent >= 0) {
+      all.addAll(inherited(run.taskSpec(parent)));
+    }
+    return all;
+  }
+
+  private Optional<Blob> passedOn(int task) {
+    return run.task(task)
+        .last()
+        .filter(attempt -> attempt.state() == AttemptState.SUCCEEDED)
+        .map(Attempt::artifacts);
+  }
+
+  private void addNamedByOutputs(TaskSpec reader) {
+    if (reader.needs().isEmpty() || !hasOwnDirectory(reader)) {
+      return;
+    }
+    for (String reference : outputsReadBy(reader)) {
+      String producer = fullName(reader, Parameters.taskOf(reference));
+      int task = run.spec().indexOf(producer);
+      if (task >= 0 && !found.containsKey(producer)) {
+        int depth = depths.getOrDefault(task, 0) + 1;
+        passedOn(task).ifPresent(blob -> found.put(producer, new Artifact(producer, depth, blob)));
+      }
+    }
+  }
+
+  /** The names of a task's outputs that a later task could use as a file name. */
+  static List<String> outputNames(Run run, int task) {
+    TaskSpec producer = run.taskSpec(task);
+    if (!hasOwnDirectory(producer)) {
+      return List.of();
+    }
+    Set<String> names = new TreeSet<>();
+    for (int dependent : run.spec().tasks().dependents(task)) {
+      TaskSpec reader = run.taskSpec(dependent);
+      for (String reference : hasOwnDirectory(reader) ? outputsReadBy(reader) : Set.<String>of()) {
+        if (fullName(reader, Parameters.taskOf(reference)).equals(producer.name())) {
+          names.add(reference.substring(reference.lastIndexOf('.') + 1));
+        }
+      }
+    }
+    return List.copyOf(names);
+  }
+
+  private static boolean hasOwnDirectory(TaskSpec task) {
+    return task.workdir().isEmpty() && Engines.isProgram(task) && !Engines.isInContainer(task);
+  }
+
+  private static Set<String> outputsReadBy(TaskSpec reader) {
+    Set<String> references = new TreeSet<>(Parameters.references(reader));
+    if (reader.action() instanceof Action.Sql sql && sql.text().contains("'tasks.")) {
+      OUTPUT_IN_SQL.matcher(sql.text()).results().forEach(each -> references.add(each.group(1)));
+    }
+    references.removeIf(name -> !Parameters.isOfTask(name));
+    return references;
+  }
+
+  /** A task of a job within the run names other tasks as that job does. */
+  private static String fullName(TaskSpec reader, String task) {
+    return reader.parent().isEmpty() ? task : reader.parent() + "." + task;
+  }
+
+  /** Every blob that the run refers to; some may come twice. */
+  public static void forEachBlob(Run run, Consumer<Blob> action) {
+    Assets.forEach(run.spec(), assets -> assets.archive().ifPresent(action));
+    for (int task = 0; task < run.tasks().size(); task++) {
+      run.taskSpec(task).files().inherited().forEach(each -> action.accept(each.archive()));
+      for (Attempt attempt : run.task(task).attempts()) {
+        Blob artifacts = attempt.artifacts();
+        if (artifacts != null) {
+          action.accept(artifacts);
+        }
+      }
+    }
+  }
+}

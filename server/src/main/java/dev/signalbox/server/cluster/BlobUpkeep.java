@@ -1,0 +1,108 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.KeptJobs;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.server.blob.BlobStore;
+import dev.signalbox.server.replica.Node;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which blobs this server has. It fetches those of all registered jobs, so that any one
+ * server can recover them. It deletes a blob that no job or live run refers to, once the retention
+ * of the last run that used it is over.
+ */
+public final class BlobUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(BlobUpkeep.class);
+  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
+  private static final long ROUND_MS = 2_000;
+  private static final long RETRY_MS_MAX = 60_000;
+
+  private final Node node;
+  private final ClusterBlobs blobs;
+  private final BlobStore store;
+
+  /** Of runs that have ended since the last round. */
+  private final Set<Blob> released = ConcurrentHashMap.newKeySet();
+
+  private KeptJobs fetchedFor = KeptJobs.NONE;
+  private long retryMs = ROUND_MS;
+
+  public BlobUpkeep(Node node, ClusterBlobs blobs, BlobStore store) {
+    this.node = node;
+    this.blobs = blobs;
+    this.store = store;
+  }
+
+  /** Called while the log is applied, so it touches no disk. */
+  public void ended(Run run) {
+    Artifacts.forEachBlob(run, released::add);
+  }
+
+  /** Returns the milliseconds until the next call. */
+  @SuppressWarnings("ReferenceEquality") // Every change makes a new one.
+  public long fetchForJobs() {
+    KeptJobs jobs = node.jobs();
+    if (jobs == fetchedFor || node.alone()) {
+      return ROUND_MS;
+    }
+    Set<Blob> wanted = new HashSet<>();
+    jobs.forEachBlob(wanted::add);
+    boolean all = true;
+    for (Blob blob : wanted) {
+      all &= fetch(blob);
+    }
+    fetchedFor = all ? jobs : KeptJobs.NONE;
+    retryMs = all ? ROUND_MS : Math.min(RETRY_MS_MAX, 2 * retryMs);
+    return retryMs;
+  }
+
+  /** Returns false if a blob of the run may still be fetched later. */
+  boolean fetchFor(Run run) {
+    Set<Blob> wanted = new HashSet<>();
+    Artifacts.forEachBlob(run, wanted::add);
+    return wanted.stream().filter(blob -> !fetch(blob)).toList().isEmpty();
+  }
+
+  private boolean fetch(Blob blob) {
+    try {
+      blobs.fetch(blob);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=blob-not-fetched sha256={} reason=\"{}\"", blob.sha256(), e.getMessage());
+      return String.valueOf(e.getMessage()).startsWith("SB-FILE-410");
+    }
+  }
+
+  /** Deletes what was last used before the time. */
+  public void expire(long beforeMs) throws IOException {
+    blobs.forgetFinished();
+    List<Path> candidates = store.unusedSince(beforeMs);
+    // An old state may lack the job that refers to a blob.
+    boolean deletes = !candidates.isEmpty() && node.catchUp(CATCH_UP_MAX);
+    Set<Blob> used = new HashSet<>();
+    if (deletes) {
+      node.copyState().forEachBlob(used::add);
+    }
+    // After the state, so that a run that ends in between is in one of the two.
+    for (Blob blob : List.copyOf(released)) {
+      released.remove(blob);
+      used.add(blob);
+    }
+    for (Blob blob : used) {
+      store.touch(blob);
+    }
+    for (Path file : deletes ? candidates : List.<Path>of()) {
+      store.expire(file, beforeMs);
+    }
+  }
+}

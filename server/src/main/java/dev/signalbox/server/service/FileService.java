@@ -1,0 +1,164 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.api.v1.Artifact;
+import dev.signalbox.api.v1.ListArtifactsRequest;
+import dev.signalbox.api.v1.ListArtifactsResponse;
+import dev.signalbox.api.v1.ReadBlobRequest;
+import dev.signalbox.api.v1.ReadBlobResponse;
+import dev.signalbox.api.v1.WriteBlobRequest;
+import dev.signalbox.api.v1.WriteBlobResponse;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.SpecCheck;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.access.ServiceException.Kind;
+import dev.signalbox.server.blob.BlobMessages;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Artifacts, and the transfer of blobs. Every method may read a disk or wait. */
+public final class FileService {
+  private static final int PAGE_BYTES_MAX = 1024 * 1024;
+
+  /** Listing an archive may take calls to another server. */
+  private static final int PAGE_ARCHIVES_MAX = 200;
+
+  private final Function<String, Run> runs;
+  private final BlobPort blobs;
+  private final Supplier<FeatureLevel> level;
+
+  FileService(Function<String, Run> runs, BlobPort blobs, Supplier<FeatureLevel> level) {
+    this.level = level;
+    this.runs = runs;
+    this.blobs = blobs;
+  }
+
+  interface Call<T> {
+    T run() throws IOException;
+  }
+
+  /** Turns the failures of blobs into refusals. */
+  static <T> T refusing(Call<T> call) {
+    try {
+      return call.run();
+    } catch (BlobPort.Unavailable e) {
+      throw ServiceException.of(Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      String text = FileProblem.describe("read or store files", e);
+      Kind kind =
+          switch (text.substring(0, text.indexOf(':'))) {
+            case "SB-FILE-400", "SB-FILE-409" -> Kind.INVALID;
+            case "SB-FILE-410" -> Kind.NOT_FOUND;
+            case "SB-FILE-413" -> Kind.TOO_LARGE;
+            case "SB-DISK-507" -> Kind.DISK_FULL;
+            default -> Kind.INTERNAL;
+          };
+      throw ServiceException.of(kind, text);
+    }
+  }
+
+  public WriteBlobResponse write(Caller caller, WriteBlobRequest request) {
+    if (!level.get().has(Feature.FILES)) {
+      throw Refusals.rejected(Entry.rejection(level.get(), Feature.FILES));
+    }
+    return refusing(() -> BlobMessages.write(blobs, request));
+  }
+
+  public ReadBlobResponse read(Caller caller, ReadBlobRequest request) {
+    return refusing(() -> BlobMessages.read(blobs, request));
+  }
+
+  /** A page token is the task and the path of the first artifact that the page has. */
+  public ListArtifactsResponse list(Caller caller, ListArtifactsRequest request) {
+    Run run = runs.apply(request.getRun());
+    String[] from = (request.getPageToken() + "/").split("/", 2);
+    String fromPath = from[1].replaceFirst("/$", "");
+    var page = ListArtifactsResponse.newBuilder().setRun(run.id().toString());
+    int bytes = 0;
+    int archives = 0;
+    for (Map.Entry<String, Blob> of :
+        archives(run, request.getTask()).tailMap(from[0]).entrySet()) {
+      if (++archives > PAGE_ARCHIVES_MAX) {
+        return page.setNextPageToken(of.getKey()).build();
+      }
+      SortedMap<String, Long> files = refusing(() -> Archives.list(blobs, of.getValue()));
+      for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
+        if (bytes > PAGE_BYTES_MAX) {
+          return page.setNextPageToken(of.getKey() + "/" + file.getKey()).build();
+        }
+        Artifact artifact =
+            Artifact.newBuilder()
+                .setTask(of.getKey())
+                .setPath(file.getKey())
+                .setSize(file.getValue())
+                .setArchive(BlobMessages.of(of.getValue()))
+                .build();
+        bytes += artifact.getSerializedSize();
+        page.addArtifacts(artifact);
+      }
+    }
+    return page.build();
+  }
+
+  private static SortedMap<String, Blob> archives(Run run, String only) {
+    SortedMap<String, Blob> archives = new TreeMap<>();
+    boolean known = only.isEmpty();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      String name = run.taskSpec(task).name();
+      if (only.isEmpty() || (name + ".").startsWith(only + ".")) {
+        known = true;
+        run.task(task).last().map(Attempt::artifacts).ifPresent(blob -> archives.put(name, blob));
+      }
+    }
+    if (!known) {
+      List<String> names = run.spec().tasks().stream().map(task -> task.name()).toList();
+      throw notFound(
+          run.id() + " has no task " + SpecCheck.quote(only) + Nearest.sentence(only, names));
+    }
+    return archives;
+  }
+
+  /** Writes one artifact to a stream, which is opened only if there is such an artifact. */
+  public void download(
+      Caller caller, ListArtifactsRequest of, String path, Supplier<OutputStream> to) {
+    if (of.getTask().isEmpty() || path.isEmpty()) {
+      throw Refusals.badRequest("name the artifact with task and path");
+    }
+    Run run = runs.apply(of.getRun());
+    Blob archive =
+        Optional.ofNullable(archives(run, of.getTask()).get(of.getTask()))
+            .filter(blob -> refusing(() -> Archives.list(blobs, blob)).containsKey(path))
+            .orElseThrow(
+                () -> notFound(of.getTask() + " has no artifact " + SpecCheck.quote(path)));
+    refusing(
+        () -> {
+          OutputStream out = to.get();
+          Archives.copy(new Download(blobs, archive), path, out);
+          // Only now: closing says that the file is complete.
+          out.close();
+          return archive;
+        });
+  }
+
+  private static ServiceException notFound(String text) {
+    return new ServiceException(Kind.NOT_FOUND, "SB-FILE-404", text);
+  }
+}

@@ -1,0 +1,33 @@
+package dev.signalbox.worker.engine;
+
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import java.util.Optional;
+
+/**
+ * The result of storing an attempt's artifacts.
+ *
+ * @param archive empty if there are none
+ * @param problem for users; empty if there was none
+ */
+public record Collected(Optional<Blob> archive, String problem) {
+  public static final Collected NOTHING = new Collected(Optional.empty(), "");
+
+  public static Collected failed(String problem) {
+    return new Collected(Optional.empty(), problem);
+  }
+
+  /** Only an attempt that ran to its end has artifacts. */
+  public static boolean appliesTo(Outcome outcome) {
+    return outcome.state() == AttemptState.SUCCEEDED
+        || (outcome.state() == AttemptState.FAILED && outcome.exitCode() > 0);
+  }
+
+  /** A problem fails the attempt, unless it has failed by itself. */
+  public Outcome addTo(Outcome outcome) {
+    boolean fails = !problem.isEmpty() && outcome.state() == AttemptState.SUCCEEDED;
+    Outcome result = fails ? Outcome.failed(problem) : outcome;
+    return archive.map(result::withArtifacts).orElse(result);
+  }
+}

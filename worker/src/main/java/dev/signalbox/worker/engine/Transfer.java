@@ -1,0 +1,28 @@
+package dev.signalbox.worker.engine;
+
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FileSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.FilePlan;
+import java.util.Optional;
+
+/**
+ * The files that must be moved before and after an attempt.
+ *
+ * @param task with its references replaced
+ * @param largeAssets the archive of its job's assets
+ */
+public record Transfer(TaskSpec task, Optional<Blob> largeAssets, FilePlan plan) {
+  /** Whether nothing needs to be moved. */
+  public boolean isNone() {
+    return !usesWorkdir() && largeAssets.isEmpty();
+  }
+
+  /** Whether files go into the task's working directory, or may come out of it. */
+  boolean usesWorkdir() {
+    FileSpec files = task.files();
+    return !files.workspace().isEmpty()
+        || !files.artifacts().isEmpty()
+        || !plan.equals(FilePlan.NONE);
+  }
+}

@@ -1,0 +1,300 @@
+package dev.signalbox.worker.engine;
+
+import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.SpecCheck;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.files.FileSet;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The files of one attempt on its worker: assets and artifacts before it starts, its own artifacts
+ * after it ends. A process uses them in place. Container engines copy them in and out.
+ */
+public final class Workspace {
+  /** In a container: holds the directories below, and is writable for every user. */
+  public static final String CONTAINER_HOME = "/signalbox-workspace";
+
+  private static final String WORK = "work";
+  private static final String ASSETS = "assets";
+
+  /** A task output may name a huge file only to report it. */
+  private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
+
+  /**
+   * A directory to copy into a container.
+   *
+   * @param target absolute, in the container
+   * @param own whether the target is ours, rather than the image's or a mount
+   */
+  public record Upload(Path source, String target, boolean own) {}
+
+  private final Path home;
+  private final Transfer transfer;
+  private final TaskSpec task;
+  private final BlobPort blobs;
+
+  /**
+   * @param home the attempt's own directory; made when it is needed
+   * @param blobs must wait for servers that are unavailable
+   */
+  public Workspace(Path home, Transfer transfer, BlobPort blobs) {
+    this.home = home;
+    this.transfer = transfer;
+    this.task = transfer.task();
+    this.blobs = blobs;
+  }
+
+  public boolean isInContainer() {
+    return Engines.isInContainer(task);
+  }
+
+  private boolean hasAssetsInWorkdir() {
+    return !task.files().workspace().isEmpty();
+  }
+
+  private String subdirectory() {
+    String below = PathPattern.of(task.files().workspace()).toString();
+    return below.isEmpty() ? "" : "/" + below;
+  }
+
+  /** On this machine. */
+  private Path workdir() {
+    boolean given = !task.workdir().isEmpty() && !isInContainer();
+    return given
+        ? Path.of(task.workdir())
+        : mountedWorkdir().orElseGet(() -> home.resolve(WORK + subdirectory()));
+  }
+
+  /** Other tasks may be reading there, and Docker does not replace files atomically. */
+  private Optional<Path> mountedWorkdir() {
+    if (task.workdir().isEmpty() || Engines.isInPod(task)) {
+      return Optional.empty();
+    }
+    Path inside = Path.of(task.workdir());
+    return task.container().mounts().stream()
+        .map(mount -> mount.split(":", -1))
+        .filter(parts -> parts[0].startsWith("/") && inside.startsWith(parts[1]))
+        .max(Comparator.comparingInt(parts -> parts[1].length()))
+        .map(parts -> Path.of(parts[0]).resolve(Path.of(parts[1]).relativize(inside)))
+        .filter(directory -> Files.isDirectory(directory) && Files.isWritable(directory));
+  }
+
+  private String homeAsSeen() {
+    return isInContainer() ? CONTAINER_HOME : home.toString();
+  }
+
+  /** As the task sees it; empty for the engine's default. */
+  public String workdirAsSeen() {
+    boolean own = task.workdir().isEmpty() && transfer.usesWorkdir();
+    return own ? homeAsSeen() + "/" + WORK + subdirectory() : task.workdir();
+  }
+
+  // ---- before the start ----------------------------------------------------------------------
+
+  /** Whether it only needs an empty directory, which its engine can also provide. */
+  public boolean isOptional() {
+    return task.files().isNone()
+        && transfer.largeAssets().isEmpty()
+        && transfer.plan().inputs().isEmpty();
+  }
+
+  /** Puts the files in place, and returns the order that uses them. */
+  public AttemptOrder stage(AttemptOrder order) throws IOException {
+    if (hasAssetsInWorkdir() && !PathPattern.isValid(task.files().workspace())) {
+      throw new FileProblem(
+          "SB-FILE-400: the workdir " + task.files().workspace() + " leaves the job's directory");
+    }
+    String assets = hasAssetsInWorkdir() ? WORK : ASSETS;
+    if (hasAssetsInWorkdir() || transfer.largeAssets().isPresent()) {
+      writeAssets(order.assets(), home.resolve(assets));
+    }
+    if (workdir().startsWith(home)) {
+      Files.createDirectories(workdir());
+    }
+    // The engine reports a missing workdir.
+    if (Files.isDirectory(workdir())) {
+      writeArtifacts();
+    }
+    AttemptOrder staged = order.withTask(order.task().withWorkdir(workdirAsSeen()));
+    return transfer.largeAssets().isEmpty()
+        ? staged
+        : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);
+  }
+
+  private void writeAssets(Map<String, byte[]> small, Path directory) throws IOException {
+    for (Map.Entry<String, byte[]> each : small.entrySet()) {
+      Path file = directory.resolve(each.getKey());
+      Files.createDirectories(Objects.requireNonNull(file.getParent()));
+      Archives.makeExecutable(Files.write(file, each.getValue()));
+    }
+    Optional<Blob> large = transfer.largeAssets();
+    if (large.isPresent()) {
+      Archives.extract(new Download(blobs, large.get()), directory, _ -> true, Archives.Check.NONE);
+    }
+  }
+
+  private void writeArtifacts() throws IOException {
+    Map<String, Artifact> origins = new HashMap<>();
+    for (Artifact artifact : transfer.plan().inputs()) {
+      Archives.extract(
+          new Download(blobs, artifact.archive()),
+          workdir(),
+          _ -> true,
+          (name, incoming) -> {
+            Artifact other = origins.put(name, artifact);
+            if (other != null
+                && other.depth() == artifact.depth()
+                && Files.mismatch(incoming, workdir().resolve(name)) >= 0) {
+              throw new FileProblem(
+                  "SB-FILE-409: tasks %s and %s both pass on %s, with different contents. Give the files different names, or choose one task with artifacts-from"
+                      .formatted(other.task(), artifact.task(), name));
+            }
+          });
+    }
+  }
+
+  /** What a container must get after {@link #stage}. */
+  public List<Upload> uploads() {
+    List<Upload> uploads = new ArrayList<>();
+    boolean own = task.workdir().isEmpty();
+    if (own
+        ? transfer.usesWorkdir()
+        : !transfer.plan().inputs().isEmpty() && mountedWorkdir().isEmpty()) {
+      String target = own ? CONTAINER_HOME + "/" + WORK : task.workdir();
+      uploads.add(new Upload(home.resolve(WORK), target, own));
+    }
+    if (transfer.largeAssets().isPresent() && !hasAssetsInWorkdir()) {
+      uploads.add(new Upload(home.resolve(ASSETS), CONTAINER_HOME + "/" + ASSETS, true));
+    }
+    return uploads;
+  }
+
+  /**
+   * Packs an upload into a file, which the next call overwrites.
+   *
+   * @param fromRoot whether it is to be unpacked at the root directory instead of at its target
+   */
+  public Path pack(Upload upload, boolean fromRoot) throws IOException {
+    FileSet files = new FileSet();
+    files.addMatches(upload.source(), PathPattern.of("."));
+    Path archive = home.resolve("upload.tar");
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
+      String prefix = fromRoot ? PathPattern.of(upload.target()).toString() : "";
+      files.writeForContainer(out, prefix, fromRoot && upload.own());
+    }
+    return archive;
+  }
+
+  // ---- after the end -------------------------------------------------------------------------
+
+  /** The paths, relative to the working directory, that a container must hand out. */
+  public List<String> artifactRoots() {
+    return patterns().stream()
+        .filter(pattern -> PathPattern.isValid("./" + pattern))
+        .map(PathPattern::root)
+        .map(root -> root.isEmpty() ? "." : root)
+        .distinct()
+        .toList();
+  }
+
+  private List<PathPattern> patterns() {
+    return task.files().artifacts().stream().map(PathPattern::of).toList();
+  }
+
+  /** Takes the artifacts out of an archive whose entries begin with the last name of the root. */
+  public void receive(String root, InputStream archive) throws IOException {
+    String parent = root.substring(0, root.lastIndexOf('/') + 1);
+    List<PathPattern> patterns = patterns();
+    Archives.extract(
+        archive,
+        collectedFrom().resolve(parent),
+        name -> patterns.stream().anyMatch(pattern -> pattern.matches(parent + name)),
+        Archives.Check.NONE);
+  }
+
+  /** For an archive on its way out of a container. */
+  public Path downloadFile() throws IOException {
+    return Files.createDirectories(home).resolve("download.tar");
+  }
+
+  private Path collectedFrom() {
+    return isInContainer() ? home.resolve("collected") : workdir();
+  }
+
+  /** Whether {@link #collect} may find anything. Cheap. */
+  public boolean hasArtifacts(Map<String, String> outputs) {
+    return !task.files().artifacts().isEmpty() || !namedFiles(outputs).isEmpty();
+  }
+
+  private List<String> namedFiles(Map<String, String> outputs) {
+    return transfer.plan().outputNames().stream()
+        .map(name -> outputs.getOrDefault(name, ""))
+        .filter(PathPattern::isValid)
+        .map(value -> PathPattern.of(value).toString())
+        .filter(this::isSmallFile)
+        .toList();
+  }
+
+  private boolean isSmallFile(String name) {
+    try {
+      Path file = workdir().resolve(name);
+      return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+          && file.toFile().length() <= NAMED_FILE_BYTES_MAX;
+    } catch (InvalidPathException e) {
+      return false;
+    }
+  }
+
+  /** Stores the artifacts in the cluster. */
+  public Collected collect(Map<String, String> outputs) throws InterruptedException {
+    try {
+      FileSet files = new FileSet();
+      String problem = "";
+      for (String pattern : task.files().artifacts()) {
+        if (!files.addMatches(collectedFrom(), PathPattern.of(pattern)) && problem.isEmpty()) {
+          problem =
+              "SB-FILE-404: the task declares the artifact %s, but has left no such file in its working directory"
+                  .formatted(SpecCheck.quote(pattern));
+        }
+      }
+      for (String name : namedFiles(outputs)) {
+        Path file = workdir().resolve(name);
+        files.add(name, file, Files.isExecutable(file));
+      }
+      if (files.isEmpty()) {
+        return Collected.failed(problem);
+      }
+      Blob archive = files.blob();
+      files.upload(blobs, archive);
+      return new Collected(Optional.of(archive), problem);
+    } catch (IOException | InvalidPathException e) {
+      if (Thread.interrupted() || e instanceof InterruptedIOException) {
+        throw new InterruptedException();
+      }
+      IOException cause = e instanceof IOException io ? io : new IOException(e);
+      return Collected.failed(FileProblem.describe("store the artifacts", cause));
+    }
+  }
+}

@@ -1,0 +1,52 @@
+package dev.signalbox.worker.engine.staging;
+
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.files.BlobPort;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Repeats calls while a server is unavailable.
+ *
+ * @param wanted false once nobody needs the result
+ * @param waiting is told why a call is repeated
+ */
+record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> waiting)
+    implements BlobPort {
+  private static final long PAUSE_MS_MAX = 2_000;
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  @Override
+  public Progress write(Blob blob, Progress at, byte[] data) throws IOException {
+    return repeat(() -> port.write(blob, at, data));
+  }
+
+  @Override
+  public byte[] read(Blob blob, long offset, int bytesMax) throws IOException {
+    return repeat(() -> port.read(blob, offset, bytesMax));
+  }
+
+  private <T> T repeat(Call<T> call) throws IOException {
+    for (long pauseMs = 50; wanted.getAsBoolean(); pauseMs = Math.min(PAUSE_MS_MAX, pauseMs * 2)) {
+      try {
+        return call.run();
+      } catch (Unavailable e) {
+        if (pauseMs == PAUSE_MS_MAX) {
+          waiting.accept(String.valueOf(e.getMessage()));
+        }
+      }
+      try {
+        Thread.sleep(pauseMs);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+    }
+    throw new InterruptedIOException();
+  }
+}

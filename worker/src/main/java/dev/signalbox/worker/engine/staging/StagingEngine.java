@@ -1,0 +1,323 @@
+package dev.signalbox.worker.engine.staging;
+
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.InputPart;
+import dev.signalbox.core.run.InputTaken;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.Collected;
+import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.Transfer;
+import dev.signalbox.worker.engine.Workspace;
+import dev.signalbox.worker.engine.process.AttemptFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An engine that fills an attempt's workspace before another engine starts it, and stores a
+ * process's artifacts before its end is reported. Nothing is recorded here: after a restart the
+ * other engine reports the end again, and the workspace is still on the disk.
+ */
+public final class StagingEngine implements Engine {
+  /** Wraps the engines of one worker. */
+  public record Factory(Path directory, BlobPort blobs) {
+    /**
+     * @param kind names the directory of the engine's workspaces
+     */
+    public Function<AttemptListener, Engine> around(
+        String kind, Function<AttemptListener, Engine> engine) {
+      return listener ->
+          new StagingEngine(directory.resolve(kind + "-workspaces"), blobs, engine, listener);
+    }
+  }
+
+  private enum Phase {
+    EXPECTED,
+    STAGING,
+    STARTED,
+    ENDING
+  }
+
+  private final AttemptFiles homes;
+  private final BlobPort blobs;
+  private final AttemptListener listener;
+  private final Map<AttemptKey, Attempt> attempts = new ConcurrentHashMap<>();
+  private final Engine engine;
+  private volatile long leaseEndNs = Long.MAX_VALUE;
+
+  private StagingEngine(
+      Path directory,
+      BlobPort blobs,
+      Function<AttemptListener, Engine> engine,
+      AttemptListener listener) {
+    this.homes = new AttemptFiles(directory);
+    this.blobs = blobs;
+    this.listener = listener;
+    this.engine = engine.apply(new Events());
+  }
+
+  @Override
+  public void expect(AttemptKey key, Transfer transfer) {
+    if (!transfer.isNone()) {
+      engine.attach(key, attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer)).workspace);
+    }
+  }
+
+  @Override
+  public void start(AttemptOrder order) {
+    Attempt attempt = attempts.get(order.key());
+    if (attempt == null) {
+      engine.start(order);
+    } else {
+      attempt.start(order);
+    }
+  }
+
+  @Override
+  public Set<AttemptKey> recover(Set<AttemptKey> expected) {
+    homes.retain(expected);
+    Set<AttemptKey> never = engine.recover(expected);
+    attempts.values().stream().filter(each -> !never.contains(each.key)).forEach(Attempt::found);
+    return never;
+  }
+
+  @Override
+  public void stop(AttemptKey key, StopReason reason, long graceMs) {
+    Attempt attempt = attempts.get(key);
+    if (attempt == null || !attempt.stopStaging(reason)) {
+      engine.stop(key, reason, graceMs);
+    }
+  }
+
+  @Override
+  public void renew(long endNs) {
+    if (leaseIsOver()) {
+      attempts.values().forEach(attempt -> attempt.leaseLapsed = true);
+    }
+    leaseEndNs = endNs;
+    engine.renew(endNs);
+  }
+
+  private boolean leaseIsOver() {
+    long end = leaseEndNs;
+    return end != Long.MAX_VALUE && System.nanoTime() - end >= 0;
+  }
+
+  @Override
+  public void forget(AttemptKey key) {
+    discard(key);
+    engine.forget(key);
+  }
+
+  @Override
+  public void release(AttemptKey key) {
+    discard(key);
+    engine.release(key);
+  }
+
+  private void discard(AttemptKey key) {
+    Attempt attempt = attempts.remove(key);
+    if (attempt != null) {
+      attempt.abandon();
+      Thread.ofVirtual()
+          .name("discard-" + key)
+          .start(
+              () -> {
+                attempt.awaitThread();
+                homes.remove(key);
+              });
+    }
+  }
+
+  @Override
+  public void close() {
+    attempts.values().forEach(Attempt::abandon);
+    // The next engine works in the same directories.
+    attempts.values().forEach(Attempt::awaitThread);
+    engine.close();
+  }
+
+  @Override
+  public void hide(AttemptKey key, Collection<String> secrets) {
+    engine.hide(key, secrets);
+  }
+
+  @Override
+  public void adopt(AttemptKey key, Adoption adoption) {
+    engine.adopt(key, adoption);
+  }
+
+  @Override
+  public boolean isShared() {
+    return engine.isShared();
+  }
+
+  @Override
+  public CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
+    return engine.input(key, part);
+  }
+
+  private final class Attempt {
+    private static final long JOIN_MS_MAX = 5_000;
+
+    private final AttemptKey key;
+    private final Workspace workspace;
+    private Phase phase = Phase.EXPECTED;
+    private volatile @Nullable Thread thread;
+    private volatile boolean leaseLapsed;
+    private volatile boolean wanted = true;
+
+    private Attempt(AttemptKey key, Transfer transfer) {
+      this.key = key;
+      BlobPort retrying = new RetryingBlobs(blobs, () -> wanted, why -> listener.waiting(key, why));
+      this.workspace = new Workspace(homes.path(key), transfer, retrying);
+    }
+
+    synchronized void found() {
+      phase = phase == Phase.EXPECTED ? Phase.STARTED : phase;
+    }
+
+    synchronized void start(AttemptOrder order) {
+      if (phase == Phase.EXPECTED) {
+        phase = Phase.STAGING;
+        inBackground(() -> stage(order));
+      }
+    }
+
+    /** Not on a virtual thread: hashing gigabytes would hold up its carrier. */
+    private void inBackground(Runnable work) {
+      thread = Thread.ofPlatform().daemon().name("files-" + key).start(work);
+    }
+
+    private void stage(AttemptOrder order) {
+      try {
+        startStaged(workspace.stage(order));
+      } catch (IOException | RuntimeException e) {
+        if (workspace.isOptional()) {
+          // The engine waits for space on a full disk.
+          startStaged(order);
+        } else {
+          IOException cause = e instanceof IOException io ? io : new IOException(e);
+          endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
+        }
+      }
+    }
+
+    private synchronized void startStaged(AttemptOrder order) {
+      if (leaseLapsed || leaseIsOver()) {
+        // Another worker may have the task by now.
+        endStaging(Outcome.lost("its worker lost its lease while it fetched the task's files"));
+      } else if (phase == Phase.STAGING && wanted) {
+        phase = Phase.STARTED;
+        engine.start(order);
+      }
+    }
+
+    private synchronized boolean endStaging(Outcome outcome) {
+      if (phase != Phase.STAGING || !wanted) {
+        return false;
+      }
+      phase = Phase.ENDING;
+      listener.ended(key, outcome, 0, System.currentTimeMillis());
+      return true;
+    }
+
+    synchronized boolean stopStaging(StopReason reason) {
+      AttemptState state =
+          reason == StopReason.TIMEOUT ? AttemptState.TIMED_OUT : AttemptState.CANCELLED;
+      boolean stopped = endStaging(new Outcome(state, -1, 0, "ended before it started"));
+      if (stopped) {
+        abandon();
+      }
+      return stopped;
+    }
+
+    /** Not synchronized: the engine may call this with a lock that its start needs. */
+    void ended(Outcome outcome, long outputBytes, long endedMs) {
+      // Container engines collect by themselves, while they still have the container.
+      if (workspace.isInContainer()
+          || !Collected.appliesTo(outcome)
+          || !workspace.hasArtifacts(outcome.values())) {
+        listener.ended(key, outcome, outputBytes, endedMs);
+      } else {
+        Thread.ofVirtual().start(() -> beginCollecting(outcome, outputBytes, endedMs));
+      }
+    }
+
+    private synchronized void beginCollecting(Outcome outcome, long outputBytes, long endedMs) {
+      if (phase != Phase.ENDING && wanted) {
+        phase = Phase.ENDING;
+        inBackground(() -> collect(outcome, outputBytes, endedMs));
+      }
+    }
+
+    private void collect(Outcome outcome, long outputBytes, long endedMs) {
+      try {
+        Outcome complete = workspace.collect(outcome.values()).addTo(outcome);
+        if (wanted) {
+          listener.ended(key, complete, outputBytes, endedMs);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    synchronized void abandon() {
+      wanted = false;
+      Thread working = thread;
+      if (working != null) {
+        working.interrupt();
+      }
+    }
+
+    void awaitThread() {
+      Thread working = thread;
+      try {
+        if (working != null) {
+          working.join(JOIN_MS_MAX);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private final class Events implements AttemptListener {
+    @Override
+    public void waiting(AttemptKey key, String why) {
+      listener.waiting(key, why);
+    }
+
+    @Override
+    public void started(AttemptKey key, long startedMs) {
+      listener.started(key, startedMs);
+    }
+
+    @Override
+    public void output(AttemptKey key, long bytes) {
+      listener.output(key, bytes);
+    }
+
+    @Override
+    public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
+      Attempt attempt = attempts.get(key);
+      if (attempt == null) {
+        listener.ended(key, outcome, outputBytes, endedMs);
+      } else {
+        attempt.ended(outcome, outputBytes, endedMs);
+      }
+    }
+  }
+}
