@@ -8,7 +8,7 @@ rules:
   - {apiGroups: [""], resources: [pods], verbs: [create, get, list, watch, patch, delete]}
   - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
-  # For large results of SQL.
+  # For artifacts, large assets and large results of SQL.
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
   # For Argo.
   - {apiGroups: [""], resources: [secrets], verbs: [delete]}

@@ -253,6 +253,21 @@ abstract class ArgoContract {
         .hasMessageContainingAll("SB-SPEC-400", "runs-on: server");
   }
 
+  @Test
+  void stepsReceiveAssetsAndPassOnArtifacts() throws Exception {
+    String job =
+        """
+        assets: {in.csv: "n\\n20\\n22\\n"}
+        tasks:
+          sum:
+            datasource: "duckdb::memory:"
+            sql: copy (from 'in.csv') to 'a.csv'; copy (select sum(n) from 'a.csv') to 'b.csv' (header false)
+            artifacts: b.csv
+          show: {needs: sum, command: [cat, b.csv]}
+        """;
+    assertThat(fetch(server().api().run(Client.document(job))).lines()).endsWith("42");
+  }
+
   /** Their files and their database lie in a volume that all pods have. */
   @Test
   void theExamplesGiveWhatTheyGiveOnTheServer() throws Exception {

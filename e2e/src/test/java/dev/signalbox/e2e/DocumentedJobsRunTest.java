@@ -38,7 +38,8 @@ class DocumentedJobsRunTest {
     prices.start();
     String url = "http://127.0.0.1:" + prices.getAddress().getPort() + "/";
     try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      for (String page : List.of("graphs", "parameters", "values", "limits", "coming-from")) {
+      for (String page :
+          List.of("graphs", "parameters", "values", "artifacts", "limits", "coming-from")) {
         String text = Files.readString(Launcher.root().resolve("docs/" + page + ".md"));
         List<String> jobs = JOB.matcher(text).results().map(job -> job.group(1)).toList();
         assertThat(jobs).as(page).isNotEmpty();

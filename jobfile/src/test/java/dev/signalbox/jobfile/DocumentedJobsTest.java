@@ -3,9 +3,11 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.jobfile.JobFile.Result.Good;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +38,10 @@ class DocumentedJobsTest {
             .toList();
     assertThat(jobs).isNotEmpty();
     for (String job : jobs) {
-      assertThat(JobFileTest.parse(job)).as(job).isInstanceOf(Good.class);
+      var defaults = new JobFile.Defaults("f", "/jobs", path -> Map.of(path, new byte[0]));
+      assertThat(JobFile.parse(job.getBytes(StandardCharsets.UTF_8), defaults))
+          .as(job)
+          .isInstanceOf(Good.class);
     }
   }
 }

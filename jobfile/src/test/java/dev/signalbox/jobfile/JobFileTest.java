@@ -160,9 +160,9 @@ class JobFileTest {
                 List.of("/jobs:/work", "cache:/var/cache:ro"),
                 1L << 30,
                 1_500));
-    assertThat(bad("command: [x]\nworkdir: data\ncontainer: {imagee: x, cpus: 0}"))
+    assertThat(bad("command: [x]\nworkdir: ../data\ncontainer: {imagee: x, cpus: 0}"))
         .satisfiesExactlyInAnyOrder(
-            text -> assertThat(text).contains("\"workdir\"", "a directory of its container"),
+            text -> assertThat(text).contains("\"workdir\"", "outside the file's directory"),
             text -> assertThat(text).contains("Did you mean \"image\"?"),
             text -> assertThat(text).contains("has no \"image\""),
             text -> assertThat(text).contains("\"cpus\"", "a number from 0.01 to 10000"));
@@ -369,8 +369,8 @@ class JobFileTest {
   }
 
   @Test
-  void aRelativeDirectoryNeedsOneOfTheFile() {
-    byte[] text = "script: x\nworkdir: data".getBytes(StandardCharsets.UTF_8);
+  void aDirectoryOutsideTheFilesNeedsTheFiles() {
+    byte[] text = "script: x\nworkdir: ../data".getBytes(StandardCharsets.UTF_8);
     assertThat(JobFile.parse(text, new JobFile.Defaults("etl", "")))
         .isInstanceOfSatisfying(
             Bad.class,

@@ -74,9 +74,9 @@ record PodExec(Pods pods, String pod, String script, List<String> arguments) {
             .writingError(errors)
             .exec(argv)) {
       send(first, input, watch);
-      receive(watch.getOutput(), output);
+      boolean complete = receive(watch.getOutput(), output);
       Integer code = watch.exitCode().get();
-      if (code == null || code < 0 || code > SIGNALS) {
+      if (code == null || code < 0 || code > SIGNALS || (code == 0 && !complete)) {
         throw new Interrupted("exit code " + code);
       }
       return code;
@@ -102,18 +102,18 @@ record PodExec(Pods pods, String pod, String script, List<String> arguments) {
     }
   }
 
-  /** Tells a lost connection from a failure of the local disk. */
-  private static void receive(InputStream from, OutputStream to) throws IOException {
+  /** Returns false if the stream fails, as it does after any exit code but 0. */
+  private static boolean receive(InputStream from, OutputStream to) throws IOException {
     byte[] buffer = new byte[CHUNK_BYTES];
     while (true) {
       int count;
       try {
         count = from.read(buffer);
       } catch (IOException e) {
-        throw new Interrupted(e.toString());
+        return false;
       }
       if (count < 0) {
-        return;
+        return true;
       }
       to.write(buffer, 0, count);
     }

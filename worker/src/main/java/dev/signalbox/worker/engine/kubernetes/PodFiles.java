@@ -135,7 +135,7 @@ final class PodFiles implements AutoCloseable {
     } catch (CannotRunException e) {
       failure = e.outcome().message();
     } catch (PodExec.Interrupted | KubernetesClientException e) {
-      LOG.debug("pod={} action=transfer cause=\"{}\"", pod, e.toString());
+      LOG.info("event=pod-files-interrupted pod={} cause=\"{}\"", pod, e.toString());
     } catch (IOException e) {
       failure = closed ? "" : FileProblem.describe("copy files to or from the pod", e);
     }

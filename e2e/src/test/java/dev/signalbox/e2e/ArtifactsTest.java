@@ -1,0 +1,178 @@
+package dev.signalbox.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Job;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Artifacts on one server. Documents without a directory give each attempt its own. */
+@Tag("slow")
+class ArtifactsTest {
+  @TempDir Path temp;
+
+  private static Client.Fetched run(ServerProcess server, String job) throws Exception {
+    return Client.fetchAll(server, server.api().run(Client.document(job)).getToken());
+  }
+
+  private static HttpResponse<String> get(ServerProcess server, String path) throws Exception {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      URI uri = URI.create("http://" + server.httpAddress() + path);
+      return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  @Test
+  void artifactsArePassedOnRetriedAndDownloaded() throws Exception {
+    String job =
+        """
+        tasks:
+          make: {script: 'echo "<b>1" >"a b.html"; echo old >v', artifacts: ['*.html', v]}
+          edit: {needs: make, script: echo new >v, artifacts: v}
+          use: {needs: edit, script: 'cat a* v | tee log; test -e %s/ok', artifacts: log}
+        """
+            .formatted(temp);
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      assertThat(run(server, job).lines()).containsExactly("<b>1", "new");
+      // Also of the task that has failed.
+      assertThat(cli.succeeds("artifacts", "r1", "log", "--print")).isEqualTo("<b>1\nnew\n");
+      assertThat(cli.fails("artifacts", "r1", "v", "--print")).contains("2 match");
+      assertThat(cli.fails("artifacts", "r1", "lgo")).contains("SB-FILE-404", "log");
+
+      var page = get(server, "/v1/runs/r1/artifacts:download?task=make&path=a%20b.html");
+      assertThat(page.body()).isEqualTo("<b>1\n");
+      assertThat(page.headers().firstValue("Content-Disposition"))
+          .hasValue("attachment; filename*=UTF-8''a%20b.html");
+      assertThat(get(server, "/v1/runs/r1/artifacts:download?task=make&path=x").statusCode())
+          .isEqualTo(404);
+
+      Files.createFile(temp.resolve("ok"));
+      assertThat(cli.succeeds("retry", "r1", "--failed")).contains("<b>1", "new");
+    }
+  }
+
+  @Test
+  void missingAndConflictingArtifactsFailTheTask() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      run(server, "{script: touch a, artifacts: [a, 'out/*.csv']}");
+      assertThat(cli.succeeds("status", "r1")).contains("FAILED", "SB-FILE-404", "out/*.csv");
+      String job =
+          """
+          tasks:
+            each: {for-each: [x, y], script: 'echo $SIGNALBOX_EACH >n; echo 1 >same', artifacts: .}
+            sum: {needs: each, script: cat n}
+            one: {needs: each, script: cat n, artifacts-from: each.y}
+          """;
+      assertThat(run(server, job).lines()).containsExactly("y");
+      assertThat(cli.succeeds("status", "r2")).contains("each.x and each.y both pass on n,");
+    }
+  }
+
+  @Test
+  void aTaskOutputThatNamesAFilePassesItOn() throws Exception {
+    String job =
+        """
+        tasks:
+          make: {script: 'echo 7 >n.csv; touch other; echo file=n.csv >>$SIGNALBOX_VALUES'}
+          use: {needs: make, script: 'ls; cat $F', env: {F: '${tasks.make.file}'}}
+          empty: {needs: [make, use], script: ls -A}
+        """;
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      assertThat(run(server, job).lines()).containsExactly("n.csv", "7");
+    }
+  }
+
+  @Test
+  void aTaskThatEndsWhileItsServerIsDownStillPassesOn() throws Exception {
+    String job =
+        """
+        tasks:
+          make:
+            script: touch %1$s/started; until test -e %1$s/go; do sleep 0.1; done; echo 7 | tee n >%1$s/ended
+            artifacts: n
+          use: {needs: make, script: cat n}
+        """
+            .formatted(temp);
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      Job run = server.api().run(Client.document(job));
+      Await.until("it starts", () -> Files.exists(temp.resolve("started")));
+      server.kill();
+      Files.createFile(temp.resolve("go"));
+      Await.until("it ends", () -> Files.exists(temp.resolve("ended")));
+      server.restart();
+      assertThat(Client.fetchAll(server, run.getToken()).lines()).containsExactly("7");
+      Path workspaces = server.dataDir().resolve("worker/process-workspaces");
+      Await.until("the workspaces are deleted", () -> workspaces.toFile().list().length == 0);
+    }
+  }
+
+  private Path jobWithLargeAsset() throws Exception {
+    Files.writeString(temp.resolve("big"), "x\n".repeat(1_000_000));
+    String job = "{assets: big, script: 'wc -l <$SIGNALBOX_ASSETS/big | tee n', artifacts: n}";
+    return Files.writeString(temp.resolve("count.yaml"), job);
+  }
+
+  @Test
+  void blobsExpireWithTheirRunsButNotWhileAJobHasThem() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--retention=4s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      Path blobs = server.dataDir().resolve("blobs");
+      cli.succeeds("job", "apply", jobWithLargeAsset().toString());
+      cli.succeeds("run", "count");
+      Await.until("the artifact is deleted", () -> blobs.toFile().list().length == 1);
+      assertThat(cli.succeeds("run", "count")).isEqualTo("1000000\n");
+      cli.succeeds("job", "delete", "count");
+      Await.until("the asset is deleted", () -> blobs.toFile().list().length == 0);
+    }
+  }
+
+  @Test
+  void aBackupHasLargeAssetsAndByChoiceArtifacts() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", jobWithLargeAsset().toString());
+      cli.succeeds("run", "count");
+      cli.succeeds("backup", temp + "/small.backup");
+      cli.succeeds("backup", temp + "/full.backup", "--outputs");
+    }
+    for (String kind : new String[] {"small", "full"}) {
+      Launcher.run("restore", temp + "/" + kind + ".backup", "--data-dir", temp + "/" + kind);
+      try (ServerProcess server = ServerProcess.start(temp.resolve(kind))) {
+        ClusterClient cli = ClusterClient.of(server);
+        Launcher.Result old = cli.run("artifacts", "r1", "--print");
+        assertThat(old.out() + old.err()).contains(kind.equals("full") ? "1000000" : "SB-FILE-410");
+        assertThat(cli.succeeds("run", "count")).isEqualTo("1000000\n");
+      }
+    }
+  }
+
+  /** The server's and the client's heaps are a tenth of the file. */
+  @Test
+  @Tag("long")
+  void aGigabyteStreamsInBoundedMemory() throws Exception {
+    String job =
+        """
+        tasks:
+          make: {script: 'yes 0123456789 | head -c 1100000000 | tee big | cksum', artifacts: big}
+          use: {needs: make, script: cksum <big}
+        """;
+    try (ServerProcess server = ServerProcess.startOn("-Xmx96m", temp.resolve("data"))) {
+      var sums = run(server, job).lines();
+      assertThat(sums).hasSize(2).containsOnly(sums.getFirst());
+      String download =
+          "SIGNALBOX_CLI_OPTS='-Xms32m -Xmx96m' \"$0\" artifacts r1 --print --server $1 | cksum";
+      assertThat(Shell.run(download, Launcher.path().toString(), server.address()).output().strip())
+          .isEqualTo(sums.getFirst())
+          .endsWith(" 1100000000");
+    }
+  }
+}
