@@ -35,7 +35,7 @@ final class StaleMark implements ServerInterceptor {
             super.sendHeaders(answer);
           }
 
-          /** An error usually has no headers, but "not found" can be out of date too. */
+          // An error usually has no headers, but "not found" can be out of date too.
           @Override
           public void close(Status status, Metadata trailers) {
             if (!headersSent && status.getCode() == Status.Code.NOT_FOUND && stale.getAsBoolean()) {
