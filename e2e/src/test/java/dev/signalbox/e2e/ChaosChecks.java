@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.Stream;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.e2e.ChaosLoad.Followed;
-import dev.signalbox.e2e.ChaosWitness.Key;
+import dev.signalbox.e2e.ChaosWitness.AttemptId;
 import dev.signalbox.e2e.ChaosWitness.Life;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,13 +25,14 @@ import java.util.stream.LongStream;
 /** After the load has ended, compares each server's answers with what clients and tasks saw. */
 final class ChaosChecks {
   private final ChaosReport report;
-  private final Map<Key, Life> lives;
+  private final Map<AttemptId, Life> lives;
   private final Map<String, Followed> followed = new HashMap<>();
   private final Map<String, Run> runs;
   private final Set<String> members = new HashSet<>();
 
   /** Takes the runs of one server as the reference for all. */
-  ChaosChecks(ChaosReport report, Map<Key, Life> lives, List<Followed> followed, Machine server)
+  ChaosChecks(
+      ChaosReport report, Map<AttemptId, Life> lives, List<Followed> followed, Machine server)
       throws InterruptedException {
     this.report = report;
     this.lives = lives;
@@ -56,7 +57,7 @@ final class ChaosChecks {
   void checkRuns() {
     checkSubmissions();
     checkSchedule();
-    Set<Key> unknown = new HashSet<>(lives.keySet());
+    Set<AttemptId> unknown = new HashSet<>(lives.keySet());
     for (Run run : runs.values()) {
       report.add("runs " + run.getState());
       for (Task task : run.getTasksList()) {
@@ -71,8 +72,8 @@ final class ChaosChecks {
     unknown.forEach(key -> report.violation("I1", "%s ran, but the servers do not know it", key));
   }
 
-  private static Key key(Run run, Task task, Attempt attempt) {
-    return new Key(run.getId() + "/" + task.getName(), attempt.getNumber());
+  private static AttemptId key(Run run, Task task, Attempt attempt) {
+    return new AttemptId(run.getId() + "/" + task.getName(), attempt.getNumber());
   }
 
   private void checkSubmissions() {
@@ -129,13 +130,16 @@ final class ChaosChecks {
   }
 
   private void checkAttempt(Run run, Task task, Attempt attempt) {
-    Key key = key(run, task, attempt);
+    AttemptId key = key(run, task, attempt);
     Life life = lives.get(key);
     String lastEvent = life == null ? "none" : life.events().getLast();
     if (attempt.getState().equals("SUCCEEDED") && !lastEvent.equals("success")) {
       report.violation("I5", "%s SUCCEEDED, but its last event was: %s", key, lastEvent);
     }
-    for (String need : life == null ? List.<String>of() : task.getNeedsList()) {
+    if (life == null) {
+      return;
+    }
+    for (String need : task.getNeedsList()) {
       boolean wasDone =
           run.getTasksList().stream()
               .filter(other -> other.getName().equals(need) && other.getState().equals("SUCCEEDED"))
@@ -159,9 +163,9 @@ final class ChaosChecks {
       report.violation(rule, "%s lists %d runs, not %d", server, own.size(), runs.size());
     }
     for (Run run : runs.values()) {
-      if (!Objects.equals(run, own.get(run.getId()))) {
-        report.violation(
-            rule, "%s on %s is %s, not %s", run.getId(), server, own.get(run.getId()), run);
+      Run found = own.getOrDefault(run.getId(), Run.getDefaultInstance());
+      if (!found.equals(run)) {
+        report.violation(rule, "%s on %s is %s, not %s", run.getId(), server, found, run);
       } else if (followed.containsKey(run.getId())) {
         checkReading(run, server, client);
       }
@@ -188,7 +192,7 @@ final class ChaosChecks {
     }
     for (Task task : run.getTasksList()) {
       for (Attempt attempt : task.getAttemptsList()) {
-        Key key = key(run, task, attempt);
+        AttemptId key = key(run, task, attempt);
         List<String> before = lines(seen.responses(), task, attempt);
         List<String> after = lines(now, task, attempt);
         if (!isOutputRight(key, attempt, before, after)) {
@@ -205,7 +209,8 @@ final class ChaosChecks {
     }
   }
 
-  private boolean isOutputRight(Key key, Attempt attempt, List<String> before, List<String> after) {
+  private boolean isOutputRight(
+      AttemptId key, Attempt attempt, List<String> before, List<String> after) {
     Life life = lives.get(key);
     long steps = life == null ? 0 : life.count("step");
     List<String> printed = LongStream.rangeClosed(1, steps).mapToObj(Long::toString).toList();

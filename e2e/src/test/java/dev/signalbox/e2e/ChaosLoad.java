@@ -131,7 +131,7 @@ final class ChaosLoad implements AutoCloseable {
     try {
       state = client.call(api -> api.withInterceptors(capture).get(request)).getState();
     } catch (StatusRuntimeException e) {
-      state = e.getMessage();
+      state = e.toString();
     }
     if (headers.get() != null && headers.get().containsKey(STALE)) {
       report.add("answers marked as stale");

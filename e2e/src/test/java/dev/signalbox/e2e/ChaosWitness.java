@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  */
 final class ChaosWitness {
   /** An attempt. {@code task} has the form RUN/TASK. */
-  record Key(String task, int number) {
+  record AttemptId(String task, int number) {
     @Override
     public String toString() {
       return task + "/" + number;
@@ -26,7 +26,8 @@ final class ChaosWitness {
   }
 
   /** An attempt that was alive from line {@code first} to line {@code last} of the file. */
-  record Life(Key key, ChaosJob job, String machine, int first, int last, List<String> events) {
+  record Life(
+      AttemptId key, ChaosJob job, String machine, int first, int last, List<String> events) {
     long count(String event) {
       return events.stream().filter(event::equals).count();
     }
@@ -70,14 +71,14 @@ final class ChaosWitness {
   }
 
   /** All attempts, in the order of their starts. */
-  Map<Key, Life> lives() throws IOException {
+  Map<AttemptId, Life> lives() throws IOException {
     String text = Files.readString(events);
     // A task may be writing the last line.
     List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-    Map<Key, Life> lives = new LinkedHashMap<>();
+    Map<AttemptId, Life> lives = new LinkedHashMap<>();
     for (int i = 0; i < lines.size(); i++) {
       String[] word = lines.get(i).split(" ", -1);
-      Key key = new Key(word[0] + "/" + word[2], Integer.parseInt(word[3]));
+      AttemptId key = new AttemptId(word[0] + "/" + word[2], Integer.parseInt(word[3]));
       Life life = new Life(key, ChaosJob.of(word[1]), word[4], i, i, List.of(word[5]));
       lives.merge(key, life, Life::followedBy);
     }
@@ -95,13 +96,13 @@ final class ChaosWitness {
         report.violation("I6", "%s started, with %d retries", life.key(), ChaosJob.RETRIES);
       }
     }
-    for (List<Key> keys : above(1, lives, life -> life.key().task())) {
+    for (List<AttemptId> keys : above(1, lives, life -> life.key().task())) {
       report.violation("I3", "attempts of one task overlapped: %s", keys);
     }
-    for (List<Key> keys : above(Chaos.SLOTS, lives, Life::machine)) {
+    for (List<AttemptId> keys : above(Chaos.SLOTS, lives, Life::machine)) {
       report.violation("I8", "more than %d attempts ran on one machine: %s", Chaos.SLOTS, keys);
     }
-    for (List<Key> keys : above(ChaosJob.QUEUE_LIMIT, limited(lives), _ -> "")) {
+    for (List<AttemptId> keys : above(ChaosJob.QUEUE_LIMIT, limited(lives), _ -> "")) {
       report.violation("I8", "the queue's limit is %d, but %s ran", ChaosJob.QUEUE_LIMIT, keys);
     }
   }
@@ -118,9 +119,9 @@ final class ChaosWitness {
   }
 
   /** For each start that took its group above the limit, the attempts that were alive then. */
-  private static List<List<Key>> above(
+  private static List<List<AttemptId>> above(
       int limit, Collection<Life> lives, Function<Life, String> group) {
-    List<List<Key>> found = new ArrayList<>();
+    List<List<AttemptId>> found = new ArrayList<>();
     for (List<Life> members : lives.stream().collect(Collectors.groupingBy(group)).values()) {
       List<Life> alive = new ArrayList<>();
       for (Life life : members) {
