@@ -1,7 +1,7 @@
 package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.Response;
@@ -21,18 +21,25 @@ class FullDiskReadingTest {
   void aServerWithAFullDiskSendsReadersToAnother() throws Exception {
     try (Machines machines = Machines.create(temp, temp.resolve("project"))) {
       List<Machine> servers = machines.startCluster();
-      String script = "echo one; sleep 600";
+      String script = "while true; do seq 1000; sleep 1; done";
       String token =
           machines.cli().succeeds("submit", "--runs-on", "m2", "--", "sh", "-c", script).strip();
       FetchRequest fetch = FetchRequest.newBuilder().setToken(token).build();
       Await.until("the task prints", () -> hasLine(servers.get(1), fetch));
 
       Machine full = servers.getFirst();
-      Await.until("m1 knows the attempt", () -> Machines.cluster(full).toString().contains("r1/"));
-      full.fillDisk();
-      assertThatThrownBy(() -> full.api().fetch(fetch))
-          .hasMessageStartingWith("UNAVAILABLE: SB-OUTPUT-503");
-      assertThat(machines.cli().succeeds("fetch", token)).isEqualTo("one\n");
+      // The server may lag behind, or free a little space. The growing output outlasts both.
+      Await.until(
+          "a fetch fails",
+          () -> {
+            full.fillDisk();
+            Throwable failure = catchThrowable(() -> full.api().fetch(fetch));
+            if (failure != null) {
+              assertThat(failure).hasMessageStartingWith("UNAVAILABLE: SB-OUTPUT-503");
+            }
+            return failure != null;
+          });
+      assertThat(machines.cli().succeeds("fetch", token)).startsWith("1\n2\n");
 
       full.freeDisk();
       assertThat(hasLine(full, fetch)).isTrue();
