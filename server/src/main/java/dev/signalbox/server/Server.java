@@ -21,7 +21,6 @@ import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.history.History;
 import dev.signalbox.server.history.HistoryArchive;
-import dev.signalbox.server.history.HistoryConfig;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.ratis.RatisLog;
 import dev.signalbox.server.notify.AlertSender;
@@ -41,11 +40,9 @@ import dev.signalbox.server.session.WorkerCalls;
 import dev.signalbox.worker.session.WorkerContext;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -104,7 +101,7 @@ final class Server implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       boolean full = dataDir.isFull();
       server.close();
-      String reason = reason(e);
+      String reason = StartException.reason(e);
       if (!reason.startsWith("SB-")) {
         reason =
             full
@@ -123,17 +120,16 @@ final class Server implements AutoCloseable {
     Listeners listeners = new Listeners(config.listen(), gate, blocking);
     closing.add("listeners of a start that failed", listeners);
     OutputStore output = new OutputStore(dataDir.dir("output"));
-    CompletableFuture<HistoryArchive> history = openHistory(dataDir.dir("history"));
-    closing.add("history", () -> closeIfOpen(history));
+    OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
+    closing.add("history", history);
     DataSources sources = dataSources();
-    HistoryArchive archive = history.join();
+    HistoryArchive archive = history.await();
     LocalWorker worker = worker(local, output, sources);
     StateApplier.Ports ports =
         new StateApplier.Ports(
             archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
     StateApplier loop = applier(ports, archive);
-    MemberChannels channels = new MemberChannels(dataDir.key(), blocking);
-    closing.add("member channels", channels);
+    MemberChannels channels = channels();
     HashedState state = new HashedState(loop, config.cluster().compareEvery());
     RatisLog log = log(channels, state);
     Node node = new Node(loop, log, ports, wakeups, () -> facts(archive, loop, log));
@@ -142,19 +138,9 @@ final class Server implements AutoCloseable {
     node.reach(cluster);
     ClusterOutput outputs = outputs(cluster, node, channels, output);
     StateCheck states = stateCheck(log, channels, state);
-    NamespaceSecrets secrets = new NamespaceSecrets(dataDir.key());
-    WorkerCalls.Parts parts = new WorkerCalls.Parts(node, cluster, outputs, secrets::open);
-    Receivers receivers = new Receivers(config.alerts(), System::getenv);
     files.connect(member, log.group(), channels, node, archive);
-    var rules =
-        new SubmissionRules(
-            gate.limits(),
-            sources,
-            secrets,
-            receivers,
-            worker.suspensions(),
-            files,
-            settings().pinning(sources));
+    SubmissionRules rules = rules(gate, sources, worker);
+    var parts = new WorkerCalls.Parts(node, cluster, outputs, rules.secrets()::open);
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
     RunService service = calls(listeners, rules, parts, states, armada);
     worker.reportTo(node, copies(cluster, outputs), service);
@@ -169,11 +155,29 @@ final class Server implements AutoCloseable {
     followLevel(loop, node, log);
     serve(listeners, gate);
     rounds(node, archive, outputs);
-    sendAlerts(receivers, node);
+    sendAlerts(rules.alerts(), node);
     fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private MemberChannels channels() throws IOException {
+    MemberChannels channels = new MemberChannels(dataDir.key(), blocking);
+    closing.add("member channels", channels);
+    return channels;
+  }
+
+  private SubmissionRules rules(Gate gate, DataSources sources, LocalWorker worker)
+      throws IOException {
+    return new SubmissionRules(
+        gate.limits(),
+        sources,
+        new NamespaceSecrets(dataDir.key()),
+        new Receivers(config.alerts(), System::getenv),
+        worker.suspensions(),
+        files,
+        settings().pinning(sources));
   }
 
   /** Puts the services for clients, members and workers behind the ports. */
@@ -347,26 +351,6 @@ final class Server implements AutoCloseable {
     closing.add("addresses", dataDir::forgetAddresses);
   }
 
-  /** Beside what else can be done without it: it takes a while. */
-  private static CompletableFuture<HistoryArchive> openHistory(Path dir) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return new HistoryArchive(dir, HistoryConfig.DEFAULT);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        },
-        task -> Thread.ofPlatform().name("signalbox-history").start(task));
-  }
-
-  private static void closeIfOpen(CompletableFuture<HistoryArchive> history) {
-    history
-        .handle((archive, failure) -> Optional.ofNullable(archive))
-        .thenAccept(archive -> archive.ifPresent(HistoryArchive::close))
-        .join();
-  }
-
   /**
    * Nobody is answered before the log has been read to its end: a reader must not see an older
    * state than the one it saw before the restart. A long log takes what it takes; a broken one, or
@@ -458,8 +442,8 @@ final class Server implements AutoCloseable {
   }
 
   private void broken(Throwable cause) {
-    if (reason(cause).startsWith("SB-")) {
-      LOG.error("event=log-failed action=stop reason=\"{}\"", reason(cause));
+    if (StartException.reason(cause).startsWith("SB-")) {
+      LOG.error("event=log-failed action=stop reason=\"{}\"", StartException.reason(cause));
     } else {
       LOG.error("event=log-failed action=stop", cause);
     }
@@ -483,16 +467,6 @@ final class Server implements AutoCloseable {
   @Override
   public void close() {
     closing.close();
-  }
-
-  private static String reason(Throwable e) {
-    Throwable root = e;
-    // Where there is a code somebody has worded it for the user.
-    while (root.getCause() != null && !String.valueOf(root.getMessage()).startsWith("SB-")) {
-      root = root.getCause();
-    }
-    String message = root.getMessage();
-    return message == null ? root.getClass().getSimpleName() : message;
   }
 
   /** The directory's real path, as clients compare it. */

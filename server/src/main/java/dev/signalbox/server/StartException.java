@@ -9,4 +9,14 @@ final class StartException extends Exception {
   StartException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
+
+  static String reason(Throwable e) {
+    Throwable root = e;
+    // Where there is a code somebody has worded it for the user.
+    while (root.getCause() != null && !String.valueOf(root.getMessage()).startsWith("SB-")) {
+      root = root.getCause();
+    }
+    String message = root.getMessage();
+    return message == null ? root.getClass().getSimpleName() : message;
+  }
 }

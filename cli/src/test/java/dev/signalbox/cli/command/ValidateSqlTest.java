@@ -140,12 +140,12 @@ class ValidateSqlTest {
   }
 
   @Test
-  void aProgramTooLargeToRunIsStillSplit() throws IOException {
+  void aProgramTooLargeForTheLogIsStillSplit() throws IOException {
     write("q.sql", "select 1;\n".repeat(300_000));
     var ended = sessions.run("validate", "q.sql");
     assertThat(ended.code()).isZero();
     assertThat(ended.out()).startsWith("q.sql: 300000 statements").contains("… and 299500 more");
-    assertThat(ended.err()).startsWith("it cannot be run: q.sql has 3000000 bytes");
+    assertThat(ended.err()).isEmpty();
   }
 
   @Test

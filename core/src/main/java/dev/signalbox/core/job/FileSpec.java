@@ -67,7 +67,7 @@ public record FileSpec(
 
   /** Roughly its size in the log. */
   long bytes() {
-    long bytes = Bounds.bytes(workspace) + Bounds.bytes(sqlFile);
+    long bytes = (long) Bounds.bytes(workspace) + Bounds.bytes(sqlFile);
     bytes += artifacts.stream().mapToLong(Bounds::bytes).sum();
     bytes += sources == null ? 0 : sources.stream().mapToLong(Bounds::bytes).sum();
     return bytes + inherited.stream().mapToLong(a -> ARTIFACT_BYTES + a.task().length()).sum();

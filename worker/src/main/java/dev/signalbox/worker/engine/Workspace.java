@@ -179,9 +179,8 @@ public final class Workspace {
   public List<Upload> uploads() {
     List<Upload> uploads = new ArrayList<>();
     boolean own = task.workdir().isEmpty();
-    if (own
-        ? transfer.usesWorkdir()
-        : !transfer.plan().inputs().isEmpty() && mountedWorkdir().isEmpty()) {
+    boolean receives = !transfer.plan().inputs().isEmpty() && mountedWorkdir().isEmpty();
+    if (own ? transfer.usesWorkdir() : receives) {
       String target = own ? CONTAINER_HOME + "/" + WORK : task.workdir();
       uploads.add(new Upload(home.resolve(WORK), target, own));
     }
