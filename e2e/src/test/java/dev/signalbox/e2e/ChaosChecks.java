@@ -136,6 +136,9 @@ final class ChaosChecks {
     if (attempt.getState().equals("SUCCEEDED") && !lastEvent.equals("success")) {
       report.violation("I5", "%s SUCCEEDED, but its last event was: %s", key, lastEvent);
     }
+    if (attempt.getExitCode() == 9 || attempt.getMessage().matches("(?s)SB-FILE-(4|502).*")) {
+      report.violation("artifacts", "%s ended with: %s", key, attempt.getMessage());
+    }
     if (life == null) {
       return;
     }

@@ -4,14 +4,18 @@ package dev.signalbox.e2e;
 enum ChaosJob {
   /** Outlasts the lease, so that a fault leads to a second attempt while the first could live. */
   LONG("script: exec bash TASK 48", 3),
-  /** The first attempt of "flaky" fails. */
+  /** The first attempt of "flaky" fails. "last" exits with 9 if it gets a wrong artifact. */
   PIPELINE(
       """
       tasks:
-        first: {script: exec bash TASK 1}
+        first:
+          script: yes $SIGNALBOX_RUN | head -100000 >file && exec bash TASK 1
+          artifacts: file
         flaky: {script: exec bash TASK 1 1, needs: first}
         beside: {script: exec bash TASK 3, needs: first}
-        last: {script: exec bash TASK 1, needs: [flaky, beside]}
+        last:
+          script: test $(grep -cx $SIGNALBOX_RUN file) = 100000 || exit 9; exec bash TASK 1
+          needs: [flaky, beside]
       """,
       2),
   /** Uses up its retries, so "last" must never start. */

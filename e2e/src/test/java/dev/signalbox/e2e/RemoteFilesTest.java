@@ -145,6 +145,41 @@ class RemoteFilesTest {
   }
 
   @Test
+  void aLiveRunKeepsItsFilesWhileEveryMachineIsReplaced() throws Exception {
+    Files.writeString(
+        project.resolve("waits.yaml"),
+        """
+        tasks:
+          first: {runs-on: m1, script: echo made; echo 7 >n, artifacts: n}
+          second: {needs: first, runs-on: late, script: cat n}
+        """);
+    ClusterClient cli = machines.cli();
+    // Its disk takes no blob, so it must pass the upload on.
+    servers
+        .getFirst()
+        .succeeds(
+            "fallocate -l $(($(df -k --output=avail /disk | tail -1) - 70000))K /disk/filler");
+    Files.writeString(project.resolve("large"), "x\n".repeat(5_000_000));
+    assertThat(
+            machines
+                .cli(servers.getFirst())
+                .succeeds("run", "--asset=large", "--", "wc", "-l", "large"))
+        .startsWith("5000000");
+    assertThat(hasBlob(servers.getFirst())).isFalse();
+    servers.getFirst().freeDisk();
+
+    String token = cli.succeeds("submit", "waits.yaml").strip();
+    Await.until("first has ended", () -> cli.succeeds("artifacts", token).contains("first"));
+    for (Machine server : servers) {
+      server.replace();
+      server.restart().awaitReady();
+      Await.until("the cluster is healthy", machines::isHealthy);
+    }
+    machines.addWorker("late");
+    assertThat(cli.succeeds("fetch", "--follow", token)).containsPattern("(?s)made.*7");
+  }
+
+  @Test
   void whatNeedsOneMachineRunsThereOrIsReported() throws Exception {
     onLaptop("echo 'echo backed up' >backup.sh; echo 'script: ./backup.sh' >nightly.yaml");
     ClusterClient cli = machines.cli();

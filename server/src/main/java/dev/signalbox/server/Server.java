@@ -2,6 +2,7 @@ package dev.signalbox.server;
 
 import dev.signalbox.armada.Peers;
 import dev.signalbox.core.level.BuildVersion;
+import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Gate;
@@ -314,7 +315,24 @@ final class Server implements AutoCloseable {
     return (key, bytes) ->
         bytes == 0 || cluster.alone()
             ? CompletableFuture.completedStage(null)
-            : CompletableFuture.runAsync(() -> outputs.copyElsewhere(key, bytes), blocking);
+            : copy(outputs, key, bytes);
+  }
+
+  /** Never completes if the server stops first: the next one makes the copy, and reports. */
+  private CompletableFuture<Void> copy(ClusterOutput outputs, AttemptKey key, long bytes) {
+    CompletableFuture<Void> copied = new CompletableFuture<>();
+    blocking.execute(
+        () -> {
+          try {
+            outputs.copyElsewhere(key, bytes);
+            copied.complete(null);
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException e) {
+            copied.completeExceptionally(e);
+          }
+        });
+    return copied;
   }
 
   /** Each may wait for another member, so each has a thread of its own. */

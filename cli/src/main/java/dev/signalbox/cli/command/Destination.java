@@ -4,8 +4,6 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.cli.local.AddressFile;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import java.nio.file.Path;
@@ -48,10 +46,9 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
 
   /** A single task that must run on another machine cannot have this one's directory. */
   Destination forTask(TaskSpec task) {
-    boolean needsOther =
-        task.action() instanceof Action.Sql sql && sql.datasource().equals(Datasource.DEFAULT)
-            ? !hasDefaultDatabase
-            : !task.runsOn().isEmpty() && !task.runsOn().contains(label());
+    boolean usesDefault = JobUpload.usesDefaultDatabase(task);
+    boolean asksForOther = !task.runsOn().isEmpty() && !task.runsOn().contains(label());
+    boolean needsOther = usesDefault ? !hasDefaultDatabase : asksForOther;
     return !worker.isEmpty() && needsOther ? ELSEWHERE : this;
   }
 

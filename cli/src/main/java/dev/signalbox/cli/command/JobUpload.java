@@ -64,7 +64,8 @@ final class JobUpload {
 
   private String ofOneMachine(JobSpec job, Path directory) {
     boolean fails =
-        !destination.hasDefaultDatabase() && job.tasks().stream().anyMatch(JobUpload::usesDefault);
+        !destination.hasDefaultDatabase()
+            && job.tasks().stream().anyMatch(JobUpload::usesDefaultDatabase);
     return "tasks without runs-on use %s, so they run only on this machine (%s).%s To run them anywhere, name the server by its network address with --server"
         .formatted(
             directory,
@@ -74,7 +75,7 @@ final class JobUpload {
                 : "");
   }
 
-  private static boolean usesDefault(TaskSpec task) {
+  static boolean usesDefaultDatabase(TaskSpec task) {
     return task.action() instanceof Action.Sql sql && sql.datasource().equals(Datasource.DEFAULT);
   }
 }

@@ -142,9 +142,11 @@ public final class LocalPaths {
     } else if (writer.isPresent()) {
       // A task output that names the file passes it on.
       if (TaskTexts.of(writer.get()).noneMatch(text -> text.contains("=" + path))) {
-        String advice =
-            "is written by task %s, maybe on another machine; give that task artifacts: [%s]";
-        warn(task, path, advice.formatted(writer.get().name(), path));
+        warn(
+            task,
+            path,
+            "is written by task %s, maybe on another machine; give that task artifacts: [%s]"
+                .formatted(writer.get().name(), path));
       }
     } else {
       checkRelative(task, path);

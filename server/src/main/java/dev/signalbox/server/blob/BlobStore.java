@@ -3,6 +3,7 @@ package dev.signalbox.server.blob;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.files.Download;
 import dev.signalbox.files.FileProblem;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,6 +60,13 @@ public final class BlobStore {
     return file(blob).toFile().length() == blob.bytes();
   }
 
+  /** Whether what is missing of it fits on the disk. */
+  public boolean hasRoom(Blob blob) {
+    File place = Files.exists(directory) ? directory.toFile() : directory.toFile().getParentFile();
+    long missing = blob.bytes() - partial(blob).toFile().length();
+    return has(blob) || missing <= place.getUsableSpace() - freeBytesMin;
+  }
+
   /** Restarts its retention. Returns whether it is here. */
   public boolean touch(Blob blob) throws IOException {
     synchronized (lock(blob.sha256())) {
@@ -76,15 +84,15 @@ public final class BlobStore {
       if (has(blob)) {
         return blob.bytes();
       }
-      Files.createDirectories(directory);
       long size = partial(blob).toFile().length();
-      if (blob.bytes() - size > directory.toFile().getUsableSpace() - freeBytesMin) {
+      if (!hasRoom(blob)) {
         throw new FileProblem(
             "SB-DISK-507: a server has no room for " + blob.bytes() + " bytes of files");
       }
       if (size < offset || size >= offset + data.length) {
         return size;
       }
+      Files.createDirectories(directory);
       try (FileChannel out =
           FileChannel.open(partial(blob), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         ByteBuffer rest = ByteBuffer.wrap(data).position((int) (size - offset));

@@ -25,12 +25,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The blobs of all servers. One server collects an upload, whichever servers its chunks arrive at,
  * and copies it to a second one before it counts as stored. Reads go to any server that has it.
  */
 public final class ClusterBlobs implements BlobPort {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterBlobs.class);
+
   /** A call waits this long for the end of an upload: less than any proxy's idle timeout. */
   private static final long FINISH_WAIT_MS = 3_000;
 
@@ -84,6 +88,18 @@ public final class ClusterBlobs implements BlobPort {
         return remote(collector.get(), false).write(blob, at, data);
       } catch (Unavailable e) {
         // This server takes over, and its answer makes the client start again.
+      }
+    }
+    return store.hasRoom(blob) ? writeHere(blob, at, data, true) : writeElsewhere(blob, at, data);
+  }
+
+  /** A server with a full disk still passes uploads on. */
+  private Progress writeElsewhere(Blob blob, Progress at, byte[] data) throws IOException {
+    for (Member member : others()) {
+      try {
+        return remote(member, false).write(blob, at, data);
+      } catch (IOException e) {
+        LOG.debug("event=blob-not-passed-on to={} reason=\"{}\"", member.id(), e.getMessage());
       }
     }
     return writeHere(blob, at, data, true);

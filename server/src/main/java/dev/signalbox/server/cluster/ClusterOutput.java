@@ -387,16 +387,12 @@ public final class ClusterOutput implements OutputSource {
    * Waits until another server has a copy of a complete output, or the attempt is lost. After this
    * the loss of one machine loses nothing of it.
    */
-  public void copyElsewhere(AttemptKey key, long size) {
-    try {
-      for (boolean first = true; !tryToCopy(key, size); first = false) {
-        if (first) {
-          LOG.warn("event=output-not-copied attempt={} action=wait", key);
-        }
-        Thread.sleep(COPY_RETRY_MS);
+  public void copyElsewhere(AttemptKey key, long size) throws InterruptedException {
+    for (boolean first = true; !tryToCopy(key, size); first = false) {
+      if (first) {
+        LOG.warn("event=output-not-copied attempt={} action=wait", key);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      Thread.sleep(COPY_RETRY_MS);
     }
   }
 

@@ -2,7 +2,6 @@ package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.output.OutputAway;
 import dev.signalbox.server.replica.Node;
@@ -76,15 +75,16 @@ public final class EarlierRuns {
         LOG.info("event=earlier-runs-missing reason=\"no server that has them all answers\"");
         return false;
       }
-      all &= fetched(page.get());
+      // The page may name runs that were submitted a moment ago.
+      all &= node.catchUp(CATCH_UP_MAX) && fetched(page.get());
       before = page.get().isEmpty() ? 0 : page.get().getLast().value();
     }
     return all;
   }
 
   private static RunQuery next(long beforeId) {
-    Set<RunState> ended = Set.of(RunState.SUCCEEDED, RunState.FAILED, RunState.CANCELLED);
-    return new RunQuery(ended, "", "", 0, Long.MAX_VALUE, beforeId, PAGE);
+    // Live runs too: their finished tasks may have had a copy on the server that this one replaces.
+    return new RunQuery(Set.of(), "", "", 0, Long.MAX_VALUE, beforeId, PAGE);
   }
 
   private boolean fetched(List<RunId> page) throws IOException {
@@ -94,7 +94,7 @@ public final class EarlierRuns {
       Optional<Run> here = node.findHere(id);
       here.ifPresent(runs::add);
       if (here.isEmpty()) {
-        cluster.find(id).ifPresent(missing::add);
+        cluster.find(id).filter(run -> run.state().terminal()).ifPresent(missing::add);
       }
     }
     // Before their outputs, which retention deletes with them.

@@ -247,7 +247,9 @@ public final class RunService {
     return CompletableFuture.supplyAsync(
         () -> {
           // It was found where the leader is, and may not be known here yet.
-          replica.catchUp(RunLookup.CATCH_UP_MAX);
+          if (!replica.catchUp(RunLookup.CATCH_UP_MAX) && replica.find(id).isEmpty()) {
+            throw Refusals.notAppliedYet();
+          }
           // If it has ended its log index is in history. A run of which nothing is left has none.
           return replica
               .find(id)

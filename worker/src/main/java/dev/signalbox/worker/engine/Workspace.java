@@ -113,11 +113,9 @@ public final class Workspace {
 
   // ---- before the start ----------------------------------------------------------------------
 
-  /** Whether it only needs an empty directory, which its engine can also provide. */
-  public boolean isOptional() {
-    return task.files().isNone()
-        && transfer.largeAssets().isEmpty()
-        && transfer.plan().inputs().isEmpty();
+  /** Whether the disk has no room at all, as opposed to too little for these files. */
+  public boolean isDiskFull() {
+    return home.toFile().getParentFile().getUsableSpace() == 0;
   }
 
   /** Puts the files in place, and returns the order that uses them. */

@@ -33,9 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class StagingEngine implements Engine {
   /** Wraps the engines of one worker. */
   public record Factory(Path directory, BlobPort blobs) {
-    /**
-     * @param kind names the directory of the engine's workspaces
-     */
+    /** The kind names the directory of the engine's workspaces. */
     public Function<AttemptListener, Engine> around(
         String kind, Function<AttemptListener, Engine> engine) {
       return listener ->
@@ -171,6 +169,7 @@ public final class StagingEngine implements Engine {
 
   private final class Attempt {
     private static final long JOIN_MS_MAX = 5_000;
+    private static final long DISK_RETRY_MS = 500;
 
     private final AttemptKey key;
     private final Workspace workspace;
@@ -203,16 +202,23 @@ public final class StagingEngine implements Engine {
 
     private void stage(AttemptOrder order) {
       try {
-        startStaged(workspace.stage(order));
+        startStaged(stageWhenThereIsRoom(order));
       } catch (IOException | RuntimeException e) {
-        if (workspace.isOptional()) {
-          // The engine waits for space on a full disk.
-          startStaged(order);
-        } else {
-          IOException cause = e instanceof IOException io ? io : new IOException(e);
-          endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
-        }
+        IOException cause = e instanceof IOException io ? io : new IOException(e);
+        endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
+    }
+
+    /** A full disk is no fault of the task. */
+    private AttemptOrder stageWhenThereIsRoom(AttemptOrder order)
+        throws IOException, InterruptedException {
+      while (workspace.isDiskFull()) {
+        listener.waiting(key, "SB-DISK-507: the disk of its worker is full");
+        Thread.sleep(DISK_RETRY_MS);
+      }
+      return workspace.stage(order);
     }
 
     private synchronized void startStaged(AttemptOrder order) {
