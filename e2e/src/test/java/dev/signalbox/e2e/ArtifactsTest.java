@@ -1,8 +1,12 @@
 package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.ListArtifactsRequest;
+import dev.signalbox.api.v1.RunRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,7 +54,7 @@ class ArtifactsTest {
       var page = get(server, "/v1/runs/r1/artifacts:download?task=make&path=a%20b.html");
       assertThat(page.body()).isEqualTo("<b>1\n");
       assertThat(page.headers().firstValue("Content-Disposition"))
-          .hasValue("attachment; filename*=UTF-8''a%20b.html");
+          .hasValue("attachment; filename=\"a_b.html\"; filename*=UTF-8''a%20b.html");
       assertThat(get(server, "/v1/runs/r1/artifacts:download?task=make&path=x").statusCode())
           .isEqualTo(404);
 
@@ -74,6 +78,46 @@ class ArtifactsTest {
           """;
       assertThat(run(server, job).lines()).containsExactly("y");
       assertThat(cli.succeeds("status", "r2")).contains("each.x and each.y both pass on n,");
+    }
+  }
+
+  @Test
+  void editsAndDeletionsReachLaterTasksAsInASharedDirectory() throws Exception {
+    String declared =
+        """
+        tasks:
+          fetch: {script: 'mkdir out; echo old >out/1; echo bad >out/2; echo bad >out/3', artifacts: out}
+          drop: {needs: fetch, script: rm out/2, artifacts: out}
+          edit: {needs: fetch, script: echo new >out/1; rm out/3}
+          load: {needs: [drop, edit], script: cat out/*}
+        """;
+    String named =
+        """
+        tasks:
+          fetch: {script: 'echo old >o; echo file=o >>$SIGNALBOX_VALUES'}
+          edit: {needs: fetch, command: [sed, -i, s/old/new/, '${tasks.fetch.file}']}
+          load: {needs: [fetch, edit], command: [cat, '${tasks.fetch.file}']}
+        """;
+    String unrelated =
+        """
+        tasks:
+          first: {script: touch p, artifacts: p}
+          north: {needs: first, script: echo north >n, artifacts: n}
+          south: {script: echo south >n, artifacts: n}
+          sum: {needs: [north, south], script: cat n}
+        """;
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      assertThat(run(server, declared).lines()).containsExactly("new");
+      assertThat(cli.succeeds("artifacts", "r1")).doesNotContain("signalbox");
+      assertThat(run(server, named).lines()).containsExactly("new");
+      assertThat(run(server, unrelated).lines()).isEmpty();
+      assertThat(cli.succeeds("status", "r3")).contains("SB-FILE-409");
+
+      // In the job's own directory, too.
+      String inTurn = declared.replace("edit: {needs: fetch", "edit: {needs: drop");
+      Path file = Files.writeString(temp.resolve("local.yaml"), inTurn);
+      assertThat(cli.succeeds("run", file.toString())).isEqualTo("load  | new\n");
     }
   }
 
@@ -112,6 +156,26 @@ class ArtifactsTest {
       assertThat(Client.fetchAll(server, run.getToken()).lines()).containsExactly("7");
       Path workspaces = server.dataDir().resolve("worker/process-workspaces");
       Await.until("the workspaces are deleted", () -> workspaces.toFile().list().length == 0);
+    }
+  }
+
+  @Test
+  void anArchiveThatTheJobDoesNotListIsRejected() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      run(server, "{script: echo 7 >n, artifacts: n}");
+      var listing = ListArtifactsRequest.newBuilder().setRun("r1").build();
+      var archive =
+          FileServiceGrpc.newBlockingStub(server.api().getChannel())
+              .listArtifacts(listing)
+              .getArtifacts(0)
+              .getArchive();
+      RunRequest.Builder request = Client.document("script: cat n").toBuilder();
+      request.getDocumentBuilder().setAssetArchive(archive);
+      assertThatThrownBy(() -> server.api().run(request.build()))
+          .hasMessageContaining("assetArchive");
+      request.getDocumentBuilder().setText("{assets: n, script: cat n}");
+      assertThat(Client.fetchAll(server, server.api().run(request.build()).getToken()).lines())
+          .containsExactly("7");
     }
   }
 

@@ -71,10 +71,10 @@ class FilesInContainersTest {
             script: |
               set -e; cmp out/1.bin $SIGNALBOX_ASSETS/large; test ! -e out/2.bin
               sh $SIGNALBOX_ASSETS/small.sh pod; mv out/1.bin 3.bin; echo n=3 >>$SIGNALBOX_VALUES
-            artifacts: ['*.bin', 'out/é t/trail']
+            artifacts: ['**/*.bin', 'out/é t/trail']
           back:
             needs: pod
-            script: set -e; cmp large $N.bin; echo $(cat out/*/trail)
+            script: set -e; cmp large $N.bin; test ! -e out/1.bin; echo $(cat out/*/trail)
             env: {N: '${tasks.pod.n}'}
         """;
     try (ServerProcess server = ServerProcess.start(temp.resolve("data"), withEngines())) {

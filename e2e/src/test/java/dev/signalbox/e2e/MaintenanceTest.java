@@ -153,4 +153,21 @@ class MaintenanceTest {
       receiver.stop(0);
     }
   }
+
+  @Test
+  void sqlThatCannotStartSaysWhy() throws Exception {
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("cluster", "drain", "n1");
+      Path err = temp.resolve("err");
+      Process sql =
+          Launcher.start(
+              temp.resolve("out"), err, "sql", "-e", "select 1", "--server", server.address());
+      try {
+        Await.until("it says why", () -> Files.readString(err).contains("r1 has not started: "));
+      } finally {
+        sql.destroyForcibly().waitFor();
+      }
+    }
+  }
 }

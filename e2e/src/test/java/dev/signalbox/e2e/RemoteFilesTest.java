@@ -195,6 +195,9 @@ class RemoteFilesTest {
           .endsWith("\n" + run + "\n");
       cli.succeeds("submit", "--runs-on", "m" + Math.min(run, 2), "--", "sleep", "600");
     }
+    String attach = "{datasource: 'sqlite::memory:', sql: attach '/disk/l.db' as l}";
+    Files.writeString(project.resolve("attach.yaml"), attach);
+    assertThat(cli.run("job", "apply", "attach.yaml").toString()).contains("always runs on");
     String onServer = "mkdir /disk/home; cd /disk/home; \"$0\" $1 --data-dir " + Machine.DATA_DIR;
     assertThat(
             servers

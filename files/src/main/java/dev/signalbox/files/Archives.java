@@ -58,7 +58,7 @@ public final class Archives {
       }
       for (TarArchiveEntry entry : tar.getEntries()) {
         String name = name(entry);
-        if (!entry.isDirectory()) {
+        if (!entry.isDirectory() && !name.equals(Changes.ENTRY)) {
           requireRegular(entry, name);
           files.put(name, entry.getRealSize());
         }

@@ -16,6 +16,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +35,10 @@ public final class FileSet {
   /** A directory has the size -1. */
   private record Entry(Path source, long bytes, boolean executable) {}
 
-  private final SortedMap<String, Entry> entries = new TreeMap<>();
+  private final SortedMap<String, Entry> entries =
+      new TreeMap<>(
+          Comparator.comparing((String name) -> !name.equals(Changes.ENTRY))
+              .thenComparing(Comparator.naturalOrder()));
   private long bytes;
 
   public boolean isEmpty() {

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -103,7 +105,12 @@ final class AssetFiles implements AssetSource {
     Path place = directory.resolve(path);
     List<Path> files = Files.exists(place) ? below(place) : List.of();
     if (files.isEmpty()) {
-      throw new IOException("there is no such file in " + directory);
+      String hint =
+          path.matches(".*[*?].*") ? "; assets take no wildcards, so name the directory" : "";
+      throw new IOException(
+          Files.isDirectory(place)
+              ? "the directory has no files"
+              : "there is no such file in " + directory + hint);
     }
     Map<String, byte[]> templates = new TreeMap<>();
     for (Path file : files) {
@@ -150,7 +157,9 @@ final class AssetFiles implements AssetSource {
     try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
       return all.filter(Files::isRegularFile).limit(Blob.FILES_MAX + 1L).toList();
     } catch (UncheckedIOException e) {
-      throw new IOException("it cannot be read: " + e.getCause(), e);
+      boolean loops = e.getCause() instanceof FileSystemLoopException;
+      String file = Objects.requireNonNull(e.getCause()).getMessage();
+      throw new IOException((loops ? "a symbolic link loops at " : "no access to ") + file, e);
     }
   }
 

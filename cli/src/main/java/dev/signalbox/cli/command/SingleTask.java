@@ -53,6 +53,11 @@ final class SingleTask {
     if (!destination.seesFiles() && task.action() instanceof Action.Sql) {
       List<String> read = LocalPaths.readBy(task, directory);
       announce(read);
+      if (!task.files().sqlFile().isEmpty() && named.size() == 1) {
+        session
+            .link()
+            .notice("a SQL file over 2 MiB is sent alone; add files that it reads with --asset");
+      }
       assets.addAll(read);
     }
     boolean plain = assets.isEmpty() && task.files().isNone() && task.container().isNone();

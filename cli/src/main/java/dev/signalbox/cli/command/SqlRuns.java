@@ -2,9 +2,11 @@ package dev.signalbox.cli.command;
 
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.Follower;
 import dev.signalbox.cli.follow.ResultShape;
@@ -16,10 +18,14 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A program of the sql command as a run with one task. */
 final class SqlRuns {
+  private static final int SILENT_WAIT_S = 3;
+
   private final ProcessContext context;
   private final Session session;
   private final String datasource;
@@ -44,13 +50,35 @@ final class SqlRuns {
     RunRequest request = request(context, session, datasource, program, false).build();
     Job job = session.submit(request);
     submitted(job.getId());
-    JobStatus status = new Follower(session.link(), view, job.getToken()).follow();
+    JobStatus status = follow(job, view);
     boolean silent = status.getCode() == JobStatus.Code.SUCCEEDED || view.told;
     if (!silent) {
       screen.errLine(Outcomes.summary("run", status, ""));
       screen.settle();
     }
     return status;
+  }
+
+  private JobStatus follow(Job job, FollowView view) {
+    CompletableFuture<Void> notice =
+        CompletableFuture.runAsync(
+            () -> sayWhyItWaits(job),
+            CompletableFuture.delayedExecutor(SILENT_WAIT_S, TimeUnit.SECONDS));
+    try {
+      return new Follower(session.link(), view, job.getToken()).follow();
+    } finally {
+      notice.cancel(false);
+    }
+  }
+
+  private void sayWhyItWaits(Job job) {
+    WhyResponse why =
+        session.call(stub -> stub.why(GetRequest.newBuilder().setRun(job.getId()).build()));
+    if (why.getStatus().getCode() == JobStatus.Code.PENDING) {
+      why.getReasonsList()
+          .forEach(
+              each -> session.link().notice(job.getId() + " has not started: " + each.getText()));
+    }
   }
 
   /** Stops it, or the run that is about to begin: from another thread. */

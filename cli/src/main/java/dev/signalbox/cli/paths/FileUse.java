@@ -13,8 +13,10 @@ import java.util.regex.Pattern;
 /**
  * The paths that a task seems to read and write, as they stand in its text. A path that it writes
  * is not among those that it reads.
+ *
+ * @param databases files that SQL attaches
  */
-public record FileUse(Set<String> reads, Set<String> writes) {
+public record FileUse(Set<String> reads, Set<String> writes, Set<String> databases) {
   private static final String PATH_CHARS = "\\p{L}\\p{N}_./*?@%+~-";
 
   /** Not the rest of a URL, or of a path that starts with a variable. */
@@ -25,24 +27,31 @@ public record FileUse(Set<String> reads, Set<String> writes) {
       Pattern.compile(
           "(>|\\s-o|\\s--output|\\btee(\\s+-a)?|\\btouch|\\bmkdir(\\s+-p)?)[\\s=\"']*$");
   private static final int LOOK_BACK_CHARS = 24;
-  private static final Pattern COMMENT_LINE = Pattern.compile("(?m)^[ \\t]*#.*");
+  private static final Pattern COMMENT_LINE = Pattern.compile("(?m)(^[ \\t]*#|[ \\t]# ).*");
+  private static final Pattern BEFORE_DIRECTORY =
+      Pattern.compile("(\\b(cd|ls|find|du|mkdir)|\\s-[CrRp])\\s+[\"']?$");
   private static final Pattern READER =
       Pattern.compile("READ_\\w+|\\w+_SCAN|PARQUET_\\w+|SNIFF_CSV|ST_READ|GLOB");
 
   public static FileUse of(TaskSpec task) {
-    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>());
+    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     if (task.action() instanceof Action.Sql sql) {
       use.addSql(SqlToken.of(sql.setup() + ";\n" + sql.text(), Dialect.DUCKDB));
     } else {
       TaskTexts.of(task).forEach(use::addWords);
     }
-    use.reads.removeAll(use.writes);
+    use.reads.removeIf(path -> use.writes.stream().anyMatch(written -> covers(written, path)));
     return use;
+  }
+
+  /** Whether a path is the written one, or below it. */
+  static boolean covers(String written, String path) {
+    return (path + "/").startsWith(written.endsWith("/") ? written : written + "/");
   }
 
   /** The same for a text that is not code, such as a parameter's default. */
   static Set<String> words(String text) {
-    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>());
+    FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     use.addWords(text);
     return use.reads;
   }
@@ -51,13 +60,15 @@ public record FileUse(Set<String> reads, Set<String> writes) {
     String text = COMMENT_LINE.matcher(script).replaceAll("");
     WORD.matcher(text)
         .results()
-        // A bare word is more likely a program or an argument than a file.
-        .filter(word -> word.group().matches(".*[./].*") && !word.group().matches("[./*]*|-.*"))
+        .filter(word -> !word.group().matches("[./*~]*|-.*"))
         .forEach(
             word -> {
               String before =
                   text.substring(Math.max(0, word.start() - LOOK_BACK_CHARS), word.start());
-              (BEFORE_WRITTEN.matcher(before).find() ? writes : reads).add(plain(word.group()));
+              // A bare word is more likely a program or an argument than a file.
+              if (word.group().matches(".*[./].*") || BEFORE_DIRECTORY.matcher(before).find()) {
+                (BEFORE_WRITTEN.matcher(before).find() ? writes : reads).add(plain(word.group()));
+              }
             });
   }
 
@@ -65,10 +76,12 @@ public record FileUse(Set<String> reads, Set<String> writes) {
     boolean inPaths = false;
     boolean inList = false;
     boolean copies = false;
+    boolean attaches = false;
     for (int i = 1; i < tokens.size(); i++) {
       SqlToken token = tokens.get(i);
       String before = tokens.get(i - 1).upper();
       copies = before.equals("COPY") || (copies && !before.equals(";"));
+      attaches = before.equals("ATTACH") || (attaches && before.matches("DATABASE|IF|NOT|EXISTS"));
       inList = (inPaths && token.text().equals("[")) || (inList && !token.text().equals("]"));
       if (token.text().length() > 2 && token.text().matches("(?s)'.*'")) {
         String path =
@@ -77,6 +90,8 @@ public record FileUse(Set<String> reads, Set<String> writes) {
           writes.add(path);
         } else if (inPaths || inList || before.equals("FROM") || before.equals("JOIN")) {
           reads.add(path);
+        } else if (attaches && !path.contains(":")) {
+          databases.add(path);
         }
       }
       inPaths = token.text().equals("(") && READER.matcher(before).matches();

@@ -25,12 +25,14 @@ import java.util.stream.Stream;
 
 /** Reports what a job would miss on a server that does not see this machine's files. */
 public final class LocalPaths {
-  private static final int WARNINGS_MAX = 5;
+  private static final int WARNINGS_MAX = 10;
 
   private final Path directory;
   private final Optional<Path> home;
   private final Set<String> assets;
   private final boolean hasJobFile;
+
+  private List<PathPattern> artifacts = List.of();
 
   /** By path, so that each is reported once. */
   private final Map<String, String> warnings = new LinkedHashMap<>();
@@ -81,19 +83,18 @@ public final class LocalPaths {
   public List<String> warnings(JobSpec job) {
     Map<String, TaskSpec> writers = new HashMap<>();
     List<FileUse> uses = job.tasks().stream().map(FileUse::of).toList();
-    List<PathPattern> artifacts =
-        job.tasks().stream().flatMap(LocalPaths::artifacts).distinct().toList();
+    artifacts = job.tasks().stream().flatMap(LocalPaths::artifacts).distinct().toList();
     for (int i = 0; i < uses.size(); i++) {
       TaskSpec task = job.tasks().get(i);
       uses.get(i).writes().forEach(path -> writers.putIfAbsent(path, task));
     }
-    for (int i = 0; i < uses.size() && warnings.size() < WARNINGS_MAX; i++) {
+    for (int i = 0; i < uses.size(); i++) {
       TaskSpec task = job.tasks().get(i);
       checkSettings(task, uses.get(i));
       boolean seesImage = !task.container().isNone() && task.files().workspace().isEmpty();
       for (String path : seesImage ? Set.<String>of() : uses.get(i).reads()) {
-        if (path.startsWith("/") || artifacts.stream().noneMatch(each -> each.matches(path))) {
-          check(task, path, Optional.ofNullable(writers.get(path)));
+        if (path.startsWith("/") || !isPassedOn(path)) {
+          check(task, path, writer(writers, path));
         }
       }
     }
@@ -101,7 +102,34 @@ public final class LocalPaths {
         .flatMap(value -> FileUse.words(value).stream())
         .filter(path -> !isAsset(path))
         .forEach(path -> check(job.tasks().getFirst(), path, Optional.empty()));
-    return warnings.values().stream().limit(WARNINGS_MAX).toList();
+    List<String> first = new ArrayList<>(warnings.values().stream().limit(WARNINGS_MAX).toList());
+    if (warnings.size() > WARNINGS_MAX) {
+      first.add("and " + (warnings.size() - WARNINGS_MAX) + " more paths");
+    }
+    return first;
+  }
+
+  private boolean isPassedOn(String path) {
+    return artifacts.stream().anyMatch(each -> overlap(each, path));
+  }
+
+  private static boolean overlap(PathPattern artifact, String path) {
+    PathPattern read = PathPattern.of(path);
+    return artifact.matches(path)
+        || read.matches(artifact.toString())
+        || (!read.root().isEmpty()
+            && !read.root().equals(path)
+            && artifact.mayMatchBelow(read.root()));
+  }
+
+  /** Of the path, or of a directory above it. */
+  private static Optional<TaskSpec> writer(Map<String, TaskSpec> writers, String path) {
+    for (String above = path; ; above = above.substring(0, above.lastIndexOf('/'))) {
+      TaskSpec writer = writers.getOrDefault(above, writers.get(above + "/"));
+      if (writer != null || above.lastIndexOf('/') <= 0) {
+        return Optional.ofNullable(writer);
+      }
+    }
   }
 
   private static Stream<PathPattern> artifacts(TaskSpec task) {
@@ -118,13 +146,17 @@ public final class LocalPaths {
     if (task.action() instanceof Action.Sql sql && task.workdir().isEmpty()) {
       String url = Datasource.withoutJdbc(sql.datasource());
       String file = url.substring(url.indexOf(':') + 1).replaceFirst("^file:", "");
-      if (Datasource.isFile(url) && !file.startsWith("/") && !file.contains(":")) {
-        warn(
-            task,
-            file.replaceFirst("\\?.*", ""),
-            "is a database in a directory that is deleted after each attempt; write an absolute path"
-                + " on the server");
-      }
+      Stream.concat(
+              Stream.of(file.replaceFirst("\\?.*", "")).filter(_ -> Datasource.isFile(url)),
+              use.databases().stream())
+          .filter(path -> !path.startsWith("/") && !path.contains(":"))
+          .filter(path -> !isAsset(path) && !isPassedOn(path))
+          .forEach(
+              path ->
+                  warn(
+                      task,
+                      path,
+                      "is a database in a directory that is deleted after each attempt; write an absolute path on the server, or send a copy as an asset"));
       use.writes().stream()
           .filter(path -> !hasJobFile && PathPattern.isValid(path) && !path.contains(":"))
           .filter(path -> artifacts(task).noneMatch(each -> each.matches(path)))
@@ -135,11 +167,13 @@ public final class LocalPaths {
   }
 
   private void check(TaskSpec task, String path, Optional<TaskSpec> writer) {
-    if (path.startsWith("/")) {
+    if (path.startsWith("~/") && home.isPresent()) {
+      checkAbsolute(task, home.get() + path.substring(1));
+    } else if (path.startsWith("/")) {
       checkAbsolute(task, path);
     } else if (!task.workdir().isEmpty()) {
       return;
-    } else if (writer.isPresent()) {
+    } else if (writer.isPresent() && !isAsset(path)) {
       // A task output that names the file passes it on.
       if (TaskTexts.of(writer.get()).noneMatch(text -> text.contains("=" + path))) {
         warn(

@@ -50,6 +50,9 @@ class LocalPathsTest {
           """
           script: ./run.sh                                  | assets: [run.sh]
           command: [python, x, --in=data/b.csv]             | assets: [data/b.csv]
+          script: cd data && cat x                          | assets: [data]
+          {sql: attach 'shop.db' as s, datasource: 'sqlite::memory:'} | deleted after each attempt
+          {tasks: {a: {script: seq 3 >parts/$X.csv}, b: {needs: a, script: cat parts/*}}} | artifacts: [parts/*]
           script: wc -l data/*.csv                          | assets: [data]
           script: cat "../outside.csv"                      | only files below
           script: cat HOME/outside.csv                      | a path of this machine
@@ -72,7 +75,8 @@ class LocalPathsTest {
         "{assets: run.sh, script: 'sh \"$SIGNALBOX_ASSETS\"/run.sh ${X}/a.csv'}",
         "script: make && df -P . && ls /usr/bin >/dev/null",
         "script: curl -o a.csv https://example.org/a.csv && wc a.csv",
-        "script: '# see run.sh'",
+        "script: 'true # see run.sh'",
+        "tasks: {a: {script: seq 3 >p/$X, artifacts: 'p/${params.x}.csv'}, b: {needs: a, script: cat p/*}}",
         "{script: cat HOME/outside.csv, runs-on: nas}",
         "{script: ./run.sh, container: i}",
         "sql: insert into names values ('a.csv') -- from 'a.csv'",

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * The files that one task has passed on.
  *
- * @param depth 1, plus the greatest depth among the artifacts upstream of the task. A deeper
- *     artifact replaces files of the same name.
+ * @param depth 1, plus the greatest depth among the artifacts upstream of the task. Sorting by it
+ *     puts each artifact after those of upstream tasks.
  */
 public record Artifact(String task, int depth, Blob archive) {
   public static void write(List<Artifact> artifacts, ByteWriter out) {

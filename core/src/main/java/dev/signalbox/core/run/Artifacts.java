@@ -35,31 +35,20 @@ public final class Artifacts {
     this.run = run;
   }
 
-  /** What a task finds in its working directory, shallowest first. */
-  static List<Artifact> receivedBy(Run run, int task) {
-    TaskSpec spec = run.taskSpec(task);
-    if (!Engines.isProgram(spec) || List.of().equals(spec.files().sources())) {
-      return List.of();
-    }
-    return upstreamOf(run, task).stream().filter(each -> wants(spec, each.task())).toList();
-  }
-
-  /** All that can reach a task, whichever sources it names. */
+  /** All that can reach a task, whichever sources it names, shallowest first. */
   static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
-    if (run.spec().tasks().hasArtifacts()) {
+    if (run.spec().tasks().hasArtifacts() || walk.readsNameOfFile(run.taskSpec(task))) {
       walk.visitUpstream(task);
     }
-    walk.addNamedByOutputs(run.taskSpec(task));
     return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
   }
 
-  private static boolean wants(TaskSpec task, String producer) {
+  static boolean wants(TaskSpec task, Artifact artifact) {
     List<String> sources = task.files().sources();
     return sources == null
         || sources.stream()
-            .map(source -> fullName(task, source))
-            .anyMatch(source -> producer.equals(source) || producer.startsWith(source + "."));
+            .anyMatch(source -> (artifact.task() + ".").startsWith(fullName(task, source) + "."));
   }
 
   /** Without recursion: a chain may be 10,000 tasks long. */
@@ -87,8 +76,7 @@ public final class Artifacts {
       found.put(each.task(), each);
       depth = Math.max(depth, each.depth());
     }
-    Optional<Blob> own =
-        isUpstream && !spec.files().artifacts().isEmpty() ? passedOn(task) : Optional.empty();
+    Optional<Blob> own = isUpstream ? passedOn(task) : Optional.empty();
     if (own.isPresent()) {
       found.put(spec.name(), new Artifact(spec.name(), ++depth, own.get()));
     }
@@ -112,18 +100,12 @@ public final class Artifacts {
         .map(Attempt::artifacts);
   }
 
-  private void addNamedByOutputs(TaskSpec reader) {
-    if (reader.needs().isEmpty() || !hasOwnDirectory(reader)) {
-      return;
-    }
-    for (String reference : outputsReadBy(reader)) {
-      String producer = fullName(reader, Parameters.taskOf(reference));
-      int task = run.spec().indexOf(producer);
-      if (task >= 0 && !found.containsKey(producer)) {
-        int depth = depths.getOrDefault(task, 0) + 1;
-        passedOn(task).ifPresent(blob -> found.put(producer, new Artifact(producer, depth, blob)));
-      }
-    }
+  private boolean readsNameOfFile(TaskSpec reader) {
+    return !reader.needs().isEmpty()
+        && hasOwnDirectory(reader)
+        && outputsReadBy(reader).stream()
+            .map(reference -> run.spec().indexOf(fullName(reader, Parameters.taskOf(reference))))
+            .anyMatch(task -> task >= 0 && passedOn(task).isPresent());
   }
 
   /** The names of a task's outputs that a later task could use as a file name. */

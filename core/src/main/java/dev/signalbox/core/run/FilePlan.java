@@ -3,24 +3,54 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.job.Engines;
+import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 
 /**
  * What a worker must know about the rest of the run to move the files of one task.
  *
- * @param inputs the artifacts that the task receives, shallowest first
+ * @param inputs the artifacts that the task receives, each after those that it may replace
+ * @param inPlace whether all of them were written in the task's own directory on its own worker
+ * @param upstream all upstream tasks that have passed on files, received or not
  * @param outputNames the task outputs that later tasks read. One that names a file passes it on.
  */
-public record FilePlan(List<Artifact> inputs, List<String> outputNames) {
-  public static final FilePlan NONE = new FilePlan(List.of(), List.of());
+public record FilePlan(
+    List<Artifact> inputs, boolean inPlace, List<String> upstream, List<String> outputNames) {
+  public static final FilePlan NONE = new FilePlan(List.of(), false, List.of(), List.of());
 
   public FilePlan {
     inputs = List.copyOf(inputs);
+    upstream = List.copyOf(upstream);
     outputNames = List.copyOf(outputNames);
   }
 
   public static FilePlan of(Run run, int task) {
-    return new FilePlan(Artifacts.receivedBy(run, task), Artifacts.outputNames(run, task));
+    TaskSpec spec = run.taskSpec(task);
+    if (!Engines.isProgram(spec)) {
+      return NONE;
+    }
+    List<Artifact> all = Artifacts.upstreamOf(run, task);
+    List<Artifact> inputs = all.stream().filter(each -> Artifacts.wants(spec, each)).toList();
+    return new FilePlan(
+        inputs,
+        !inputs.isEmpty() && inputs.stream().allMatch(each -> isInPlace(run, task, each)),
+        all.stream().map(Artifact::task).toList(),
+        Artifacts.outputNames(run, task));
+  }
+
+  private static boolean isInPlace(Run run, int task, Artifact artifact) {
+    int producer = run.spec().indexOf(artifact.task());
+    TaskSpec spec = run.taskSpec(task);
+    return producer >= 0
+        && !spec.workdir().isEmpty()
+        && spec.workdir().equals(run.taskSpec(producer).workdir())
+        && !Engines.isInContainer(spec)
+        && !Engines.isInContainer(run.taskSpec(producer))
+        && run.task(task)
+            .last()
+            .map(Attempt::worker)
+            .equals(run.task(producer).last().map(Attempt::worker));
   }
 
   /** Empty for {@link #NONE}. */
@@ -28,13 +58,15 @@ public record FilePlan(List<Artifact> inputs, List<String> outputNames) {
     ByteWriter out = new ByteWriter(64);
     if (!equals(NONE)) {
       Artifact.write(inputs, out);
-      out.strings(outputNames, outputNames.size());
+      out.bool(inPlace).strings(upstream, upstream.size()).strings(outputNames, outputNames.size());
     }
     return out.toByteArray();
   }
 
   public static FilePlan fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
-    return bytes.length == 0 ? NONE : new FilePlan(Artifact.read(in), in.strings());
+    return bytes.length == 0
+        ? NONE
+        : new FilePlan(Artifact.read(in), in.bool(), in.strings(), in.strings());
   }
 }

@@ -44,7 +44,9 @@ class ArtifactsTest {
     for (String task : tasks) {
       int index = story.run(run).spec().indexOf(task);
       story.assign(run, index);
-      Outcome outcome = Outcome.exited(exitCode).withArtifacts(BLOB);
+      boolean declares = !story.run(run).taskSpec(index).files().artifacts().isEmpty();
+      Outcome plain = Outcome.exited(exitCode);
+      Outcome outcome = declares ? plain.withArtifacts(BLOB) : plain;
       story.accept(new Command.ReportEnded(story.key(run, index), outcome, 0, 0));
     }
   }

@@ -84,7 +84,10 @@ record FileRoutes(FileService files, Answers answers, Bodies bodies) {
           // A browser must never render what a task has written.
           exchange.setHeader("Content-Type", BYTES);
           exchange.setHeader("X-Content-Type-Options", "nosniff");
-          exchange.setHeader("Content-Disposition", "attachment; filename*=UTF-8''" + name);
+          exchange.setHeader(
+              "Content-Disposition",
+              "attachment; filename=\"%s\"; filename*=UTF-8''%s"
+                  .formatted(name.replaceAll("(%..)+", "_"), name));
           return exchange.stream();
         });
   }

@@ -62,6 +62,11 @@ final class Documents {
             document.getDirectory(),
             AssetSource.of(assets(document), largeAssets(document, rules)));
     return switch (JobFile.parse(text, defaults)) {
+      case Good good when document.hasAssetArchive() && good.spec().assets().archive().isEmpty() ->
+          throw Refusals.badSpec(
+              List.of(
+                  new Problem(
+                      "document.assetArchive", "list its paths under \"assets\" in the job")));
       case Good good ->
           new Good(
               pinned(accepted(good.spec(), rules), document, rules.pinning()),

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Sends tasks that need one machine's files to that machine, unless they say where to run.
@@ -19,6 +21,10 @@ import java.util.function.Predicate;
  * @param networked whether the cluster may have servers on other machines
  */
 public record Pinning(boolean networked, DefaultEngines engines, DataSources sources) {
+  private static final Pattern ATTACH =
+      Pattern.compile(
+          "(?i)\\battach\\s+(database\\s+)?(or\\s+replace\\s+|if\\s+not\\s+exists\\s+)?'(\\w+:)?/(?!/)");
+
   /** Otherwise each server would open its own file of that name. */
   JobSpec toDatabaseFiles(JobSpec job) {
     return networked ? pin(job, this::opensDatabaseFile, Labels.DEFAULT_DATABASE) : job;
@@ -27,7 +33,9 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
   private boolean opensDatabaseFile(TaskSpec task) {
     return task.action() instanceof Action.Sql sql
         && task.container().isNone()
-        && sources.isFile(sql.datasource());
+        && (sources.isFile(sql.datasource())
+            || (!sql.datasource().equals(Datasource.DEFAULT)
+                && Stream.of(sql.setup(), sql.text()).anyMatch(ATTACH.asPredicate())));
   }
 
   /** The worker's machine is the only one known to have the directory. */
@@ -71,12 +79,22 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
   /** For a job as it is registered. */
   Optional<String> warning(JobSpec job) {
     return job.tasks().stream()
-        .filter(task -> networked && task.runsOn().equals(List.of(Labels.DEFAULT_DATABASE)))
-        .filter(this::opensDatabaseFile)
-        .findFirst()
-        .map(
-            task ->
-                "task %s of %s opens a database file, so it always runs on the server with the label %s; runs-on can choose another"
-                    .formatted(task.name(), job.name(), Labels.DEFAULT_DATABASE));
+        .filter(task -> networked && opensDatabaseFile(task))
+        .flatMap(task -> warning(job, task).stream())
+        .findFirst();
+  }
+
+  private static Optional<String> warning(JobSpec job, TaskSpec task) {
+    String subject = "task " + task.name() + " of " + job.name() + " opens a database file";
+    if (task.runsOn().equals(List.of(Labels.SERVER))) {
+      return Optional.of(
+          subject
+              + ", and its runs-on matches every server: each opens its own, unless they share that disk");
+    }
+    return task.runsOn().equals(List.of(Labels.DEFAULT_DATABASE))
+        ? Optional.of(
+            subject
+                + ", so it always runs on the server with the label default-database; runs-on can choose another")
+        : Optional.empty();
   }
 }

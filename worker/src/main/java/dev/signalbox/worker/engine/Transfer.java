@@ -23,6 +23,7 @@ public record Transfer(TaskSpec task, Optional<Blob> largeAssets, FilePlan plan)
     FileSpec files = task.files();
     return !files.workspace().isEmpty()
         || !files.artifacts().isEmpty()
-        || !plan.equals(FilePlan.NONE);
+        || !plan.inputs().isEmpty()
+        || !plan.outputNames().isEmpty();
   }
 }

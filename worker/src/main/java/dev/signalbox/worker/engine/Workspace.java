@@ -1,6 +1,5 @@
 package dev.signalbox.worker.engine;
 
-import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Engines;
 import dev.signalbox.core.job.PathPattern;
@@ -8,9 +7,11 @@ import dev.signalbox.core.job.SpecCheck;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Changes;
 import dev.signalbox.files.Download;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.files.FileSet;
+import dev.signalbox.worker.engine.ReceivedFiles.Fate;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,11 +23,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The files of one attempt on its worker: assets and artifacts before it starts, its own artifacts
@@ -132,8 +134,9 @@ public final class Workspace {
       Files.createDirectories(workdir());
     }
     // The engine reports a missing workdir.
-    if (Files.isDirectory(workdir())) {
-      writeArtifacts();
+    if (Files.isDirectory(workdir()) && !transfer.plan().inputs().isEmpty()) {
+      Files.createDirectories(home);
+      received().unpack();
     }
     AttemptOrder staged = order.withTask(order.task().withWorkdir(workdirAsSeen()));
     return transfer.largeAssets().isEmpty()
@@ -153,24 +156,8 @@ public final class Workspace {
     }
   }
 
-  private void writeArtifacts() throws IOException {
-    Map<String, Artifact> origins = new HashMap<>();
-    for (Artifact artifact : transfer.plan().inputs()) {
-      Archives.extract(
-          new Download(blobs, artifact.archive()),
-          workdir(),
-          _ -> true,
-          (name, incoming) -> {
-            Artifact other = origins.put(name, artifact);
-            if (other != null
-                && other.depth() == artifact.depth()
-                && Files.mismatch(incoming, workdir().resolve(name)) >= 0) {
-              throw new FileProblem(
-                  "SB-FILE-409: tasks %s and %s both pass on %s, with different contents. Give the files different names, or choose one task with artifacts-from"
-                      .formatted(other.task(), artifact.task(), name));
-            }
-          });
-    }
+  private ReceivedFiles received() {
+    return new ReceivedFiles(workdir(), home.resolve("received"), transfer.plan(), blobs);
   }
 
   /** What a container must get after {@link #stage}. */
@@ -242,7 +229,9 @@ public final class Workspace {
 
   /** Whether {@link #collect} may find anything. Cheap. */
   public boolean hasArtifacts(Map<String, String> outputs) {
-    return !task.files().artifacts().isEmpty() || !namedFiles(outputs).isEmpty();
+    return !task.files().artifacts().isEmpty()
+        || !transfer.plan().inputs().isEmpty()
+        || !namedFiles(outputs).isEmpty();
   }
 
   private List<String> namedFiles(Map<String, String> outputs) {
@@ -264,8 +253,48 @@ public final class Workspace {
     }
   }
 
+  /** Adds the received files that the task has changed: later tasks must not get the old ones. */
+  private Changes addChanged(FileSet files, boolean withUndeclared) throws IOException {
+    Set<String> deleted = new TreeSet<>();
+    Set<String> unchanged = new TreeSet<>();
+    for (Map.Entry<String, Fate> each : received().fates().entrySet()) {
+      String name = each.getKey();
+      Path file = collectedFrom().resolve(name);
+      Fate fate = isInContainer() ? fateInContainer(name, each.getValue()) : each.getValue();
+      if (fate == Fate.DELETED) {
+        deleted.add(name);
+      } else if (fate == Fate.CHANGED && withUndeclared) {
+        files.add(name, file, Files.isExecutable(file));
+      } else if (fate == Fate.UNCHANGED && files.names().contains(name)) {
+        unchanged.add(name);
+      }
+    }
+    return new Changes(Set.copyOf(transfer.plan().upstream()), deleted, unchanged);
+  }
+
+  /** Only what the task declares comes out of a container. */
+  private Fate fateInContainer(String name, Fate here) throws IOException {
+    Path file = collectedFrom().resolve(name);
+    if (patterns().stream().noneMatch(pattern -> pattern.matches(name))) {
+      return Fate.UNCHANGED;
+    }
+    if (!Files.isRegularFile(file)) {
+      return Fate.DELETED;
+    }
+    boolean same = here == Fate.UNCHANGED && Files.mismatch(file, workdir().resolve(name)) < 0;
+    return same ? Fate.UNCHANGED : Fate.CHANGED;
+  }
+
   /** Stores the artifacts in the cluster. */
   public Collected collect(Map<String, String> outputs) throws InterruptedException {
+    Collected all = collect(outputs, true);
+    // In a shared directory, a received file that is still changing is a parallel task's.
+    boolean shared = !workdir().startsWith(home);
+    return shared && all.problem().startsWith("SB-FILE-409") ? collect(outputs, false) : all;
+  }
+
+  private Collected collect(Map<String, String> outputs, boolean withUndeclared)
+      throws InterruptedException {
     try {
       FileSet files = new FileSet();
       String problem = "";
@@ -280,8 +309,13 @@ public final class Workspace {
         Path file = workdir().resolve(name);
         files.add(name, file, Files.isExecutable(file));
       }
-      if (files.isEmpty()) {
+      Changes changes = addChanged(files, withUndeclared);
+      if (files.isEmpty() && changes.deleted().isEmpty()) {
         return Collected.failed(problem);
+      }
+      if (!changes.equals(Changes.NONE) || files.names().contains(Changes.ENTRY)) {
+        Path entry = Files.createDirectories(home).resolve(Changes.ENTRY);
+        files.add(Changes.ENTRY, Files.writeString(entry, changes.toText()), false);
       }
       Blob archive = files.blob();
       files.upload(blobs, archive);

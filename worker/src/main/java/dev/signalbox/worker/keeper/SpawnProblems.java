@@ -88,12 +88,16 @@ final class SpawnProblems {
           + order.env().getOrDefault("PATH", PATH_DEFAULT)
           + "; install it on this worker or give its full path";
     }
-    int file = libc.open(program, Libc.O_RDONLY | Libc.O_CLOEXEC, 0);
+    int file =
+        libc.open(
+            program.startsWith("/") ? program : order.workdir() + "/" + program,
+            Libc.O_RDONLY | Libc.O_CLOEXEC,
+            0);
     if (file >= 0) {
       libc.close(file);
       return "SB-EXEC-004: the interpreter that the first line of '"
           + program
-          + "' names is missing";
+          + "' names is missing, or that line ends with CRLF";
     }
     return "SB-EXEC-004: there is no program '" + program + "' on this worker";
   }

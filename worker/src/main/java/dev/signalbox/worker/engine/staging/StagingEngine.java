@@ -45,7 +45,8 @@ public final class StagingEngine implements Engine {
     EXPECTED,
     STAGING,
     STARTED,
-    ENDING
+    COLLECTING,
+    ENDED
   }
 
   private final AttemptFiles homes;
@@ -94,7 +95,7 @@ public final class StagingEngine implements Engine {
   @Override
   public void stop(AttemptKey key, StopReason reason, long graceMs) {
     Attempt attempt = attempts.get(key);
-    if (attempt == null || !attempt.stopStaging(reason)) {
+    if (attempt == null || !attempt.stopTransfer(reason)) {
       engine.stop(key, reason, graceMs);
     }
   }
@@ -174,6 +175,7 @@ public final class StagingEngine implements Engine {
     private final AttemptKey key;
     private final Workspace workspace;
     private Phase phase = Phase.EXPECTED;
+    private long outputBytes;
     private volatile @Nullable Thread thread;
     private volatile boolean leaseLapsed;
     private volatile boolean wanted = true;
@@ -235,15 +237,22 @@ public final class StagingEngine implements Engine {
       if (phase != Phase.STAGING || !wanted) {
         return false;
       }
-      phase = Phase.ENDING;
+      phase = Phase.ENDED;
       listener.ended(key, outcome, 0, System.currentTimeMillis());
       return true;
     }
 
-    synchronized boolean stopStaging(StopReason reason) {
+    synchronized boolean stopTransfer(StopReason reason) {
       AttemptState state =
           reason == StopReason.TIMEOUT ? AttemptState.TIMED_OUT : AttemptState.CANCELLED;
       boolean stopped = endStaging(new Outcome(state, -1, 0, "ended before it started"));
+      if (phase == Phase.COLLECTING) {
+        stopped = true;
+        phase = Phase.ENDED;
+        Outcome outcome =
+            new Outcome(state, -1, 0, "stopped while its artifacts were being stored");
+        listener.ended(key, outcome, outputBytes, System.currentTimeMillis());
+      }
       if (stopped) {
         abandon();
       }
@@ -263,20 +272,25 @@ public final class StagingEngine implements Engine {
     }
 
     private synchronized void beginCollecting(Outcome outcome, long outputBytes, long endedMs) {
-      if (phase != Phase.ENDING && wanted) {
-        phase = Phase.ENDING;
-        inBackground(() -> collect(outcome, outputBytes, endedMs));
+      if (phase.compareTo(Phase.COLLECTING) < 0 && wanted) {
+        phase = Phase.COLLECTING;
+        this.outputBytes = outputBytes;
+        inBackground(() -> collect(outcome, endedMs));
       }
     }
 
-    private void collect(Outcome outcome, long outputBytes, long endedMs) {
+    private void collect(Outcome outcome, long endedMs) {
       try {
-        Outcome complete = workspace.collect(outcome.values()).addTo(outcome);
-        if (wanted) {
-          listener.ended(key, complete, outputBytes, endedMs);
-        }
+        endCollecting(workspace.collect(outcome.values()).addTo(outcome), endedMs);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
+      }
+    }
+
+    private synchronized void endCollecting(Outcome outcome, long endedMs) {
+      if (phase == Phase.COLLECTING && wanted) {
+        phase = Phase.ENDED;
+        listener.ended(key, outcome, outputBytes, endedMs);
       }
     }
 

@@ -1,0 +1,53 @@
+package dev.signalbox.files;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+
+/**
+ * How the artifacts of a task relate to those before it. This is a stored format: the first entry
+ * of the archive, with a word and a name on each line.
+ *
+ * @param upstream the tasks whose files it may replace
+ * @param deleted files that it received and deleted
+ * @param unchanged files in the archive that it received and did not change
+ */
+public record Changes(Set<String> upstream, Set<String> deleted, Set<String> unchanged) {
+  public static final String ENTRY = ".signalbox-changes";
+  public static final Changes NONE = new Changes(Set.of(), Set.of(), Set.of());
+
+  public String toText() {
+    return lines("upstream", upstream) + lines("deleted", deleted) + lines("unchanged", unchanged);
+  }
+
+  private static String lines(String word, Set<String> names) {
+    return names.stream()
+        .sorted()
+        .map(name -> word + " " + name + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** Reads only the beginning of the archive. */
+  public static Changes read(InputStream archive) throws IOException {
+    var tar = new TarArchiveInputStream(archive, StandardCharsets.UTF_8.name());
+    TarArchiveEntry first = tar.getNextEntry();
+    if (first == null || !first.getName().equals(ENTRY)) {
+      return NONE;
+    }
+    String text = new String(tar.readAllBytes(), StandardCharsets.UTF_8);
+    return new Changes(
+        names("upstream ", text), names("deleted ", text), names("unchanged ", text));
+  }
+
+  private static Set<String> names(String prefix, String text) {
+    return text.lines()
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}
