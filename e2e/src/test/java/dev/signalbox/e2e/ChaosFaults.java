@@ -1,8 +1,12 @@
 package dev.signalbox.e2e;
 
+import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.ServerInfo;
+import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Random;
 
 /**
@@ -156,7 +160,28 @@ final class ChaosFaults {
     for (Machine server : machines.servers()) {
       server.awaitReady();
     }
-    Await.until("the cluster is healthy again", machines::isHealthy);
+    // A new server needs time in proportion to the history, so only a standstill is a failure.
+    long missing = Long.MAX_VALUE;
+    while (!machines.isHealthy()) {
+      long before = missing;
+      Await.until(
+          "the cluster is healthy again", () -> machines.isHealthy() || missingRuns() < before);
+      missing = Math.min(before - 1, missingRuns());
+    }
+  }
+
+  /** How many finished runs the server with the fewest has yet to fetch, roughly. */
+  private long missingRuns() {
+    try {
+      LongSummaryStatistics counts =
+          machines.servers().stream()
+              .map(server -> server.api().getServerInfo(GetServerInfoRequest.getDefaultInstance()))
+              .mapToLong(ServerInfo::getFinishedRuns)
+              .summaryStatistics();
+      return counts.getMax() - counts.getMin();
+    } catch (StatusRuntimeException e) {
+      return Long.MAX_VALUE;
+    }
   }
 
   private Machine server(int index) {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,9 @@ public final class EarlierRuns {
 
   /** In memory at the same time, and each may be large. */
   private static final int PAGE = 50;
+
+  /** Each run takes several round trips and syncs. */
+  private static final int AT_ONCE = 8;
 
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
   private static final long ROUND_MS = 2_000;
@@ -89,22 +93,22 @@ public final class EarlierRuns {
 
   private boolean fetched(List<RunId> page) throws IOException {
     List<Run> runs = new ArrayList<>();
-    List<Run> missing = new ArrayList<>();
+    List<RunId> unknown = new ArrayList<>();
     for (RunId id : page) {
-      Optional<Run> here = node.findHere(id);
-      here.ifPresent(runs::add);
-      if (here.isEmpty()) {
-        cluster.find(id).filter(run -> run.state().terminal()).ifPresent(missing::add);
-      }
+      node.findHere(id).ifPresentOrElse(runs::add, () -> unknown.add(id));
     }
+    List<Run> missing =
+        unknown.stream()
+            .gather(Gatherers.mapConcurrent(AT_ONCE, cluster::find))
+            .flatMap(Optional::stream)
+            .filter(run -> run.state().terminal())
+            .toList();
     // Before their outputs, which retention deletes with them.
     archive.restore(missing);
     runs.addAll(missing);
-    boolean all = runs.size() == page.size();
-    for (Run run : runs) {
-      all &= hasOutputs(run);
-    }
-    return all;
+    List<Boolean> complete =
+        runs.stream().gather(Gatherers.mapConcurrent(AT_ONCE, this::hasOutputs)).toList();
+    return runs.size() == page.size() && !complete.contains(false);
   }
 
   private boolean hasOutputs(Run run) {
