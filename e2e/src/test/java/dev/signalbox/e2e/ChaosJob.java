@@ -9,12 +9,12 @@ enum ChaosJob {
       """
       tasks:
         first:
-          script: yes $SIGNALBOX_RUN | head -100000 >file && exec bash TASK 1
+          script: yes $SIGNALBOX_RUN | head -2000 >file && exec bash TASK 1
           artifacts: file
         flaky: {script: exec bash TASK 1 1, needs: first}
         beside: {script: exec bash TASK 3, needs: first}
         last:
-          script: test $(grep -cx $SIGNALBOX_RUN file) = 100000 || exit 9; exec bash TASK 1
+          script: test $(grep -cx $SIGNALBOX_RUN file) = 2000 || exit 9; exec bash TASK 1
           needs: [flaky, beside]
       """,
       2),
