@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Files travel with a job to its tasks, and can be seen afterwards. */
 @Tag("slow")
 class AssetsTest {
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(?:sh|yaml)?\\n(.*?)^```$");
+  private static final Pattern BLOCK =
+      Pattern.compile("(?ms)^```(?:sh|yaml|console)?\\n(.*?)^```$");
 
   @TempDir Path temp;
   private ServerProcess server;
@@ -44,8 +45,9 @@ class AssetsTest {
   @Test
   void whatTheDocumentShowsWorks() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/assets.md"));
-    List<String> blocks = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
-    assertThat(blocks).hasSize(4);
+    List<String> all = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
+    assertThat(all).hasSize(8);
+    List<String> blocks = all.subList(4, 8);
     Files.writeString(work.resolve("report.yaml"), blocks.get(0));
     Files.writeString(work.resolve("query.sql.j2"), blocks.get(1));
     Shell.Result run = shell("signalbox run report.yaml");
@@ -59,6 +61,16 @@ class AssetsTest {
             "lib/send.sh  10 bytes", "WHERE day = '2026-02-01'\n", "- WHERE day = '2026-01-31'");
     Files.writeString(work.resolve("alone.yaml"), blocks.get(3));
     assertThat(shell("signalbox run alone.yaml").output()).contains("logo.png", "query.sql");
+
+    Files.writeString(work.resolve("nightly.yaml"), all.get(0));
+    Files.writeString(work.resolve("dump.yaml"), all.get(2));
+    String files =
+        """
+        printf '#!/bin/sh\\ncat $1' >backup.sh; chmod +x backup.sh; mkdir data
+        echo orders >data/orders.csv; echo 'select 6 * 7 as n' >dump.sql
+        """;
+    assertThat(shell(files + "signalbox run nightly.yaml; signalbox run dump.yaml").output())
+        .contains("orders\n", "42\n");
   }
 
   @Test
