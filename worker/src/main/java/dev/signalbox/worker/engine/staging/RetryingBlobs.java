@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Repeats calls while a server is unavailable.
  *
  * @param wanted false once nobody needs the result
- * @param waiting is told why a call is repeated
+ * @param waiting receives the reason once retries have reached their longest pause
  */
 record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> waiting)
     implements BlobPort {
