@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code bin/signalbox} as a user would. */
@@ -23,10 +24,11 @@ final class Launcher {
   }
 
   static Process start(Path out, Path err, String... arguments) throws Exception {
-    return startIn(root(), out, err, arguments);
+    return startIn(root(), Map.of(), out, err, arguments);
   }
 
-  private static Process startIn(Path directory, Path out, Path err, String... arguments)
+  private static Process startIn(
+      Path directory, Map<String, String> variables, Path out, Path err, String... arguments)
       throws Exception {
     List<String> command = new ArrayList<>();
     // Whoever starts the tests in the background of a script has them ignore interrupts, which a
@@ -35,6 +37,7 @@ final class Launcher {
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder.environment().putAll(variables);
     return builder.start();
   }
 
@@ -43,10 +46,16 @@ final class Launcher {
   }
 
   static Result runIn(Path directory, String... arguments) throws Exception {
+    return runWith(directory, Map.of(), arguments);
+  }
+
+  /** With more environment variables. */
+  static Result runWith(Path directory, Map<String, String> variables, String... arguments)
+      throws Exception {
     Path out = Files.createTempFile("signalbox", ".out");
     Path err = Files.createTempFile("signalbox", ".err");
     try {
-      Process process = startIn(directory, out, err, arguments);
+      Process process = startIn(directory, variables, out, err, arguments);
       if (!process.waitFor(100, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IllegalStateException(

@@ -9,7 +9,6 @@ import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.MemberBlobCalls;
 import dev.signalbox.server.cluster.MembersCalls;
 import dev.signalbox.server.operation.CallContext;
-import dev.signalbox.server.operation.ClusterKeys;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.service.Api;
@@ -28,7 +27,7 @@ record ApiParts(
     ArmadaServices armada,
     Backups backups,
     Internal internal,
-    ClusterKeys keys,
+    SecurityParts.Connected security,
     Executor blocking) {
 
   /** The handlers for other servers and for workers. */
@@ -40,6 +39,7 @@ record ApiParts(
     table.streaming(MaintenanceGrpc.getBackupMethod(), this::backup);
     new SqlFlowService(services, SqlFlowLimits.DEFAULT, blocking).register(table);
     armada.register(table);
+    security.register(table);
     internal.members().register(table);
     internal.blobs().register(table);
     internal.workers().register(table);

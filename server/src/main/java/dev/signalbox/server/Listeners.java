@@ -12,6 +12,8 @@ import dev.signalbox.server.operation.AccessLog;
 import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.runtime.CannotListenException;
 import dev.signalbox.server.service.Api;
+import dev.signalbox.server.tls.Binding;
+import dev.signalbox.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -31,12 +33,17 @@ final class Listeners implements AutoCloseable {
   private final CompletableFuture<HttpServer> http;
   private final CompletableFuture<GrpcServer> grpc;
   private final List<Supplier<List<Metric>>> metrics = new CopyOnWriteArrayList<>();
+  private final Dispatcher dispatcher;
   private boolean closed;
 
-  Listeners(ServerConfig.Listen config, Gate gate, Executor blocking) {
+  Listeners(ServerConfig.Listen config, ServerTls tls, Gate gate, Executor blocking) {
     this.config = config;
     Supplier<Api> api = Suppliers.memoize(() -> parts.join().api());
-    Dispatcher dispatcher = new Dispatcher(gate, () -> parts.join().keys(), AccessLog::write);
+    dispatcher =
+        new Dispatcher(
+            gate,
+            Suppliers.memoize(() -> parts.join().security().authenticator()),
+            AccessLog::write);
     Executor starter = task -> Thread.ofPlatform().name("signalbox-listen").start(task);
     http =
         CompletableFuture.supplyAsync(
@@ -46,7 +53,9 @@ final class Listeners implements AutoCloseable {
               return listen(
                   config.http(),
                   "http",
-                  socket -> HttpServer.start(socket, config.httpHosts(), served, dispatcher));
+                  socket ->
+                      HttpServer.start(
+                          new Binding(socket, tls), config.httpHosts(), served, dispatcher));
             },
             starter);
     grpc =
@@ -55,13 +64,18 @@ final class Listeners implements AutoCloseable {
                 listen(
                     config.grpc(),
                     "listen",
-                    socket -> GrpcServer.start(socket, api, dispatcher, blocking)));
+                    socket ->
+                        GrpcServer.start(new Binding(socket, tls), api, dispatcher, blocking)));
   }
 
   /** Supplies what the ports serve. The gRPC port waits for it. */
   void serve(ApiParts served) {
     addMetrics(served.armada()::metrics);
     parts.complete(served);
+  }
+
+  Dispatcher dispatcher() {
+    return dispatcher;
   }
 
   void addMetrics(Supplier<List<Metric>> source) {

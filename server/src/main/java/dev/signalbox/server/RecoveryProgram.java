@@ -1,9 +1,11 @@
 package dev.signalbox.server;
 
+import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
+import dev.signalbox.server.auth.NodeSecurity;
 import dev.signalbox.server.backup.BackupFile;
 import dev.signalbox.server.backup.Unpacking;
 import dev.signalbox.server.blob.BlobStore;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -105,6 +108,10 @@ final class RecoveryProgram {
                   dataDir.defaultDatabase())
               .unpack(backup);
       dataDir.writeKey(unpacked.key());
+      Optional<Authority> authority = unpacked.state().auth().authority();
+      if (authority.isPresent()) {
+        NodeSecurity.store(authority.get(), dataDir.root(), unpacked.key());
+      }
       syncAll(dataDir.root());
       String summary =
           "Restored %d finished runs.\n".formatted(history.count())

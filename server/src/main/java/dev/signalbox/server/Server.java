@@ -12,9 +12,7 @@ import dev.signalbox.server.backup.BackupSource;
 import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.ClusterOutput;
-import dev.signalbox.server.cluster.ClusterWatch;
 import dev.signalbox.server.cluster.EarlierRuns;
-import dev.signalbox.server.cluster.KeyChecks;
 import dev.signalbox.server.cluster.MemberBlobCalls;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.MembersCalls;
@@ -29,15 +27,10 @@ import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.DataFormat;
 import dev.signalbox.server.datadir.MembershipCheck;
 import dev.signalbox.server.datadir.StartException;
-import dev.signalbox.server.history.History;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.OpeningHistory;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.ratis.RatisLog;
-import dev.signalbox.server.metrics.AlertMetrics;
-import dev.signalbox.server.metrics.ClusterMetrics;
-import dev.signalbox.server.notify.AlertReplica;
-import dev.signalbox.server.notify.AlertSender;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.HashedState;
@@ -55,10 +48,8 @@ import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.SubmissionRules;
 import dev.signalbox.server.session.WorkerCalls;
 import dev.signalbox.server.upkeep.IdleWatch;
-import dev.signalbox.server.upkeep.Retention;
 import dev.signalbox.server.worker.LocalWorker;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -70,14 +61,9 @@ import org.slf4j.LoggerFactory;
 /** All rooms of one server, opened in order and closed in reverse. */
 final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
-  private static final long LEASE_ROUND_MS = 500;
-  private static final long OUTPUT_ROUND_MS = 150;
-  private static final long MEMBER_ROUND_MS = 1_000;
 
   /** A member that finds no leader for so long answers with what it knows. */
   private static final long LEADER_WAIT_NS = 15_000_000_000L;
-
-  private static final long TICK_MS = 50;
 
   private final ServerConfig config;
   private final DataDir dataDir;
@@ -91,6 +77,7 @@ final class Server implements AutoCloseable {
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
   private final FileParts files;
+  private final BackgroundWork background;
   private volatile @Nullable Throwable failure;
   private String member = "";
 
@@ -99,6 +86,7 @@ final class Server implements AutoCloseable {
 
   private Server(ServerConfig config, DataDir dataDir) {
     this.files = new FileParts(config, dataDir);
+    this.background = new BackgroundWork(config, dataDir, files, ticker, closing);
     this.config = config;
     this.dataDir = dataDir;
     this.format = new DataFormat(dataDir);
@@ -133,7 +121,8 @@ final class Server implements AutoCloseable {
     new ClusterEntry(config, dataDir, format).enter(blocking);
     member = dataDir.member();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
-    Listeners listeners = new Listeners(config.listen(), gate, blocking);
+    SecurityParts ownSecurity = new SecurityParts(config, dataDir, local);
+    Listeners listeners = new Listeners(config.listen(), ownSecurity.tls(), gate, blocking);
     closing.add("listeners of a start that failed", listeners);
     OutputStore output = new OutputStore(dataDir.dir("output"));
     OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
@@ -152,6 +141,7 @@ final class Server implements AutoCloseable {
     closing.add("virtual threads", blocking::shutdownNow);
     Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
     node.reach(cluster);
+    var security = ownSecurity.connect(node, cluster, log.group(), channels);
     ClusterOutput outputs = outputs(cluster, node, channels, output);
     StateCheck states = stateCheck(log, channels, state);
     files.connect(member, log.group(), channels, node, archive);
@@ -161,21 +151,33 @@ final class Server implements AutoCloseable {
     var source =
         new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase(), files);
     Backups backups = new Backups(member, log.group(), channels, source);
-    Services services = serve(listeners, api(rules, parts, states, armada, backups));
+    var apis = new Apis(armada, backups, security);
+    Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
-    watch(cluster, node, loop, listeners);
-    log.start();
-    node.begin();
-    rounds(cluster, outputs, states);
-    awaitReplay(loop, cluster, listeners);
-    followLevel(loop, node, log);
+    background.watch(cluster, node, loop, listeners);
+    replay(parts, loop, log, states, listeners);
+    security.start(listeners.dispatcher(), closing, this::broken);
     serve(listeners, gate);
-    rounds(node, archive, outputs);
-    sendAlerts(rules.alerts(), node, listeners);
-    fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
+    background.timers(node, archive, outputs);
+    background.sendAlerts(rules.alerts(), node, listeners, blocking);
+    background.fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private void replay(
+      WorkerCalls.Parts parts,
+      StateApplier loop,
+      RatisLog log,
+      StateCheck states,
+      Listeners listeners)
+      throws IOException {
+    log.start();
+    parts.node().begin();
+    background.membership(parts.cluster(), parts.outputs(), states, this::broken);
+    awaitReplay(loop, parts.cluster(), listeners);
+    followLevel(loop, parts.node(), log);
   }
 
   private MemberChannels channels() throws IOException {
@@ -196,26 +198,23 @@ final class Server implements AutoCloseable {
         settings().pinning(sources));
   }
 
-  private ApiParts api(
-      SubmissionRules rules,
-      WorkerCalls.Parts parts,
-      StateCheck states,
-      ArmadaServices armada,
-      Backups backups)
+  /** The handlers that are wired apart from the services. */
+  private record Apis(ArmadaServices armada, Backups backups, SecurityParts.Connected security) {}
+
+  private ApiParts api(SubmissionRules rules, WorkerCalls.Parts parts, StateCheck states, Apis apis)
       throws IOException {
-    byte[] key = dataDir.key();
-    TokenCodec tokens = new TokenCodec(key);
-    var workers = new WorkerCalls(parts, key, blocking);
-    ticker.every(MEMBER_ROUND_MS, workers::endSilent);
+    TokenCodec tokens = new TokenCodec(dataDir.key());
+    var workers = new WorkerCalls(parts, blocking);
+    ticker.every(BackgroundWork.MEMBER_ROUND_MS, workers::endSilent);
     return new ApiParts(
         Services.of(parts.node(), parts.outputs(), tokens, rules, blocking),
-        armada,
-        backups,
+        apis.armada(),
+        apis.backups(),
         new ApiParts.Internal(
-            new MembersCalls(parts.cluster(), parts.outputs(), states, key),
+            new MembersCalls(parts.cluster(), parts.outputs(), states),
             new MemberBlobCalls(files.blobs()),
             workers),
-        new KeyChecks(parts.cluster(), tokens, key),
+        apis.security(),
         blocking);
   }
 
@@ -233,13 +232,6 @@ final class Server implements AutoCloseable {
     return new StateApplier(ports, replay);
   }
 
-  private void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
-    ClusterWatch watch = new ClusterWatch(cluster, node, config.cluster().lease());
-    loop.onWorkerLost(watch::workerLost);
-    ticker.every(MEMBER_ROUND_MS, watch::round);
-    listeners.addMetrics(() -> ClusterMetrics.of(watch.counts()));
-  }
-
   private void followLevel(StateApplier loop, Node node, RatisLog log) throws IOException {
     // The first request must already see the new level, unless a full disk delays it.
     while (loop.leadingNow()
@@ -251,15 +243,8 @@ final class Server implements AutoCloseable {
     format.follow(node, log);
     Ticker upgrades = new Ticker("signalbox-upgrades");
     closing.add("upgrades", upgrades);
-    upgrades.every(MEMBER_ROUND_MS, () -> format.follow(node, log));
+    upgrades.every(BackgroundWork.MEMBER_ROUND_MS, () -> format.follow(node, log));
     closing.add("format of the data directory", () -> format.follow(node, log));
-  }
-
-  private void sendAlerts(Receivers receivers, Node node, Listeners listeners) {
-    AlertSender alerts =
-        new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
-    ticker.every(LEASE_ROUND_MS, alerts::round);
-    listeners.addMetrics(() -> AlertMetrics.of(alerts.counts()));
   }
 
   private DataSources dataSources() throws IOException {
@@ -328,22 +313,6 @@ final class Server implements AutoCloseable {
         settings().shared());
   }
 
-  /** Each may wait for another member, so each has a thread of its own. */
-  private void rounds(Cluster cluster, ClusterOutput outputs, StateCheck states) {
-    Ticker membership = new Ticker("signalbox-member");
-    Ticker lease = new Ticker("signalbox-lease");
-    closing.add("membership", membership);
-    closing.add("lease", lease);
-    membership.every(MEMBER_ROUND_MS, cluster.membership()::round);
-    membership.every(MEMBER_ROUND_MS, cluster.handOver()::check);
-    membership.every(MEMBER_ROUND_MS, states::compare);
-    membership.every(MEMBER_ROUND_MS, cluster.upgrades()::round);
-    MembershipCheck check = new MembershipCheck(cluster, dataDir, startMs);
-    membership.every(MEMBER_ROUND_MS, () -> check.problem().ifPresent(this::broken));
-    lease.every(LEASE_ROUND_MS, cluster::keepWorking);
-    ticker.every(OUTPUT_ROUND_MS, outputs::lookAgain);
-  }
-
   private void serve(Listeners listeners, Gate gate) throws IOException {
     listeners.await();
     grpcAddress = listeners.grpcAddress().toString();
@@ -386,25 +355,6 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private void rounds(Node node, HistoryArchive archive, ClusterOutput outputs) throws IOException {
-    ticker.again(
-        () -> {
-          node.tick();
-          return node.idleMs(TICK_MS);
-        },
-        TICK_MS);
-    History.Dropping dropping = runs -> outputs.delete(runs, node.oldestLive());
-    Path seen = dataDir.root().resolve("clock");
-    Retention retention =
-        new Retention(
-            seen,
-            config.retention(),
-            before -> archive.expire(before, dropping),
-            files.upkeep()::expire);
-    closing.add("retention", retention);
-    retention.begin();
-  }
-
   private static void lowerCompiler() {
     try {
       LOG.debug("event=compiler-lowered threads={}", CompilerPriority.lower());
@@ -429,14 +379,6 @@ final class Server implements AutoCloseable {
         log.leading(),
         dataDir.root().toString(),
         httpAddress);
-  }
-
-  private void fetchEarlier(EarlierRuns runs) {
-    Ticker fetching = new Ticker("signalbox-earlier-runs");
-    closing.add("earlier runs", fetching);
-    fetching.again(runs::fetch, MEMBER_ROUND_MS);
-    closing.add("blobs", files);
-    files.beginFetching(MEMBER_ROUND_MS);
   }
 
   /** This member's state is not that of the others: it stops, and stays so. */

@@ -2,14 +2,13 @@ package dev.signalbox.server;
 
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
-import dev.signalbox.server.cluster.JoiningServer;
-import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ConfigLoader;
 import dev.signalbox.server.config.ConfigResult;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.StartException;
+import dev.signalbox.server.datadir.WorkerCredentials;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
 import dev.signalbox.server.session.ServerSession;
@@ -17,6 +16,7 @@ import dev.signalbox.server.worker.Containers;
 import dev.signalbox.server.worker.SessionWorker;
 import dev.signalbox.worker.session.WorkerPort;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,11 +35,13 @@ final class WorkerProgram {
   private final DataDir dataDir;
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
+  private final WorkerCredentials credentials;
   private boolean told;
 
   private WorkerProgram(ServerConfig config, DataDir dataDir) {
     this.config = config;
     this.dataDir = dataDir;
+    this.credentials = new WorkerCredentials(config, dataDir, blocking);
   }
 
   /** Runs until the process is ended, or cannot begin. */
@@ -67,22 +69,17 @@ final class WorkerProgram {
     } catch (StartException | IOException e) {
       System.err.println(e.getMessage());
       return Main.FAILED;
+    } catch (GeneralSecurityException e) {
+      System.err.println(
+          "SB-TLS-400: cannot use " + config.dataDir().resolve("tls") + ": " + e.getMessage());
+      return Main.FAILED;
     }
   }
 
   private void work() throws Exception {
     dataDir.writePid();
     List<String> servers = config.cluster().join().stream().map(Address::toString).toList();
-    if (dataDir.worker().isEmpty()) {
-      if (!dataDir.isNew()) {
-        throw new IOException(
-            "SB-WORKER-409: "
-                + dataDir.root()
-                + " belongs to a server; choose another --data-dir for the worker");
-      }
-      String key = JoiningServer.workerKey(servers, blocking);
-      dataDir.enroll(JoiningServer.newId("w"), key);
-    }
+    credentials.open();
     ServerSession.Self self =
         new ServerSession.Self(
             new Command.RegisterWorker(
@@ -102,11 +99,8 @@ final class WorkerProgram {
   private boolean work(ServerSession.Self self, String server) throws Exception {
     try (Attempts attempts = new Attempts();
         ServerSession session =
-            new ServerSession(
-                self,
-                MemberChannels.connect(server, dataDir.workerKey(), blocking),
-                attempts::begin)) {
-      return session.run();
+            new ServerSession(self, credentials.connect(server), attempts::begin)) {
+      return session.run(credentials::refresh);
     }
   }
 

@@ -21,8 +21,11 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     Path log = queue.directory().resolve(number + ".log");
     Path results = Files.createFile(queue.directory().resolve(number + Result.EXTENSION));
     Path temp = temporaryDirectory();
+    ProcessBuilder builder = new ProcessBuilder(command(temp, results));
+    // The developer's own logins must not redirect a test's commands.
+    builder.environment().put("XDG_CONFIG_HOME", temp.resolve("config").toString());
     Process process =
-        new ProcessBuilder(command(temp, results))
+        builder
             .directory(module.directory().toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
       "  signalbox fetch --follow $$T             follow the run from any client",
       "  signalbox list                          list runs",
       "",
-      "Without --server, commands use a local server in ~/.signalbox, which starts on demand.",
+      "Without --server or a login, commands use an on-demand local server in ~/.signalbox.",
       "Use --help with a command to see its options and examples.",
       "",
       "Exit codes: 0 succeeded, 1 run failed, 2 invalid input or usage, 3 server unreachable,",

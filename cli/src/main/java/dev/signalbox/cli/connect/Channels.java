@@ -31,9 +31,9 @@ final class Channels implements AutoCloseable {
     loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   }
 
-  ManagedChannel open(InetSocketAddress address) {
-    return NettyChannelBuilder.forAddress(address)
-        .usePlaintext()
+  ManagedChannel open(InetSocketAddress address, Credentials credentials) {
+    return credentials
+        .apply(NettyChannelBuilder.forAddress(address))
         .eventLoopGroup(loop)
         .channelType(NioSocketChannel.class)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)

@@ -8,6 +8,11 @@ public interface Endpoint {
   /** The address to connect to now; may start the server first. */
   InetSocketAddress address();
 
+  /** For the server at the last {@link #address}. */
+  default Credentials credentials() {
+    return Credentials.NONE;
+  }
+
   /** How many there are: a call has failed when each of them has had its turn. */
   default int servers() {
     return 1;

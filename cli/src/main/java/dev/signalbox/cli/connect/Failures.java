@@ -2,12 +2,15 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.wire.ClusterTrust;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a failed call means for a person. */
@@ -54,6 +57,9 @@ public final class Failures {
       return false;
     }
     // Who could not even connect has asked for nothing.
+    if (tlsProblem(failure).isPresent()) {
+      return false;
+    }
     for (Throwable why = failure; why != null; why = why.getCause()) {
       if (why instanceof ConnectException || why instanceof NoRouteToHostException) {
         return false;
@@ -87,6 +93,13 @@ public final class Failures {
     if (isOurs(description)) {
       return new CliException(exitCode(status.getCode()), description, failure);
     }
+    Optional<String> tls = tlsProblem(failure);
+    if (tls.isPresent()) {
+      return new CliException(
+          ExitCode.UNREACHABLE,
+          "SB-TLS-495: cannot connect securely to " + server + ": " + tls.get(),
+          failure);
+    }
     if (status.getCode() == Status.Code.UNAVAILABLE) {
       return new CliException(
           ExitCode.UNREACHABLE,
@@ -118,10 +131,24 @@ public final class Failures {
         failure);
   }
 
+  private static Optional<String> tlsProblem(StatusRuntimeException failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof NotSslRecordException) {
+        return Optional.of(
+            "it does not use TLS. If its cluster is not secured, unset SIGNALBOX_TOKEN and SIGNALBOX_CA_CERT, or run signalbox logout");
+      }
+    }
+    return ClusterTrust.rejection(failure);
+  }
+
   /** Why a call is tried again, for people. */
   static String reason(StatusRuntimeException failure, String server) {
     String description = description(failure.getStatus());
-    return isOurs(description) ? description : "no response from " + server;
+    return isOurs(description)
+        ? description
+        : tlsProblem(failure)
+            .map(why -> "cannot connect securely to " + server + ": " + why)
+            .orElse("no response from " + server);
   }
 
   private static boolean isOurs(String description) {

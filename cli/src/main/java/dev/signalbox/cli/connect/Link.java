@@ -201,7 +201,7 @@ public final class Link implements AutoCloseable {
               + endpoint.describe()
               + "; check --server or SIGNALBOX_SERVER");
     }
-    ManagedChannel fresh = channels.open(address);
+    ManagedChannel fresh = channels.open(address, endpoint.credentials());
     try {
       return new Opened(fresh, endpoint.mustBeChecked() && check(fresh));
     } catch (StatusRuntimeException e) {

@@ -17,9 +17,11 @@ public final class RemoteEndpoint implements Endpoint {
 
   private final String text;
   private final List<Server> servers;
+  private final Credentials credentials;
   private int next;
 
-  private RemoteEndpoint(String text, List<Server> servers) {
+  private RemoteEndpoint(String text, List<Server> servers, Credentials credentials) {
+    this.credentials = credentials;
     this.text = text;
     this.servers = servers;
   }
@@ -30,7 +32,21 @@ public final class RemoteEndpoint implements Endpoint {
     for (String part : text.split(",", -1)) {
       servers.add(server(part.strip()));
     }
-    return new RemoteEndpoint(text.replace(" ", ""), servers);
+    return new RemoteEndpoint(text.replace(" ", ""), servers, Credentials.NONE);
+  }
+
+  public RemoteEndpoint with(Credentials other) {
+    return new RemoteEndpoint(text, servers, other);
+  }
+
+  @Override
+  public Credentials credentials() {
+    return credentials;
+  }
+
+  /** Whether all of the other's servers are among these. */
+  public boolean includes(RemoteEndpoint other) {
+    return servers.containsAll(other.servers);
   }
 
   private static Server server(String text) {

@@ -1,5 +1,6 @@
 package dev.signalbox.cli.local;
 
+import dev.signalbox.cli.connect.Credentials;
 import dev.signalbox.cli.connect.Endpoint;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -44,6 +45,11 @@ public final class LocalNode implements Endpoint {
   @Override
   public InetSocketAddress address() {
     return AddressFile.alive(dataDir).orElseGet(this::start);
+  }
+
+  @Override
+  public Credentials credentials() {
+    return Credentials.ofDataDir(dataDir);
   }
 
   @Override

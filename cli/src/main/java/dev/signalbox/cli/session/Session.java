@@ -57,25 +57,23 @@ public final class Session implements AutoCloseable {
 
   private static Session open(
       ProcessContext context, TargetOptions options, Consumer<String> notices) {
-    Optional<String> server = server(context, options);
-    if (server.isPresent()) {
-      RemoteEndpoint remote = RemoteEndpoint.parse(server.get());
-      String named = options.server == null ? "" : "--server " + remote.describe() + " ";
+    Optional<Target> target = Target.of(context, options);
+    String named = options.context == null ? "" : "--context " + quoted(options.context) + " ";
+    if (target.isPresent()) {
+      RemoteEndpoint remote = target.get().endpoint();
+      named += options.server == null ? "" : "--server " + remote.describe() + " ";
       return new Session(new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
     LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
-    String named = options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
+    named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
     return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);
   }
 
-  /** The server that is named; nothing means the data directory's own node. */
-  private static Optional<String> server(ProcessContext context, TargetOptions options) {
-    String given = options.server;
-    String server = given != null ? given : context.variable("SIGNALBOX_SERVER", "");
-    // Naming a data directory on the command line means its own node, whatever the variable says.
-    boolean local = server.isEmpty() || (given == null && options.dataDir != null);
-    return local ? Optional.empty() : Optional.of(server);
+  /** To these servers, whatever the options and variables say. */
+  public static Session open(ProcessContext context, RemoteEndpoint remote) {
+    return new Session(
+        new Link(remote, text -> say(context, text)), Optional.empty(), Optional.of(remote), "");
   }
 
   public static void say(ProcessContext context, String text) {

@@ -13,9 +13,16 @@ public final class TargetOptions extends HelpOption {
       paramLabel = "HOST:PORT",
       description =
           "The server address, such as 127.0.0.1:7070. With a comma-separated list, any"
-              + " server that responds is used. Default: $SIGNALBOX_SERVER, or else the local"
-              + " server.")
+              + " server that responds is used. Default: $SIGNALBOX_SERVER, or else the current context.")
   public @Nullable String server;
+
+  @Option(
+      names = "--context",
+      order = 2,
+      paramLabel = "NAME",
+      description =
+          "A saved login, or \"local\". Default: $SIGNALBOX_CONTEXT, or else the last login.")
+  public @Nullable String context;
 
   @Option(
       names = "--data-dir",

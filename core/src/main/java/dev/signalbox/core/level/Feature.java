@@ -33,6 +33,7 @@ public enum Feature {
   RETIRED_SECRETS(FeatureLevel.L3, "former secret values that running tasks still have"),
   REJECTED_ALERTS(FeatureLevel.L3, "alerts that a receiver has rejected"),
   COMMITTED_SQL(FeatureLevel.L3, "SQL that has committed but lost its rows"),
+  AUTH(FeatureLevel.L3, "authentication and security settings"),
   /** See {@link FeatureLevel#wording}. */
   REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks");
 

@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.level.FeatureLevel;
@@ -230,6 +231,19 @@ public sealed interface Command {
   record ReportServer(String server, boolean down, String detail) implements Command {
     public ReportServer {
       detail = Bounds.message(detail);
+    }
+  }
+
+  /**
+   * Replaces auth records atomically, unless one of them has changed since it was read.
+   *
+   * @param before the records to remove or replace, as the sender has seen them
+   * @param after the new records; each one's key must be free, or among {@code before}
+   */
+  record ChangeAuth(List<AuthRecord> before, List<AuthRecord> after) implements Command {
+    public ChangeAuth {
+      before = List.copyOf(before);
+      after = List.copyOf(after);
     }
   }
 }

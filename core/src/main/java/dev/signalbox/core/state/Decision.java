@@ -73,6 +73,8 @@ public sealed interface Decision {
     /** It cannot run on the default engine of its queue; the detail says why. */
     WRONG_ENGINE,
     /** The command needs a higher feature level; the detail says which. */
-    FEATURE_LEVEL
+    FEATURE_LEVEL,
+    AUTH_CHANGED,
+    TOO_MANY_AUTH_RECORDS
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertCodec;
+import dev.signalbox.core.auth.AuthCodec;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
@@ -66,6 +67,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int DRAIN_WORKER = 34;
   private static final int SET_LEASE = 35;
   private static final int REPORT_SERVER = 36;
+  private static final int CHANGE_AUTH = 37;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -194,6 +196,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.RegisterWorker c -> writeWorker(c, out);
       case Command.LoseWorker c -> writeLoss(c, out);
       case Command.ShareValue c -> writeValue(c, out);
+      case Command.ChangeAuth c -> writeAuth(c, out);
       case Command.ConfigureAlerts c -> AlertCodec.write(c.channels(), out.u8(CONFIGURE_ALERTS));
       case Command.AlertTried c ->
           out.u8(ALERT_TRIED).string(c.channel()).varint(c.number()).string(c.error());
@@ -202,6 +205,11 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeAuth(Command.ChangeAuth c, ByteWriter out) {
+    AuthCodec.write(c.before(), out.u8(CHANGE_AUTH));
+    AuthCodec.write(c.after(), out);
   }
 
   private static void writeMark(Command.MarkTask c, ByteWriter out) {
@@ -275,6 +283,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case LOSE, LOSE_AND_HAND_OVER ->
           new Command.LoseWorker(new WorkerId(in.string()), in.f64(), kind != LOSE);
       case SHARE_VALUE, DELETE_VALUE -> readValue(in, kind == DELETE_VALUE);
+      case CHANGE_AUTH -> new Command.ChangeAuth(AuthCodec.read(in), AuthCodec.read(in));
       case CONFIGURE_ALERTS -> new Command.ConfigureAlerts(AlertCodec.readChannels(in));
       case ALERT_TRIED -> new Command.AlertTried(in.string(), in.varint(), in.string());
       case QUEUE -> new Command.ConfigureQueue(in.string(), in.count(Integer.MAX_VALUE));

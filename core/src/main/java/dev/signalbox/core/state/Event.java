@@ -2,6 +2,7 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -58,6 +59,8 @@ public sealed interface Event {
   record ValueShared(SharedValue value) implements Event {}
 
   record ValueGone(SharedValue value) implements Event {}
+
+  record AuthChanged(List<AuthRecord> removed, List<AuthRecord> added) implements Event {}
 
   /** People are to be told this from now on. */
   record AlertsChanged(Alerts alerts) implements Event {}

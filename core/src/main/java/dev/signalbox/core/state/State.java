@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Lines;
@@ -62,6 +63,7 @@ public final class State {
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
   private volatile Alerts alerts = Alerts.NONE;
+  private volatile AuthState auth = AuthState.NONE;
   private volatile LevelHistory levels;
   private long index;
   private long timeMs;
@@ -154,6 +156,11 @@ public final class State {
     return alerts;
   }
 
+  /** Tokens, identities and policies. May be read by any thread. */
+  public AuthState auth() {
+    return auth;
+  }
+
   public int liveRuns() {
     return runs.count();
   }
@@ -221,15 +228,7 @@ public final class State {
 
   /** When the next thing is due, by the time of entries. */
   public OptionalLong nextDueMs() {
-    if (backfills.live().stream().anyMatch(each -> BackfillCommands.mayGoOn(this, each))) {
-      return OptionalLong.of(timeMs);
-    }
-    long first =
-        Math.min(
-            timers.isEmpty() ? Long.MAX_VALUE : timers.first().timeMs(),
-            plans.nextDueMs().orElse(Long.MAX_VALUE));
-    long due = Math.min(first == Long.MAX_VALUE ? first : first - aheadMs, alerts.nextDueMs());
-    return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
+    return Timer.nextDueMs(this);
   }
 
   /** The index of the last entry. */
@@ -291,6 +290,7 @@ public final class State {
           backfills = backfills.change(backfill, action, clockMs());
       case Event.ValueShared(SharedValue value) -> values = values.with(value);
       case Event.ValueGone(SharedValue gone) -> values = values.without(gone.kind(), gone.name());
+      case Event.AuthChanged e -> auth = auth.changed(e.removed(), e.added());
       case Event.AlertsChanged(Alerts after) -> alerts = after;
       case Event.RequestsForgotten(long nowMs) -> requests.forgetOld(nowMs);
     }
@@ -482,10 +482,6 @@ public final class State {
 
   void restore(Backfill backfill) {
     backfills = backfills.with(backfill);
-  }
-
-  void restore(Alerts restored) {
-    alerts = restored;
   }
 
   void restoreAhead(long restoredMs) {

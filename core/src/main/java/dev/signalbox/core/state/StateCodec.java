@@ -9,14 +9,9 @@ import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.queue.QueueLine;
-import dev.signalbox.core.queue.WorkerPolicy;
-import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -25,13 +20,11 @@ import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillCodec;
 import dev.signalbox.core.schedule.Backfills;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.TickCodec;
-import dev.signalbox.core.validation.DefaultEngines;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -43,10 +36,8 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -60,11 +51,6 @@ public final class StateCodec {
 
   /** Still written at level 2, so that its release can read the snapshot and compare hashes. */
   private static final int VERSION_WITHOUT_EXTENSIONS = 7;
-
-  private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
-  private static final Extensions.Field POLICY = new Extensions.Field(2, Feature.WORKER_POLICY);
-  private static final Extensions.Field SERVERS_DOWN =
-      new Extensions.Field(3, Feature.SERVER_ALERTS);
 
   /** Its jobs had no files that go with them. */
   private static final int VERSION_WITHOUT_ASSETS = 6;
@@ -103,7 +89,7 @@ public final class StateCodec {
 
     private Copy(State state) {
       version = state.level() == FeatureLevel.L2 ? VERSION_WITHOUT_EXTENSIONS : VERSION;
-      small = writeSmall(state, version);
+      small = SnapshotHead.write(state, version > VERSION_WITHOUT_EXTENSIONS);
       jobs = state.jobs();
       plans = List.copyOf(state.plans().all());
       backfills = state.backfills();
@@ -233,8 +219,8 @@ public final class StateCodec {
     }
     ByteReader small = new ByteReader(block(in));
     FeatureLevel implied = version == VERSION_WITH_TEXTS ? first : FeatureLevel.L2;
-    State state = readExtensions(small, implied);
-    List<Event.QueueConfigured> queues = readSmall(small, state);
+    State state = SnapshotHead.readExtensions(small, implied);
+    List<Event.QueueConfigured> queues = SnapshotHead.read(small, state);
     UnaryOperator<Assets> known = version > VERSION_WITHOUT_ASSETS ? readAssets(in) : part -> part;
     if (version > VERSION_WITHOUT_JOBS) {
       readJobs(in, state, known);
@@ -258,24 +244,12 @@ public final class StateCodec {
       for (byte[] bytes = block(in); bytes.length > 0; bytes = block(in)) {
         state.evolve(new Event.ValueShared(readValue(new ByteReader(bytes))));
       }
-      state.restore(
-          AlertCodec.read(blocks(in), blocks(in)).withServersDown(state.alerts().serversDown()));
+      Alerts alerts = AlertCodec.read(blocks(in), blocks(in));
+      state.evolve(new Event.AlertsChanged(alerts.withServersDown(state.alerts().serversDown())));
     }
     // After the runs: a queue that is to go stays while there are runs in it.
     queues.forEach(state::evolve);
     readRequests(in, state, version);
-    return state;
-  }
-
-  private static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN));
-    State state =
-        State.blank(
-            fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
-    state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
-    fields
-        .get(SERVERS_DOWN)
-        .ifPresent(ids -> state.restore(Alerts.NONE.withServersDown(ids.strings())));
     return state;
   }
 
@@ -381,92 +355,6 @@ public final class StateCodec {
       throw new MalformedException("a request id for run " + run);
     }
     return new RunId(run);
-  }
-
-  private static byte[] writeSmall(State state, int version) {
-    ByteWriter out = new ByteWriter(1024);
-    if (version > VERSION_WITHOUT_EXTENSIONS) {
-      Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
-      if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
-        fields.put(POLICY, state.lines().policy()::write);
-      }
-      List<String> down = state.alerts().serversDown();
-      if (!down.isEmpty()) {
-        fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
-      }
-      fields.write(out);
-    }
-    out.varint(state.index()).varint(state.timeMs());
-    out.varint(state.nextRun()).varint(state.nextFence());
-    out.varint(state.queues().size());
-    state.queues().forEach(queue -> out.string(queue.name()).varint(queue.concurrency()));
-    out.varint(state.workers().size());
-    state.workers().forEach(worker -> out.string(worker.id().value()).varint(worker.slots()));
-    List<WorkerSlots> labelled = state.workers().stream().filter(StateCodec::isLabelled).toList();
-    List<String> own = state.queues().stream().filter(QueueLine::own).map(QueueLine::name).toList();
-    boolean engines = !state.lines().engines().equals(DefaultEngines.NONE);
-    boolean limits = engines || !own.isEmpty() || !state.lines().namespaces().isPlain();
-    if (state.aheadMs() != 0 || !labelled.isEmpty() || limits) {
-      out.zigzag(state.aheadMs());
-    }
-    if (!labelled.isEmpty() || limits) {
-      out.varint(labelled.size());
-      for (WorkerSlots worker : labelled) {
-        out.string(worker.id().value()).strings(worker.labels(), worker.labels().size());
-      }
-    }
-    if (limits) {
-      state.lines().namespaces().write(out.strings(own, own.size()));
-    }
-    if (engines) {
-      state.lines().engines().write(out);
-    }
-    return out.toByteArray();
-  }
-
-  private static List<Event.QueueConfigured> readSmall(ByteReader in, State state) {
-    state.counters(in.varint(), in.varint(), in.varint(), in.varint());
-    List<Event.QueueConfigured> queues = new ArrayList<>();
-    for (int count = in.count(in.remaining()); count > 0; count--) {
-      queues.add(new Event.QueueConfigured(in.string(), in.count(Integer.MAX_VALUE), false));
-    }
-    try {
-      for (int count = in.count(in.remaining()); count > 0; count--) {
-        WorkerId worker = new WorkerId(in.string());
-        int slots = in.count(Integer.MAX_VALUE);
-        state.evolve(new Event.WorkerRegistered(worker, slots, Command.RegisterWorker.SERVER));
-      }
-      if (in.remaining() > 0) {
-        state.restoreAhead(in.zigzag());
-      }
-      for (int count = in.remaining() == 0 ? 0 : in.count(in.remaining()); count > 0; count--) {
-        WorkerSlots worker =
-            state.worker(new WorkerId(in.string())).orElseThrow(StateCodec::noWorker);
-        state.evolve(new Event.WorkerRegistered(worker.id(), worker.slots(), in.strings()));
-      }
-    } catch (IllegalArgumentException e) {
-      throw new MalformedException("a worker that cannot be", e);
-    }
-    boolean limits = in.remaining() > 0;
-    Set<String> own = new TreeSet<>(limits ? in.strings() : List.of());
-    if (limits) {
-      state.lines().namespaces().read(in);
-    }
-    if (in.remaining() > 0) {
-      state.lines().configure(DefaultEngines.read(in));
-    }
-    return queues.stream()
-        .map(q -> new Event.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))
-        .toList();
-  }
-
-  private static MalformedException noWorker() {
-    return new MalformedException("labels of a worker that is not there");
-  }
-
-  /** Others are part of a server, and have what all of those have. */
-  private static boolean isLabelled(WorkerSlots worker) {
-    return !worker.offers(worker.slots(), Command.RegisterWorker.SERVER);
   }
 
   private static void block(byte[] bytes, int count, DataOutputStream out) throws IOException {

@@ -12,6 +12,7 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Something that is due at a time. */
@@ -89,5 +90,20 @@ record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<T
     }
     int byTask = Integer.compare(task, other.task);
     return byTask != 0 ? byTask : kind.compareTo(other.kind);
+  }
+
+  /** When a timer, schedule, backfill or alert is due next, by the time of entries. */
+  static OptionalLong nextDueMs(State state) {
+    if (state.backfills().live().stream().anyMatch(each -> BackfillCommands.mayGoOn(state, each))) {
+      return OptionalLong.of(state.timeMs());
+    }
+    long first =
+        Math.min(
+            state.timers().isEmpty() ? Long.MAX_VALUE : state.timers().first().timeMs(),
+            state.plans().nextDueMs().orElse(Long.MAX_VALUE));
+    long due =
+        Math.min(
+            first == Long.MAX_VALUE ? first : first - state.aheadMs(), state.alerts().nextDueMs());
+    return due == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(due);
   }
 }

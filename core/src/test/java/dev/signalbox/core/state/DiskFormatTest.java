@@ -3,6 +3,11 @@ package dev.signalbox.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -453,6 +458,15 @@ class DiskFormatTest {
     all.put("DrainWorker", new Command.DrainWorker(WORKER, true));
     all.put("SetLease", new Command.SetLease(30_000));
     all.put("ReportServer", new Command.ReportServer("n1", true, "why"));
+    var holder =
+        new ApiToken.Holder(ApiToken.Use.SESSION, "u", Grants.of(Role.RUNNER, "etl"), List.of("g"));
+    all.put(
+        "ChangeAuth",
+        new Command.ChangeAuth(
+            List.of(new Authority("pem", "sealed", true)),
+            List.of(
+                new ApiToken("id", "hash", holder, "by", 1, 2, 3),
+                new NodeIdentity("n1", true, "key", 4, false))));
     all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
     all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
     all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));

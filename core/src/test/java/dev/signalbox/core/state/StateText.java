@@ -54,6 +54,8 @@ final class StateText {
       case Event.BackfillChanged e -> "BackfillChanged(b" + e.backfill() + " " + e.action() + ")";
       case Event.JobsChanged e -> "JobsChanged(" + jobs(e) + ")";
       case Event.ValueShared e -> "ValueShared(" + e.value().kind() + " " + e.value().name() + ")";
+      case Event.AuthChanged e ->
+          "AuthChanged(-" + e.removed().size() + " +" + e.added().size() + ")";
       case Event.ValueGone e -> "ValueGone(" + e.value().kind() + " " + e.value().name() + ")";
       case Event.AlertsChanged(Alerts alerts) -> "AlertsChanged(" + alerts(alerts) + ")";
       case Event.RequestsForgotten e -> "RequestsForgotten";

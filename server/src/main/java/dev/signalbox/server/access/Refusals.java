@@ -271,6 +271,7 @@ public final class Refusals {
       case UNKNOWN_VALUE, TOO_MANY_VALUES -> ofValue(SharedValue.Kind.SECRET, rejected);
       case WRONG_ENGINE -> ServiceException.of(Kind.INVALID, "SB-SPEC-400: " + rejected.detail());
       case FEATURE_LEVEL -> notFinalized(rejected.detail());
+      case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
       case NO_VARIABLE -> ServiceException.of(Kind.NOT_FOUND, rejected.detail());
       // Nothing that a client asks for can be refused for these.
       case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE ->

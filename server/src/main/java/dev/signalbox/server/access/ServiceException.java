@@ -12,6 +12,7 @@ public final class ServiceException extends RuntimeException {
   /** The category of a failure, with its status in each protocol. */
   public enum Kind {
     INVALID(Status.Code.INVALID_ARGUMENT, 400),
+    UNAUTHENTICATED(Status.Code.UNAUTHENTICATED, 401),
     FORBIDDEN(Status.Code.PERMISSION_DENIED, 403),
     NOT_FOUND(Status.Code.NOT_FOUND, 404),
     CONFLICT(Status.Code.ALREADY_EXISTS, 409),

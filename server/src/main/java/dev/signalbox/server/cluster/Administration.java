@@ -3,6 +3,7 @@ package dev.signalbox.server.cluster;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.TransferLeaderRequest;
+import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
@@ -100,7 +101,18 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
   @Override
   public Optional<String> remove(String id) {
     Optional<String> error = cluster.membership().remove(id);
-    return error.isEmpty() && node.policy().drained().contains(id) ? drain(id, false) : error;
+    if (error.isPresent()) {
+      return error;
+    }
+    node.state()
+        .auth()
+        .get(NodeIdentity.KIND, id)
+        .ifPresent(
+            known ->
+                node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
+                    .toCompletableFuture()
+                    .join());
+    return node.policy().drained().contains(id) ? drain(id, false) : error;
   }
 
   @Override

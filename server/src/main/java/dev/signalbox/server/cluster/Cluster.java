@@ -106,7 +106,7 @@ public final class Cluster implements OtherMembers {
   // ---- being a member ------------------------------------------------------------------------
 
   /** A call with another cluster's key, or with none, was refused. */
-  void deniedTo(String method) {
+  public void deniedTo(String method) {
     wanted |= method.equals(MembersGrpc.getRaftMethod().getFullMethodName());
   }
 
@@ -137,7 +137,7 @@ public final class Cluster implements OtherMembers {
     return admin.describeAsLeader();
   }
 
-  FeatureLevel firstLevel() {
+  public FeatureLevel firstLevel() {
     return node.levels().first();
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** How the members keep up, and what the loss of one more would do, for people. */
-final class ClusterDescription {
+public final class ClusterDescription {
   /** A member is asked many times a second. */
   private static final long SILENT_MS_MAX = 3_000;
 
@@ -126,7 +126,7 @@ final class ClusterDescription {
     member.getSilentBuilder().setSeconds(silent.toSeconds()).setNanos(silent.toNanosPart());
   }
 
-  private static boolean answers(ClusterInfo.Member member) {
+  public static boolean answers(ClusterInfo.Member member) {
     return member.hasSilent() && member.getSilent().getSeconds() * 1_000 < SILENT_MS_MAX;
   }
 

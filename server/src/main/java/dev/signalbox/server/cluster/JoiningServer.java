@@ -1,13 +1,22 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.members.v1.EnrollRequest;
+import dev.signalbox.api.members.v1.EnrollResponse;
 import dev.signalbox.api.members.v1.JoinRequest;
 import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.level.BuildVersion;
+import dev.signalbox.server.tls.ClientTls;
+import dev.signalbox.wire.ClusterTrust;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -32,7 +41,24 @@ public final class JoiningServer {
   private static final long PAUSE_NS = 300_000_000;
   private static final long PATIENCE_NS = 60_000_000_000L;
 
-  private JoiningServer() {}
+  private final List<String> members;
+  private final Optional<Credential> token;
+  private final Optional<ClientTls> tls;
+  private final Executor blocking;
+
+  /**
+   * Prepares to ask a cluster.
+   *
+   * @param members addresses of which one must answer
+   * @param token with a join token, all calls use TLS
+   */
+  public JoiningServer(List<String> members, Optional<Credential> token, Executor blocking)
+      throws IOException {
+    this.members = List.copyOf(members);
+    this.token = token;
+    this.tls = token.isPresent() ? Optional.of(ClientTls.joining(token.get())) : Optional.empty();
+    this.blocking = blocking;
+  }
 
   /**
    * An id that no other has; it stays in the directory for good.
@@ -51,53 +77,49 @@ public final class JoiningServer {
   /**
    * Asks for the cluster's key. The members may be starting themselves, so it asks for a while.
    *
-   * @param members addresses of which one must answer
+   * @param publicKey in Base64; empty without a join token
    * @param founds decides from the failure at each address whether to found a cluster instead
    * @return empty if so
    * @throws IOException if none answers
    */
-  public static Optional<JoinResponse> join(
-      List<String> members,
-      Predicate<Map<String, StatusRuntimeException>> founds,
-      Executor blocking)
+  public Optional<JoinResponse> join(
+      String id, String publicKey, Predicate<Map<String, StatusRuntimeException>> founds)
       throws IOException {
     JoinRequest request =
-        JoinRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
+        JoinRequest.newBuilder()
+            .setId(id)
+            .setPublicKey(publicKey)
+            .setVersion(BuildVersion.TEXT)
+            .setBuild(Builds.OWN)
+            .build();
     return firstOf(
-        members,
         founds,
-        blocking,
         channel ->
             MembersGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(ASK_MS_MAX, TimeUnit.MILLISECONDS)
                 .join(request));
   }
 
-  /**
-   * Asks for what a worker proves with that it belongs to the cluster.
-   *
-   * @param members as for {@link #join}
-   */
-  public static String workerKey(List<String> members, Executor blocking) throws IOException {
+  /** Asks for a worker's certificate, or the shared key if the cluster has no CA. */
+  public EnrollResponse enroll(String id, String publicKey) throws IOException {
     EnrollRequest request =
-        EnrollRequest.newBuilder().setVersion(BuildVersion.TEXT).setBuild(Builds.OWN).build();
+        EnrollRequest.newBuilder()
+            .setId(id)
+            .setPublicKey(publicKey)
+            .setVersion(BuildVersion.TEXT)
+            .setBuild(Builds.OWN)
+            .build();
     return firstOf(
-            members,
             failures -> false,
-            blocking,
             channel ->
                 WorkersGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ASK_MS_MAX, TimeUnit.MILLISECONDS)
                     .enroll(request))
-        .orElseThrow()
-        .getKey();
+        .orElseThrow();
   }
 
-  private static <T> Optional<T> firstOf(
-      List<String> members,
-      Predicate<Map<String, StatusRuntimeException>> giveUp,
-      Executor blocking,
-      Function<ManagedChannel, T> question)
+  private <T> Optional<T> firstOf(
+      Predicate<Map<String, StatusRuntimeException>> giveUp, Function<Channel, T> question)
       throws IOException {
     long deadlineNs = System.nanoTime() + PATIENCE_NS;
     String failures = "";
@@ -106,9 +128,9 @@ public final class JoiningServer {
       StringJoiner failed = new StringJoiner("; ");
       for (String address : members) {
         try {
-          return Optional.of(ask(address, blocking, question));
+          return Optional.of(ask(address, question));
         } catch (StatusRuntimeException e) {
-          Optional<String> mismatch = Builds.mismatchIn(e);
+          Optional<String> mismatch = Builds.mismatchIn(e).or(() -> rejection(address, e));
           if (mismatch.isPresent()) {
             throw new IOException(mismatch.get(), e);
           }
@@ -128,14 +150,33 @@ public final class JoiningServer {
     throw new IOException(
         "SB-CLUSTER-503: no member of the cluster is responding ("
             + failures
-            + "). Check that one is running, and that --join has its gRPC address");
+            + "). Check that one is running, and that --join has its gRPC address"
+            + (token.isPresent()
+                ? ". A join token works only with the secured cluster that issued it"
+                : ""));
   }
 
-  private static <T> T ask(
-      String address, Executor blocking, Function<ManagedChannel, T> question) {
-    ManagedChannel channel = MemberChannels.connect(address, blocking);
+  /** Why a server and this node do not accept each other. Another try would not change that. */
+  public static Optional<String> rejection(String address, Throwable failure) {
+    String description = String.valueOf(Status.fromThrowable(failure).getDescription());
+    return description.startsWith("SB-AUTH-")
+        ? Optional.of(description)
+        : ClusterTrust.rejection(failure)
+            .map(cause -> "SB-TLS-495: cannot trust the server at " + address + ": " + cause);
+  }
+
+  private <T> T ask(String address, Function<Channel, T> question) {
+    ManagedChannel channel = MemberChannels.connect(address, tls, blocking);
+    Metadata headers = new Metadata();
+    token.ifPresent(
+        given ->
+            headers.put(
+                Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER),
+                "Bearer " + given.text()));
     try {
-      return question.apply(channel);
+      return question.apply(
+          ClientInterceptors.intercept(
+              channel, MetadataUtils.newAttachHeadersInterceptor(headers)));
     } finally {
       channel.shutdownNow();
     }

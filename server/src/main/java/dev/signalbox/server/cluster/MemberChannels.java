@@ -7,6 +7,7 @@ import dev.signalbox.api.members.v1.RaftMessage;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.MemberCalls;
+import dev.signalbox.server.tls.ClientTls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -24,7 +25,10 @@ import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +47,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   private static final long RAFT_MS_MAX = 5_000;
 
   private static final long KEEP_ALIVE_S = 10;
+  private static final long RETIRE_S = 5;
 
   /** A smaller message fits into HTTP/2's initial flow-control window, so it is sent whole. */
   private static final int SENT_AT_ONCE_BYTES = 60_000;
@@ -55,6 +60,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   private final byte[] clusterKey;
   private final Executor blocking;
+  private volatile Optional<ClientTls> tls = Optional.empty();
 
   /**
    * @param clusterKey what members know and others do not
@@ -65,9 +71,33 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     this.blocking = blocking;
   }
 
+  /** Makes new calls use new connections: with this identity, or else with the shared key. */
+  public synchronized void use(Optional<ClientTls> identity) {
+    tls = identity;
+    for (var open : List.of(raftChannels, channels)) {
+      for (String address : open.keySet()) {
+        ManagedChannel old = open.remove(address);
+        if (old != null) {
+          // A caller may have just got the channel.
+          CompletableFuture.delayedExecutor(RETIRE_S, TimeUnit.SECONDS).execute(old::shutdown);
+        }
+      }
+    }
+  }
+
   /** To a member, for calls of its own. */
   public Channel channel(String address) {
-    return channels.computeIfAbsent(address, this::connect);
+    return open(channels, address);
+  }
+
+  private ManagedChannel open(Map<String, ManagedChannel> known, String address) {
+    ManagedChannel channel = known.get(address);
+    if (channel != null) {
+      return channel;
+    }
+    synchronized (this) {
+      return known.computeIfAbsent(address, this::connect);
+    }
   }
 
   /** To call a member; throws {@link StatusRuntimeException} if there is no answer in time. */
@@ -80,7 +110,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     if (address.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription("its address is not known yet").asRuntimeException();
     }
-    return awake(channels.computeIfAbsent(address, this::connect));
+    return awake(open(channels, address));
   }
 
   private static MembersBlockingStub stub(ManagedChannel channel, long msMax) {
@@ -107,14 +137,17 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   private ManagedChannel connect(String address) {
-    return builder(address, blocking)
-        .intercept(proving(new MemberKey(clusterKey).proof()), new Listening(address))
-        .build();
+    Optional<ClientTls> identity = tls;
+    NettyChannelBuilder builder = builder(address, identity, blocking);
+    if (identity.isEmpty()) {
+      builder.intercept(proving(new MemberKey(clusterKey).proof()));
+    }
+    return builder.intercept(new Listening(address)).build();
   }
 
   /** A connection of its own, whose calls prove that they come from the cluster. */
   public static ManagedChannel connect(String address, String proof, Executor blocking) {
-    return builder(address, blocking).intercept(proving(proof)).build();
+    return builder(address, Optional.empty(), blocking).intercept(proving(proof)).build();
   }
 
   private static ClientInterceptor proving(String proof) {
@@ -159,13 +192,15 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     }
   }
 
-  static ManagedChannel connect(String address, Executor blocking) {
-    return builder(address, blocking).build();
+  /** A connection of its own, which sends no shared key. */
+  public static ManagedChannel connect(String address, Optional<ClientTls> tls, Executor blocking) {
+    return builder(address, tls, blocking).build();
   }
 
-  private static NettyChannelBuilder builder(String address, Executor blocking) {
-    return NettyChannelBuilder.forTarget(address)
-        .usePlaintext()
+  private static NettyChannelBuilder builder(
+      String address, Optional<ClientTls> tls, Executor blocking) {
+    return tls.map(each -> each.channel(address))
+        .orElseGet(() -> NettyChannelBuilder.forTarget(address).usePlaintext())
         .executor(blocking)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
@@ -178,7 +213,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     if (address.isEmpty()) {
       throw new IOException("the member's address is not known yet");
     }
-    ManagedChannel channel = raftChannels.computeIfAbsent(address, this::connect);
+    ManagedChannel channel = open(raftChannels, address);
     try {
       return stub(channel, RAFT_MS_MAX).raft(message).getData().toByteArray();
     } catch (StatusRuntimeException e) {

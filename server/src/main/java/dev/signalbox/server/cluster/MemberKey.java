@@ -16,7 +16,7 @@ public final class MemberKey {
 
   private final String proof;
 
-  MemberKey(byte[] clusterKey) {
+  public MemberKey(byte[] clusterKey) {
     this(clusterKey, "signalbox member");
   }
 
@@ -35,7 +35,7 @@ public final class MemberKey {
     return proof;
   }
 
-  boolean proves(String given) {
+  public boolean proves(String given) {
     return MessageDigest.isEqual(
         proof.getBytes(StandardCharsets.US_ASCII), given.getBytes(StandardCharsets.US_ASCII));
   }

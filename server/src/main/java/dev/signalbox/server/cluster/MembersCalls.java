@@ -1,11 +1,8 @@
 package dev.signalbox.server.cluster;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.AdmitResponse;
-import dev.signalbox.api.members.v1.JoinRequest;
-import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.api.members.v1.KeepOutputResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.PositionResponse;
@@ -41,18 +38,14 @@ public final class MembersCalls {
   private final Cluster cluster;
   private final ClusterOutput outputs;
   private final StateCheck states;
-  private final byte[] clusterKey;
 
-  public MembersCalls(
-      Cluster cluster, ClusterOutput outputs, StateCheck states, byte[] clusterKey) {
+  public MembersCalls(Cluster cluster, ClusterOutput outputs, StateCheck states) {
     this.cluster = cluster;
     this.outputs = outputs;
     this.states = states;
-    this.clusterKey = clusterKey.clone();
   }
 
   public void register(OperationTable table) {
-    add(table, MembersGrpc.getJoinMethod(), this::join);
     add(table, MembersGrpc.getAdmitMethod(), this::admit);
     add(table, MembersGrpc.getRemoveMethod(), this::remove);
     add(table, MembersGrpc.getRaiseLevelMethod(), request -> raiseLevel());
@@ -97,14 +90,6 @@ public final class MembersCalls {
             throw Status.UNAVAILABLE.withDescription(String.valueOf(e)).asException();
           }
         });
-  }
-
-  private JoinResponse join(JoinRequest request) throws StatusException {
-    cluster.upgrades().requireSupported(request.getBuild());
-    return JoinResponse.newBuilder()
-        .setKey(ByteString.copyFrom(clusterKey))
-        .setFirstFeatureLevel(cluster.firstLevel().number())
-        .build();
   }
 
   private AdmitResponse admit(AdmitRequest request) throws Exception {

@@ -235,6 +235,9 @@ public final class Membership {
                 .describe(DescribeRequest.getDefaultInstance());
         return known.getMembersList().stream().noneMatch(each -> each.getId().equals(self.id()));
       } catch (StatusRuntimeException e) {
+        if (String.valueOf(e.getMessage()).contains(self.id() + " was revoked")) {
+          return true;
+        }
         LOG.debug("event=not-described by={} reason=\"{}\"", other.id(), e.getMessage());
       }
     }

@@ -6,6 +6,7 @@ import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.server.tls.TlsDirectory;
 import dev.signalbox.worker.engine.docker.DockerCliConfig;
 import dev.signalbox.worker.engine.docker.DockerHost;
 import dev.signalbox.worker.engine.kubernetes.KubernetesEngine;
@@ -69,8 +70,10 @@ public record ServerConfig(
    * Where the two APIs listen.
    *
    * @param httpHosts names, besides its addresses and localhost, that HTTP clients may use
+   * @param trusted whether other machines may call without credentials
    */
-  public record Listen(Address grpc, Address http, List<String> httpHosts) {
+  public record Listen(
+      Address grpc, Address http, List<String> httpHosts, TlsConfig tls, boolean trusted) {
     public Listen {
       httpHosts = List.copyOf(httpHosts);
     }
@@ -142,15 +145,27 @@ public record ServerConfig(
   /** Asks for every setting; what is wrong is noted there. */
   static ServerConfig from(Settings settings) {
     boolean trusted = settings.one("trust-network", "false", ServerConfig::yesOrNo);
-    Function<String, Address> listen = trusted ? Address::parse : ServerConfig::loopback;
+    Path dataDir = settings.one("data-dir", "~/.signalbox", ServerConfig::path);
+    TlsConfig tls = TlsConfig.from(settings);
+    List<Address> join = settings.many("join", Address::parse);
+    boolean joinsSecurely =
+        !tls.joinToken().isEmpty()
+            && !join.isEmpty()
+            && !Files.exists(dataDir.resolve("server.key"));
+    Function<String, Address> listen =
+        trusted || joinsSecurely || new TlsDirectory(dataDir).enforced()
+            ? Address::parse
+            : ServerConfig::loopback;
     WorkerConfig worker = worker(settings, trusted);
     deprecated(settings);
     return new ServerConfig(
-        settings.one("data-dir", "~/.signalbox", ServerConfig::path),
+        dataDir,
         new Listen(
             settings.one("listen", "127.0.0.1:7070", listen),
             settings.one("http", "127.0.0.1:7080", listen),
-            settings.many("http-hosts", ServerConfig::hostName)),
+            settings.many("http-hosts", ServerConfig::hostName),
+            tls,
+            trusted),
         settings.one("log.level", "INFO", ServerConfig::logLevel),
         settings.one("retention", "15d", duration(Duration.ofSeconds(1), Duration.ofDays(36_500))),
         settings.one("output.max", "64MiB", size("64KiB", "1TiB")),
@@ -167,17 +182,21 @@ public record ServerConfig(
         new Limits(
             settings.one("limits.live-runs", "1000000", whole(1, 10_000_000)),
             settings.one("limits.jobs", "100000", whole(1, JobRegistry.COUNT_MAX))),
-        new ClusterConfig(
-            settings.many("join", Address::parse),
-            settings.one(
-                "advertise",
-                "auto",
-                text -> text.equals("auto") ? Optional.empty() : Optional.of(Address.parse(text))),
-            settings.one("lease", "30s", duration(Duration.ofSeconds(2), Duration.ofDays(30))),
-            settings.one("compare-every", "100000", whole(1, 1_000_000_000))),
+        cluster(settings, join),
         ArmadaKeys.from(settings),
         settings.one(
             "local.idle-timeout", "60s", duration(Duration.ofMillis(100), Duration.ofDays(1))));
+  }
+
+  private static ClusterConfig cluster(Settings settings, List<Address> join) {
+    return new ClusterConfig(
+        join,
+        settings.one(
+            "advertise",
+            "auto",
+            text -> text.equals("auto") ? Optional.empty() : Optional.of(Address.parse(text))),
+        settings.one("lease", "30s", duration(Duration.ofSeconds(2), Duration.ofDays(30))),
+        settings.one("compare-every", "100000", whole(1, 1_000_000_000)));
   }
 
   private static void deprecated(Settings settings) {
@@ -312,7 +331,7 @@ public record ServerConfig(
     }
     throw new IllegalArgumentException(
         "is reachable from other machines, and there is no authentication: anyone who reaches it"
-            + " can run commands here. If you trust that network, add --trust-network true");
+            + " can run commands here. Run `signalbox auth init` first, or join with --join-token. If you trust that network, add --trust-network true");
   }
 
   private static LogLevel logLevel(String text) {

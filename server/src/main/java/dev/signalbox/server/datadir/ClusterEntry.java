@@ -1,12 +1,16 @@
 package dev.signalbox.server.datadir;
 
 import dev.signalbox.api.members.v1.JoinResponse;
+import dev.signalbox.core.auth.Credential;
 import dev.signalbox.server.cluster.Founding;
 import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.tls.Pem;
+import dev.signalbox.server.tls.TlsDirectory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -28,28 +32,52 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
       return;
     }
     List<String> members = config.cluster().join().stream().map(Address::toString).toList();
+    if (new TlsDirectory(dataDir.root()).enforced()
+        && (members.isEmpty() || config.listen().tls().joinToken().isEmpty())) {
+      throw new IOException(
+          "SB-CLUSTER-410: "
+              + dataDir.root()
+              + " has begun to join a secured cluster; start with --join and --join-token, or choose a new --data-dir");
+    }
     if (members.isEmpty()) {
       dataDir.founding(true);
       return;
     }
-    Optional<JoinResponse> cluster = find(members, blocking);
+    String id = JoiningServer.newId("n");
+    Optional<Credential> token = JoinToken.of(config);
+    JoiningServer joining = new JoiningServer(members, token, blocking);
+    Optional<JoinResponse> cluster =
+        token.isPresent() ? joinSecured(joining, id) : find(joining, id);
     if (cluster.isEmpty()) {
       dataDir.mark(DataDir.FOUNDED_WITH_JOIN);
       return;
     }
     format.joins(cluster.get().getFirstFeatureLevel());
-    dataDir.join(JoiningServer.newId("n"), cluster.get().getKey().toByteArray());
+    dataDir.join(id, cluster.get().getKey().toByteArray());
+  }
+
+  private Optional<JoinResponse> joinSecured(JoiningServer joining, String id) throws IOException {
+    TlsDirectory tls = new TlsDirectory(dataDir.root());
+    try {
+      JoinResponse cluster =
+          joining.join(id, Pem.base64(tls.keys().getPublic()), answers -> false).orElseThrow();
+      tls.saveAuthority(cluster.getCaCertificate(), cluster.getCaKey());
+      tls.enforce();
+      return Optional.of(cluster);
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e);
+    }
   }
 
   /** Empty if this server is to found the cluster. */
-  private Optional<JoinResponse> find(List<String> members, Executor blocking) throws IOException {
+  private Optional<JoinResponse> find(JoiningServer joining, String id) throws IOException {
     Address own = config.listen().grpc();
-    if (members.size() < 2 || own.port() == 0 || own.orNext()) {
+    if (config.cluster().join().size() < 2 || own.port() == 0 || own.orNext()) {
       // The list cannot name this server beside others.
-      return JoiningServer.join(members, answers -> false, blocking);
+      return joining.join(id, "", answers -> false);
     }
     try (Founding founding = new Founding(new InetSocketAddress(own.host(), own.port()))) {
-      return JoiningServer.join(members, founding::founds, blocking);
+      return joining.join(id, "", founding::founds);
     }
   }
 }

@@ -46,7 +46,7 @@ public final class MembershipCheck {
   private Optional<String> removed() {
     return cluster.membership().isRemoved()
         ? Optional.of(
-            ("SB-CLUSTER-412: this server was removed from its cluster. To add it again,"
+            ("SB-CLUSTER-412: this server was removed from its cluster, or its identity was revoked. To add it again,"
                     + " move %s away, and start with --join")
                 .formatted(dataDir.root()))
         : Optional.empty();

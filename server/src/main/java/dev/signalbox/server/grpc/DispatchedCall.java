@@ -1,6 +1,7 @@
 package dev.signalbox.server.grpc;
 
 import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.operation.Dispatcher;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -39,6 +40,8 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   private final Dispatcher.Call call;
   private final BooleanSupplier stale;
   private boolean headersSent;
+  private boolean closed;
+  private volatile boolean interrupted;
 
   DispatchedCall(ServerCall<A, B> grpc, Dispatcher.Call call, BooleanSupplier stale) {
     super(grpc);
@@ -46,8 +49,35 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     this.stale = stale;
   }
 
+  Dispatcher.Call call() {
+    return call;
+  }
+
+  /** Ends the call from another thread. To its handler it looks as if the client had left. */
+  synchronized void interrupt(ServiceException reason) {
+    if (!closed) {
+      close(Statuses.of(reason), new Metadata());
+      interrupted = true;
+    }
+  }
+
   @Override
-  public void sendHeaders(Metadata headers) {
+  public boolean isCancelled() {
+    return interrupted || super.isCancelled();
+  }
+
+  @Override
+  public synchronized void sendMessage(B message) {
+    if (!interrupted) {
+      super.sendMessage(message);
+    }
+  }
+
+  @Override
+  public synchronized void sendHeaders(Metadata headers) {
+    if (interrupted) {
+      return;
+    }
     if (stale.getAsBoolean()) {
       headers.put(STALE, "true");
     }
@@ -56,13 +86,22 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   }
 
   @Override
-  public void close(Status status, Metadata trailers) {
+  public synchronized void close(Status status, Metadata trailers) {
+    if (interrupted) {
+      return;
+    }
+    closed = true;
     // An error usually has no headers, but "not found" can be out of date too.
     if (!headersSent && status.getCode() == Status.Code.NOT_FOUND && stale.getAsBoolean()) {
       sendHeaders(new Metadata());
     }
     call.end(status.getCode());
     super.close(status, trailers);
+  }
+
+  /** Waits for an interruption that is in progress. */
+  private synchronized boolean wasInterrupted() {
+    return interrupted;
   }
 
   ServerCall.Listener<A> listener(ServerCall.Listener<A> handler) {
@@ -101,7 +140,11 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
       public void onComplete() {
         // gRPC closes a call itself if its handler throws.
         call.end(Status.Code.UNKNOWN);
-        super.onComplete();
+        if (wasInterrupted()) {
+          super.onCancel();
+        } else {
+          super.onComplete();
+        }
       }
     };
   }

@@ -10,7 +10,7 @@ import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.operation.OperationTable.Entry;
-import io.grpc.Grpc;
+import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -22,11 +22,11 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -94,19 +94,28 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
     Arrival arrival =
         new Arrival(
             "grpc",
-            () ->
-                grpc.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
-                        instanceof InetSocketAddress peer
-                    ? peer.getHostString()
-                    : "unknown",
+            Objects.requireNonNull(grpc.getAttributes().get(PeerFilter.CONNECTION)),
             name ->
                 Optional.ofNullable(
                     headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))));
     Dispatcher.Call call = dispatcher.begin(operation, arrival);
     boolean readsState = operation.isForUsers() && !(entry.handler() instanceof Handler.Raw);
     var dispatched = new DispatchedCall<>(grpc, call, readsState ? stale : () -> false);
+    return admit(entry, dispatched, headers, false);
+  }
+
+  private <A, B> ServerCall.Listener<A> admit(
+      Entry<A, B> entry, DispatchedCall<A, B> dispatched, Metadata headers, boolean mayBlock) {
+    Dispatcher.Call call = dispatched.call();
     try {
-      call.admit();
+      if (!call.admit(mayBlock)) {
+        HeldCall<A> held = new HeldCall<>();
+        blocking.execute(
+            Context.current()
+                .wrap(() -> held.begin(() -> admit(entry, dispatched, headers, true))));
+        return held;
+      }
+      call.onLapse(dispatched::interrupt);
       return dispatched.listener(
           handler(entry.handler(), call.caller()).startCall(dispatched, headers));
     } catch (RuntimeException e) {
@@ -117,7 +126,7 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
 
   private <A, B> ServerCallHandler<A, B> handler(Handler<A, B> handler, Caller caller) {
     return switch (handler) {
-      case Handler.Raw<A, B> raw -> raw.grpc();
+      case Handler.Raw<A, B> raw -> raw.grpc().apply(caller);
       case Handler.Unary<A, B> unary ->
           ServerCalls.asyncUnaryCall((request, out) -> unary(unary, caller, request, out));
       case Handler.Streaming<A, B> streaming ->

@@ -8,15 +8,16 @@ import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.service.Api;
+import dev.signalbox.server.tls.Binding;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.shaded.io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -59,17 +60,16 @@ public final class GrpcServer implements AutoCloseable {
   /**
    * Starts to listen; health says NOT_SERVING until {@link #serving}.
    *
-   * @param address where to listen; port 0 takes a free one
    * @param api asked for once, after everything that can be prepared without it
    * @param blocking runs what may block, e.g. one virtual thread for each task
    * @throws IOException if it cannot listen there
    */
   public static GrpcServer start(
-      InetSocketAddress address, Supplier<Api> api, Dispatcher dispatcher, Executor blocking)
+      Binding binding, Supplier<Api> api, Dispatcher dispatcher, Executor blocking)
       throws IOException {
     EventLoops loops = EventLoops.open();
     try {
-      return start(address, loops, api.get(), dispatcher, blocking);
+      return start(binding, loops, api.get(), dispatcher, blocking);
     } catch (IOException | RuntimeException e) {
       loops.close();
       throw e;
@@ -77,18 +77,16 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   private static GrpcServer start(
-      InetSocketAddress address,
-      EventLoops loops,
-      Api api,
-      Dispatcher dispatcher,
-      Executor blocking)
+      Binding at, EventLoops loops, Api api, Dispatcher dispatcher, Executor blocking)
       throws IOException {
     Gate gate = dispatcher.gate();
     HealthStatusManager health = new HealthStatusManager();
     GrpcBinding binding = new GrpcBinding(dispatcher, api.services().cluster()::stale, blocking);
     // Everything that is answered from memory runs on the event loops; what may block leaves them.
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(address)
+        NettyServerBuilder.forAddress(
+                at.address(), InternalNettyServerCredentials.create(new TlsDetection(at.tls())))
+            .addTransportFilter(new PeerFilter())
             .channelType(loops.channelType())
             .bossEventLoopGroup(loops.boss())
             .workerEventLoopGroup(loops.workers())

@@ -42,6 +42,9 @@ final class Answers {
 
   void refuse(Exchange response, ServiceException e) {
     response.setStatus(status(e));
+    if (e.kind() == ServiceException.Kind.UNAUTHENTICATED) {
+      response.setHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"");
+    }
     send(response, Error.newBuilder().setCode(e.code()).setMessage(e.text()).build());
   }
 

@@ -1,7 +1,10 @@
 package dev.signalbox.server.http;
 
 import dev.signalbox.server.fetch.Presence;
+import dev.signalbox.server.operation.PeerConnection;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
@@ -53,7 +56,12 @@ final class Connections implements AutoCloseable {
 
   /** Starts the request timeout of a new connection. */
   Connection of(EndPoint endPoint) {
-    return open.computeIfAbsent(endPoint, Connection::new);
+    EndPoint socket = endPoint instanceof EndPoint.Wrapper tls ? tls.unwrap() : endPoint;
+    Connection connection = open.computeIfAbsent(socket, Connection::new);
+    if (endPoint instanceof EndPoint.Wrapper) {
+      connection.endPoint = endPoint;
+    }
+    return connection;
   }
 
   private void run() {
@@ -87,7 +95,10 @@ final class Connections implements AutoCloseable {
 
   /** One client connection. Thread-safe. */
   final class Connection {
-    private final EndPoint endPoint;
+    /** With TLS, the decrypted end point once the handshake has begun. */
+    private volatile EndPoint endPoint;
+
+    private @Nullable PeerConnection peer;
     private final SocketChannel channel;
     private Stage stage = Stage.IDLE;
     private long deadlineNs = System.nanoTime() + limits.request().toNanos();
@@ -98,6 +109,19 @@ final class Connections implements AutoCloseable {
     private Connection(EndPoint endPoint) {
       this.endPoint = endPoint;
       this.channel = (SocketChannel) endPoint.getTransport();
+    }
+
+    synchronized PeerConnection peer() {
+      if (peer == null) {
+        EndPoint.SslSessionData tls = endPoint.getSslSessionData();
+        Socket socket = channel.socket();
+        peer =
+            new PeerConnection(
+                (InetSocketAddress) socket.getRemoteSocketAddress(),
+                (InetSocketAddress) socket.getLocalSocketAddress(),
+                tls == null ? null : tls.sslSession());
+      }
+      return peer;
     }
 
     synchronized void received() {
@@ -159,7 +183,8 @@ final class Connections implements AutoCloseable {
      */
     private synchronized void readable() {
       Presence client = waiting;
-      if (client == null || hasData()) {
+      // A TLS client sends a last record when it closes. A call that waits gets no other data.
+      if (client == null || (!(endPoint instanceof EndPoint.Wrapper) && hasData())) {
         unwatch();
       } else if (seenEmpty) {
         unwatch();

@@ -4,6 +4,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.fetch.Presence;
+import dev.signalbox.server.operation.PeerConnection;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Fields;
+import org.jspecify.annotations.Nullable;
 
 /** One request and its response, with blocking I/O. Used by the request's own thread. */
 final class Exchange {
@@ -38,6 +40,7 @@ final class Exchange {
   private final Response response;
   private final Connections.Connection connection;
   private boolean complete;
+  private volatile @Nullable ServiceException interruption;
 
   Exchange(Request request, Response response, Connections.Connection connection) {
     this.request = request;
@@ -68,8 +71,8 @@ final class Exchange {
     return Optional.ofNullable(request.getHeaders().get(name));
   }
 
-  String remoteAddress() {
-    return Request.getRemoteAddr(request);
+  PeerConnection peer() {
+    return connection.peer();
   }
 
   /** The declared size of the body in bytes; negative if there is none. */
@@ -178,7 +181,20 @@ final class Exchange {
         WRITE_BYTES_MAX);
   }
 
+  /** Makes further writes throw the reason; null allows them again. Safe from any thread. */
+  void interrupt(@Nullable ServiceException reason) {
+    interruption = reason;
+  }
+
+  void checkInterrupted() {
+    ServiceException reason = interruption;
+    if (reason != null) {
+      throw reason;
+    }
+  }
+
   private void write(byte[] bytes, int offset, int length, boolean last) {
+    checkInterrupted();
     try {
       int done = 0;
       do {

@@ -7,6 +7,8 @@ import dev.signalbox.server.metrics.Metric;
 import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.Services;
+import dev.signalbox.server.tls.Binding;
+import dev.signalbox.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -43,7 +45,7 @@ public final class HttpServer implements AutoCloseable {
 
   private final Server jetty = new Server(threads());
   private final GracefulHandler requests = new GracefulHandler();
-  private final ServerConnector connector = connector(jetty);
+  private final ServerConnector connector;
   private final Connections connections;
 
   /**
@@ -54,25 +56,25 @@ public final class HttpServer implements AutoCloseable {
    */
   public record Served(Supplier<Api> api, Supplier<List<Metric>> metrics) {}
 
-  private HttpServer(Connections connections) {
+  private HttpServer(ServerTls tls, Connections connections) {
+    this.connector = connector(jetty, tls);
     this.connections = connections;
   }
 
   /**
    * Starts to serve.
    *
-   * @param address where to listen; port 0 takes a free one
    * @param hostNames names for this host, besides IP addresses and localhost, that clients may use
    * @throws IOException if the address cannot be listened at
    */
   public static HttpServer start(
-      InetSocketAddress address, List<String> hostNames, Served served, Dispatcher dispatcher)
+      Binding binding, List<String> hostNames, Served served, Dispatcher dispatcher)
       throws IOException {
-    return start(address, hostNames, served, dispatcher, Connections.Limits.DEFAULT);
+    return start(binding, hostNames, served, dispatcher, Connections.Limits.DEFAULT);
   }
 
   static HttpServer start(
-      InetSocketAddress address,
+      Binding binding,
       List<String> hostNames,
       Served served,
       Dispatcher dispatcher,
@@ -91,9 +93,10 @@ public final class HttpServer implements AutoCloseable {
             routes,
             answers);
     HttpServer server =
-        new HttpServer(new Connections(limits, () -> answers.tooSlow(limits.request())));
+        new HttpServer(
+            binding.tls(), new Connections(limits, () -> answers.tooSlow(limits.request())));
     try {
-      server.listen(address, router, answers);
+      server.listen(binding.address(), router, answers);
       return server;
     } catch (Exception e) {
       server.close();
@@ -122,14 +125,16 @@ public final class HttpServer implements AutoCloseable {
     return threads;
   }
 
-  private static ServerConnector connector(Server jetty) {
+  private static ServerConnector connector(Server jetty, ServerTls tls) {
     HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
     http.setRequestHeaderSize(HEADERS_BYTES_MAX);
     http.setMaxResponseHeaderSize(HEADERS_BYTES_MAX);
     // A job name in a path has %2F for its slash. Routes match the path before it is decoded.
     http.setUriCompliance(UriCompliance.LEGACY);
-    ServerConnector connector = new ServerConnector(jetty, 1, 1, new HttpConnectionFactory(http));
+    ServerConnector connector =
+        new ServerConnector(
+            jetty, 1, 1, HttpsDetection.factory(tls), new HttpConnectionFactory(http));
     connector.setAcceptQueueSize(BACKLOG);
     // Connections has the timeouts.
     connector.setIdleTimeout(0);

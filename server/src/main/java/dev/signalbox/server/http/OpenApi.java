@@ -59,7 +59,13 @@ final class OpenApi {
         "paths",
         paths,
         "components",
-        ordered("schemas", schemas));
+        ordered(
+            "schemas",
+            schemas,
+            "securitySchemes",
+            ordered("token", ordered("type", "http", "scheme", "bearer"))),
+        "security",
+        List.of(ordered("token", List.of()), Map.of()));
   }
 
   private Map<String, Object> operation(Route route) {

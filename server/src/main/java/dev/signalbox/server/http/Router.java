@@ -59,7 +59,7 @@ final class Router {
             route
                 .map(Route::operation)
                 .orElseGet(() -> Operation.of(UNROUTED, Permission.PERMISSION_VIEW)),
-            new Arrival("http", exchange::remoteAddress, exchange::header));
+            new Arrival("http", exchange.peer(), exchange::header));
     try {
       exchange.checkTransferEncoding();
       if (!exchange.hasBody()) {
@@ -70,7 +70,7 @@ final class Router {
       if (!routed) {
         throw Gate.starting();
       }
-      call.admit();
+      call.admit(true);
       serve(route.orElseThrow(() -> noRoute(exchange)), call, exchange);
       call.end(Status.Code.OK);
     } catch (Exchange.Aborted e) {
@@ -85,12 +85,20 @@ final class Router {
 
   private void serve(Route route, Dispatcher.Call call, Exchange exchange) throws Exception {
     Presence client = exchange.client();
+    call.onLapse(
+        reason -> {
+          exchange.interrupt(reason);
+          client.leave();
+        });
     try (PageShare.Call _ = pages.get().open()) {
       Message request = requests.read(route, exchange);
       call.received(request);
       // The request has its own thread, so blocking work stays on it.
       var context = new CallContext(call.caller(), client, new PrintedPage(answers), Runnable::run);
       route.work().handle(exchange, context, request);
+      if (!exchange.complete()) {
+        exchange.checkInterrupted();
+      }
     } finally {
       client.served();
     }
@@ -106,6 +114,7 @@ final class Router {
       // Part of the response has been sent, and must not look complete.
       throw new Exchange.Aborted(error.text());
     }
+    exchange.interrupt(null);
     answers.refuse(exchange, error);
   }
 

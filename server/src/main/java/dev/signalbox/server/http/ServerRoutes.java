@@ -24,6 +24,8 @@ record ServerRoutes(
   /** Responds while the server replays a long log, so that a liveness probe does not kill it. */
   static final String LIVENESS = "/healthz";
 
+  private static final String READINESS = "/readyz";
+
   List<Route> routes() {
     return List.of(
         route(
@@ -31,7 +33,7 @@ record ServerRoutes(
             "health",
             "Reports that the server is alive.",
             (exchange, call, request) -> text(exchange, 200, "ok\n")),
-        route("/readyz", "ready", "Reports whether the server is ready for calls.", this::ready),
+        route(READINESS, "ready", "Reports whether the server is ready for calls.", this::ready),
         route("/metrics", "metrics", "Returns metrics for Prometheus.", this::sendMetrics),
         route(
             "/openapi.json",
@@ -42,7 +44,9 @@ record ServerRoutes(
 
   private static Route route(String path, String id, String summary, Route.Work work) {
     Permission permission =
-        path.equals(LIVENESS) ? Permission.PERMISSION_PUBLIC : Permission.PERMISSION_VIEW;
+        path.equals(LIVENESS) || path.equals(READINESS)
+            ? Permission.PERMISSION_PUBLIC
+            : Permission.PERMISSION_VIEW;
     return new Route(
         Operation.of(path, permission),
         HttpRoute.newBuilder().setGet(path).setId(id).setSummary(summary).build(),

@@ -23,7 +23,7 @@ public final class AccessLog {
           call.operation().name(),
           call.arrival().protocol(),
           call.caller().name(),
-          call.arrival().peer().get(),
+          call.arrival().peer(),
           resource.kind(),
           shown(resource.names()),
           call.outcome(),

@@ -4,13 +4,18 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import dev.signalbox.api.v1.Permission;
+import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.access.ServiceException.Kind;
 import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,16 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dispatcher {
   private final Gate gate;
-  private final Supplier<ClusterKeys> keys;
+  private final Supplier<Authenticator> authenticator;
   private final Consumer<Call> ended;
+  private final Map<Call, Consumer<ServiceException>> open = new ConcurrentHashMap<>();
 
   /**
-   * @param keys may wait until the server is wired
+   * @param authenticator may wait until the server is wired
    * @param ended receives each call once, on the thread that ends it; must not block
    */
-  public Dispatcher(Gate gate, Supplier<ClusterKeys> keys, Consumer<Call> ended) {
+  public Dispatcher(Gate gate, Supplier<Authenticator> authenticator, Consumer<Call> ended) {
     this.gate = gate;
-    this.keys = keys;
+    this.authenticator = authenticator;
     this.ended = ended;
   }
 
@@ -44,13 +50,24 @@ public final class Dispatcher {
     return new Call(operation, arrival);
   }
 
+  /** Ends the streams and waiting reads whose credentials have expired or been revoked. */
+  public void endLapsed() {
+    for (Call call : List.copyOf(open.keySet())) {
+      Optional<ServiceException> reason = authenticator.get().lapsed(call.caller());
+      Consumer<ServiceException> interrupt = reason.isPresent() ? open.remove(call) : null;
+      if (interrupt != null) {
+        interrupt.accept(reason.orElseThrow());
+      }
+    }
+  }
+
   /** One call, from its headers to its outcome. */
   public final class Call {
     private final Operation operation;
     private final Arrival arrival;
     private final long startNs = System.nanoTime();
     private final AtomicBoolean over = new AtomicBoolean();
-    private volatile Caller caller = Caller.ANONYMOUS;
+    private volatile Caller caller = Caller.NOBODY;
     private volatile @Nullable Object request;
     private Status.Code outcome = Status.Code.UNKNOWN;
     private long durationNs;
@@ -63,26 +80,39 @@ public final class Dispatcher {
     /**
      * Checks the caller, before the request is read.
      *
+     * @param mayBlock false on an event loop
+     * @return false if it must be called again on a thread that may block
      * @throws ServiceException if the call is rejected
      */
-    public void admit() {
-      switch (operation.rule().getPermission()) {
-        case PERMISSION_PUBLIC -> caller = Caller.ANONYMOUS;
-        case PERMISSION_SERVER -> caller = proven(Caller.SERVER);
-        case PERMISSION_WORKER -> caller = proven(Caller.WORKER);
-        // Users are not authenticated, so each of them has all of these permissions.
-        case PERMISSION_VIEW, PERMISSION_RUN, PERMISSION_EDIT, PERMISSION_ADMIN -> gate.enter();
-        case PERMISSION_UNSPECIFIED, UNRECOGNIZED ->
-            throw new IllegalStateException(operation.name() + " declares no permission");
+    public boolean admit(boolean mayBlock) {
+      Permission permission = operation.rule().getPermission();
+      if (permission == Permission.PERMISSION_UNSPECIFIED
+          || permission == Permission.UNRECOGNIZED) {
+        throw new IllegalStateException(operation.name() + " declares no permission");
       }
+      if (operation.isProbe()) {
+        return true;
+      }
+      if (operation.isForUsers()) {
+        gate.enter();
+      }
+      Optional<Caller> identified = authenticator.get().identify(operation, arrival, mayBlock);
+      if (identified.isPresent()) {
+        caller = identified.get();
+        Authorizer.check(operation, caller);
+      }
+      return identified.isPresent();
     }
 
-    private Caller proven(Caller claimed) {
-      if (!keys.get().proves(operation, arrival)) {
-        throw new ServiceException(
-            Kind.FORBIDDEN, "SB-CLUSTER-403", "only members of the cluster may make this call");
+    /** Sets how the transport ends an admitted call whose credentials lapse. It must not block. */
+    public void onLapse(Consumer<ServiceException> interrupt) {
+      if (operation.isInterruptible()
+          && operation.rule().getPermission() != Permission.PERMISSION_PUBLIC) {
+        open.put(this, interrupt);
+        if (over.get()) {
+          open.remove(this);
+        }
       }
-      return claimed;
     }
 
     /**
@@ -97,6 +127,7 @@ public final class Dispatcher {
     /** Ends the call. Only the first outcome counts. */
     public void end(Status.Code code) {
       if (over.compareAndSet(false, true)) {
+        open.remove(this);
         outcome = code;
         durationNs = System.nanoTime() - startNs;
         ended.accept(this);
@@ -122,8 +153,11 @@ public final class Dispatcher {
     }
 
     private String withoutToken(String name) {
+      if (Credential.looksLike(name)) {
+        return Credential.parse(name).map(Credential::id).orElse("(invalid token)");
+      }
       return TokenCodec.looksLikeToken(name)
-          ? keys.get().runOf(name).map(RunId::toString).orElse("(invalid token)")
+          ? authenticator.get().runOf(name).map(RunId::toString).orElse("(invalid token)")
           : name;
     }
 

@@ -1,7 +1,9 @@
 package dev.signalbox.server.operation;
 
+import dev.signalbox.server.access.Caller;
 import io.grpc.ServerCallHandler;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Carries out an RPC with the request A and the response B. */
 public sealed interface Handler<A, B> {
@@ -16,7 +18,7 @@ public sealed interface Handler<A, B> {
   }
 
   /** Works on gRPC's own call, as a relay does. It cannot have a REST route. */
-  record Raw<A, B>(ServerCallHandler<A, B> grpc) implements Handler<A, B> {}
+  record Raw<A, B>(Function<Caller, ServerCallHandler<A, B>> grpc) implements Handler<A, B> {}
 
   /** Takes the responses of a stream no faster than the client does. */
   interface Sink<B> {

@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors;
 import dev.signalbox.api.v1.OperationProto;
 import dev.signalbox.api.v1.OperationRule;
 import dev.signalbox.api.v1.Permission;
+import dev.signalbox.core.auth.Role;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +35,33 @@ public record Operation(
   /** Whether users call it, unlike probes and the cluster's own servers and workers. */
   public boolean isForUsers() {
     return switch (rule.getPermission()) {
-      case PERMISSION_VIEW, PERMISSION_RUN, PERMISSION_EDIT, PERMISSION_ADMIN -> true;
+      case PERMISSION_USER, PERMISSION_VIEW, PERMISSION_RUN, PERMISSION_EDIT, PERMISSION_ADMIN ->
+          true;
       default -> false;
     };
+  }
+
+  /** Whether it is a health check, which load balancers and orchestrators make without TLS. */
+  public boolean isProbe() {
+    return rule.getPermission() == Permission.PERMISSION_PUBLIC
+        && (name.startsWith("grpc.health.") || name.equals("/healthz") || name.equals("/readyz"));
+  }
+
+  /** The role that a caller needs; empty if the permission is not a role. */
+  public Optional<Role> role() {
+    return switch (rule.getPermission()) {
+      case PERMISSION_VIEW -> Optional.of(Role.VIEWER);
+      case PERMISSION_RUN -> Optional.of(Role.RUNNER);
+      case PERMISSION_EDIT -> Optional.of(Role.EDITOR);
+      case PERMISSION_ADMIN -> Optional.of(Role.ADMIN);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Whether it streams or only reads. A write is not interrupted, so that its outcome is known. */
+  boolean isInterruptible() {
+    return rpc == null
+        || rpc.isServerStreaming()
+        || rule.getPermission() == Permission.PERMISSION_VIEW;
   }
 }

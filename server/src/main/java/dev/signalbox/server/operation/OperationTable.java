@@ -86,7 +86,7 @@ public final class OperationTable {
     return new Entry<>(
         method,
         Suppliers.memoize(() -> declare.apply(method)),
-        new Handler.Raw<>(found.getServerCallHandler()));
+        new Handler.Raw<>(caller -> found.getServerCallHandler()));
   }
 
   private static Operation declared(MethodDescriptor<?, ?> method) {

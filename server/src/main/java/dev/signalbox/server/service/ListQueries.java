@@ -41,7 +41,7 @@ public final class ListQueries {
         pageSize(request.getPageSize(), PAGE_DEFAULT));
   }
 
-  static int pageSize(int requested, int ifUnset) {
+  public static int pageSize(int requested, int ifUnset) {
     if (requested < 0 || requested > PAGE_MAX) {
       throw Refusals.badRequest("page_size " + requested + " must be from 1 to " + PAGE_MAX);
     }
@@ -77,7 +77,7 @@ public final class ListQueries {
   }
 
   /** The filter for all that belongs to a namespace; for everything if none is given. */
-  static String namespace(String value) {
+  public static String namespace(String value) {
     if (!value.isEmpty() && !Bounds.isName(value)) {
       throw Refusals.badRequest("namespace " + Quoting.quote(value) + " is not a valid name");
     }

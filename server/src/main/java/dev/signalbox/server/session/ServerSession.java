@@ -2,6 +2,7 @@ package dev.signalbox.server.session;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.GoOnRequest;
+import dev.signalbox.api.members.v1.GoOnResponse;
 import dev.signalbox.api.members.v1.Input;
 import dev.signalbox.api.members.v1.ReportRequest;
 import dev.signalbox.api.members.v1.ReportResponse;
@@ -19,10 +20,12 @@ import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Builds;
+import dev.signalbox.wire.ClusterTrust;
 import dev.signalbox.wire.RemoteBlobs;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
+import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -31,11 +34,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -98,10 +103,13 @@ public final class ServerSession implements Reports, AutoCloseable {
   /**
    * Works until the session is over.
    *
+   * @param certificate called after each lease request; the session ends if it returns true
    * @return whether the server has let the worker work
-   * @throws IOException if this build does not support the feature level of the cluster
+   * @throws IOException if this build does not support the feature level of the cluster, or the
+   *     cluster rejects this worker
    */
-  public boolean run() throws IOException, InterruptedException, ExecutionException {
+  public boolean run(BiPredicate<Channel, Boolean> certificate)
+      throws IOException, InterruptedException, ExecutionException {
     WorkRequest request =
         WorkRequest.newBuilder()
             .setWorker(id())
@@ -114,7 +122,11 @@ public final class ServerSession implements Reports, AutoCloseable {
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
     while (!over.isDone() && System.nanoTime() - letGoOnNs < patienceNs) {
-      askToGoOn();
+      if (askToGoOn()
+          .filter(response -> certificate.test(channel, response.getEnroll()))
+          .isPresent()) {
+        return true;
+      }
       var _ =
           over.copy()
               .completeOnTimeout(null, begun() ? ROUND_MS : FIRST_ROUND_MS, TimeUnit.MILLISECONDS)
@@ -130,7 +142,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     return self.worker().worker().value();
   }
 
-  private void askToGoOn() {
+  private Optional<GoOnResponse> askToGoOn() {
     GoOnRequest request =
         GoOnRequest.newBuilder()
             .setWorker(id())
@@ -138,23 +150,30 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setIndex(self.seen().get())
             .build();
     try {
-      var _ =
+      return Optional.of(
           WorkersGrpc.newBlockingStub(channel)
               .withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS)
-              .goOn(request);
+              .goOn(request));
     } catch (StatusRuntimeException e) {
       // One that is only slow may still let it go on.
       if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
         end(e);
       }
+      return Optional.empty();
     }
   }
 
   private void end(Throwable reason) {
+    Status status = Status.fromThrowable(reason);
+    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+      mismatch = String.valueOf(status.getDescription());
+    }
     Builds.mismatchIn(reason).ifPresent(message -> mismatch = message);
+    ClusterTrust.rejection(reason)
+        .ifPresent(cause -> LOG.warn("event=server-not-trusted reason=\"{}\"", cause));
     if (over.complete(null)) {
       // A server that is away is asked again and again.
-      boolean told = begun() || Status.fromThrowable(reason).getCode() != Status.Code.UNAVAILABLE;
+      boolean told = begun() || status.getCode() != Status.Code.UNAVAILABLE;
       LOG.atLevel(told ? Level.INFO : Level.DEBUG)
           .log("event=session-over reason=\"{}\"", reason.getMessage());
     }

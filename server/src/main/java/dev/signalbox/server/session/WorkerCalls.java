@@ -1,8 +1,6 @@
 package dev.signalbox.server.session;
 
 import com.google.protobuf.UnsafeByteOperations;
-import dev.signalbox.api.members.v1.EnrollRequest;
-import dev.signalbox.api.members.v1.EnrollResponse;
 import dev.signalbox.api.members.v1.GoOnRequest;
 import dev.signalbox.api.members.v1.GoOnResponse;
 import dev.signalbox.api.members.v1.ReportRequest;
@@ -16,16 +14,19 @@ import dev.signalbox.api.members.v1.WorkResponse;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.ClusterOutput;
-import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.operation.CallContext;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
@@ -38,6 +39,7 @@ import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,34 +68,65 @@ public final class WorkerCalls implements AutoCloseable {
       ConnectedWorker worker, Build build, AttachedWorker attached, AtomicLong askedNs) {}
 
   private final Parts parts;
-  private final byte[] clusterKey;
   private final Executor blocking;
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
-  public WorkerCalls(Parts parts, byte[] clusterKey, Executor blocking) {
+  public WorkerCalls(Parts parts, Executor blocking) {
     this.parts = parts;
-    this.clusterKey = clusterKey.clone();
     this.blocking = blocking;
   }
 
   public void register(OperationTable table) {
-    table.blocking(WorkersGrpc.getEnrollMethod(), this::enroll);
     table.add(
         WorkersGrpc.getWorkMethod(),
-        new Handler.Raw<>(ServerCalls.asyncServerStreamingCall(this::work)));
+        new Handler.Raw<>(
+            caller ->
+                ServerCalls.asyncServerStreamingCall(
+                    (request, out) -> work(caller, request, out))));
     table.nonBlocking(WorkersGrpc.getGoOnMethod(), this::goOn);
     table.nonBlocking(WorkersGrpc.getTakeInputMethod(), this::takeInput);
     table.nonBlocking(WorkersGrpc.getReportMethod(), this::report);
     table.blocking(WorkersGrpc.getSendOutputMethod(), this::sendOutput);
   }
 
-  private EnrollResponse enroll(Caller caller, EnrollRequest request) throws StatusException {
-    parts.cluster().upgrades().requireSupported(request.getBuild());
-    return EnrollResponse.newBuilder().setKey(MemberKey.ofWorkers(clusterKey).proof()).build();
+  /** With the shared key, a worker's word for who it is must do. */
+  private static void requireSelf(Caller caller, String worker) throws StatusException {
+    if (!caller.equals(Caller.WORKER) && !caller.name().equals(worker)) {
+      throw denied("worker " + caller.name() + " cannot act for " + Quoting.quote(worker));
+    }
   }
 
-  private void work(WorkRequest request, StreamObserver<WorkResponse> observer) {
+  /** An attempt that is not known passes: its fence makes a report harmless. */
+  private void requireOwn(Caller caller, AttemptKey key) throws StatusException {
+    Optional<Attempt> attempt =
+        parts
+            .node()
+            .live(key.run())
+            .filter(run -> run.spec().indexOf(key.task()) >= 0)
+            .flatMap(
+                run ->
+                    run.task(run.spec().indexOf(key.task())).attempts().stream()
+                        .filter(each -> each.fence() == key.fence())
+                        .findAny());
+    if (attempt.isPresent()) {
+      requireSelf(caller, attempt.get().worker().value());
+    }
+  }
+
+  private static StatusException denied(String cause) {
+    return Status.PERMISSION_DENIED
+        .withDescription(AuthErrors.forbidden(cause).getMessage())
+        .asException();
+  }
+
+  private void work(Caller caller, WorkRequest request, StreamObserver<WorkResponse> observer) {
     try {
+      requireSelf(caller, request.getWorker());
+      if (request.getLabelsList().stream()
+          .anyMatch(
+              label -> label.equals(Labels.SERVER) || label.startsWith(Labels.WORKER + "="))) {
+        throw denied("a worker cannot have a server's or another worker's label");
+      }
       parts.cluster().upgrades().requireSupported(request.getBuild());
     } catch (StatusException e) {
       observer.onError(e);
@@ -157,12 +190,16 @@ public final class WorkerCalls implements AutoCloseable {
   /** Responds at once, so that the worker knows that this server is alive. The lease follows. */
   private CompletionStage<GoOnResponse> goOn(CallContext call, GoOnRequest request)
       throws StatusException {
+    requireSelf(call.caller(), request.getWorker());
     Session session = sessions.get(request.getWorker());
     if (session == null) {
       throw Status.NOT_FOUND.withDescription("the worker has no session").asException();
     }
     blocking.execute(() -> renew(session, request));
-    return CompletableFuture.completedStage(GoOnResponse.getDefaultInstance());
+    return CompletableFuture.completedStage(
+        GoOnResponse.newBuilder()
+            .setEnroll(parts.node().state().auth().authority().isPresent())
+            .build());
   }
 
   private void renew(Session session, GoOnRequest request) {
@@ -184,7 +221,9 @@ public final class WorkerCalls implements AutoCloseable {
                         }));
   }
 
-  private CompletionStage<TakeInputResponse> takeInput(CallContext call, TakeInputRequest request) {
+  private CompletionStage<TakeInputResponse> takeInput(CallContext call, TakeInputRequest request)
+      throws StatusException {
+    requireSelf(call.caller(), request.getWorker());
     Session session = sessions.get(request.getWorker());
     if (session != null) {
       InputTaken taken = new InputTaken(request.getOffset(), request.getClosed());
@@ -196,11 +235,15 @@ public final class WorkerCalls implements AutoCloseable {
   private CompletionStage<ReportResponse> report(CallContext call, ReportRequest request)
       throws StatusException {
     Command command = Entry.decodeCommand(request.getCommand().toByteArray());
-    if (!(command instanceof Command.ReportWaiting)
-        && !(command instanceof Command.ReportStarted)
-        && !(command instanceof Command.ReportEnded)) {
-      throw Status.INVALID_ARGUMENT.withDescription("not a worker's report").asException();
-    }
+    requireOwn(
+        call.caller(),
+        switch (command) {
+          case Command.ReportWaiting report -> report.key();
+          case Command.ReportStarted report -> report.key();
+          case Command.ReportEnded report -> report.key();
+          default ->
+              throw Status.INVALID_ARGUMENT.withDescription("not a worker's report").asException();
+        });
     return parts
         .node()
         .report(command)
@@ -214,6 +257,7 @@ public final class WorkerCalls implements AutoCloseable {
     try {
       byte[] data = request.getData().toByteArray();
       AttemptKey key = SessionMessages.key(request.getAttempt());
+      requireOwn(caller, key);
       OptionalLong size = parts.outputs().take(key, request.getOffset(), data, request.getLast());
       long end = request.getOffset() + data.length;
       return SendOutputResponse.newBuilder()

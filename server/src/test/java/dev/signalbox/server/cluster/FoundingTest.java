@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -19,13 +20,15 @@ class FoundingTest {
   private static StatusRuntimeException answerOf(Founding server) throws Exception {
     Map<String, StatusRuntimeException> seen = new TreeMap<>();
     var joined =
-        JoiningServer.join(
-            List.of("127.0.0.1:" + server.port()),
-            answers -> {
-              seen.putAll(answers);
-              return true;
-            },
-            Thread::startVirtualThread);
+        new JoiningServer(
+                List.of("127.0.0.1:" + server.port()), Optional.empty(), Thread::startVirtualThread)
+            .join(
+                "n2",
+                "",
+                answers -> {
+                  seen.putAll(answers);
+                  return true;
+                });
     assertThat(joined).isEmpty();
     return seen.values().iterator().next();
   }

@@ -10,6 +10,8 @@ import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.sqlflow.SqlFlowLimits;
 import dev.signalbox.server.sqlflow.SqlFlowService;
+import dev.signalbox.server.tls.Binding;
+import dev.signalbox.server.tls.ServerTls;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -49,7 +51,10 @@ abstract class GrpcFixture {
     registerMore(table);
     try {
       return GrpcServer.start(
-          address, () -> new Api(service, table), calls.dispatcher(at), threads);
+          new Binding(address, new ServerTls()),
+          () -> new Api(service, table),
+          calls.dispatcher(at),
+          threads);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,6 +12,8 @@ import dev.signalbox.server.operation.RecordedCalls;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.Services;
+import dev.signalbox.server.tls.Binding;
+import dev.signalbox.server.tls.ServerTls;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,7 +60,11 @@ final class HttpFixture implements AutoCloseable {
     try {
       HttpServer.Served served = new HttpServer.Served(() -> api, List::of);
       return HttpServer.start(
-          address, List.of("box.example"), served, calls.dispatcher(at), limits);
+          new Binding(address, new ServerTls()),
+          List.of("box.example"),
+          served,
+          calls.dispatcher(at),
+          limits);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -74,14 +74,14 @@ final class OperationTableTest {
   @Test
   void everyPublicRpcHasOneHandler() {
     Services services = new FakeReplica().service(ServiceLimits.DEFAULT, Runnable::run);
-    // These two are registered with the parts of a real server, which the end-to-end tests call.
+    // These are registered with the parts of a real server, which the end-to-end tests call.
     assertThat(services.operations().entries())
         .map(entry -> entry.operation().get().name())
         .containsExactlyInAnyOrderElementsOf(
             ProtoFiles.rpcs().stream()
                 .map(rpc -> Operation.of(rpc).name())
                 .filter(name -> name.startsWith("signalbox.v1."))
-                .filter(name -> !name.contains(".Armada/") && !name.endsWith("/Backup"))
+                .filter(name -> !name.matches(".*\\.(Armada|Auth)/.*") && !name.endsWith("/Backup"))
                 .toList());
   }
 }

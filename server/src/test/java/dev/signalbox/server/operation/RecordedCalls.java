@@ -2,10 +2,13 @@ package dev.signalbox.server.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.api.v1.Permission;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
+import dev.signalbox.server.access.ServiceException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -13,7 +16,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A dispatcher that records its calls. The key of servers and workers is "right". */
-public final class RecordedCalls implements ClusterKeys {
+public final class RecordedCalls implements Authenticator {
   private final BlockingQueue<Dispatcher.Call> ended = new LinkedBlockingQueue<>();
 
   public Dispatcher dispatcher(Gate gate) {
@@ -25,7 +28,7 @@ public final class RecordedCalls implements ClusterKeys {
     Dispatcher.Call call =
         Objects.requireNonNull(ended.poll(20, TimeUnit.SECONDS), "no call has ended");
     assertThat(call.durationNs()).isPositive();
-    assertThat(call.arrival().peer().get()).isEqualTo("127.0.0.1");
+    assertThat(call.arrival().peer()).isEqualTo("127.0.0.1");
     return String.join(
         " ",
         call.operation().name(),
@@ -36,8 +39,19 @@ public final class RecordedCalls implements ClusterKeys {
   }
 
   @Override
-  public boolean proves(Operation operation, Arrival arrival) {
-    return arrival.header().apply("signalbox-member").equals(Optional.of("right"));
+  public Optional<Caller> identify(Operation operation, Arrival arrival, boolean mayBlock) {
+    if (operation.rule().getPermission() != Permission.PERMISSION_SERVER) {
+      return Optional.of(Caller.ANONYMOUS);
+    }
+    if (!arrival.header().apply("signalbox-member").equals(Optional.of("right"))) {
+      throw new ServiceException(ServiceException.Kind.FORBIDDEN, "SB-CLUSTER-403", "not a member");
+    }
+    return Optional.of(Caller.SERVER);
+  }
+
+  @Override
+  public Optional<ServiceException> lapsed(Caller caller) {
+    return Optional.empty();
   }
 
   @Override

@@ -55,9 +55,17 @@ public final class ServerCommand implements Callable<Integer> {
   @Nullable String join;
 
   @Option(
+      names = "--join-token",
+      paramLabel = "TOKEN",
+      description =
+          "For a secured cluster: a token from auth join-token, or file:PATH, or env:NAME.")
+  @Nullable String joinToken;
+
+  @Option(
       names = "--trust-network",
       paramLabel = "true|false",
-      description = "Allow non-loopback addresses. There is no authentication.")
+      description =
+          "Allow non-loopback addresses without authentication. Prefer: signalbox auth init")
   @Nullable String trustNetwork;
 
   @Option(

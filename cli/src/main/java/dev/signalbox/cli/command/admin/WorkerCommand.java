@@ -31,6 +31,13 @@ public final class WorkerCommand implements Callable<Integer> {
   @Nullable String join;
 
   @Option(
+      names = "--join-token",
+      paramLabel = "TOKEN",
+      description =
+          "For a secured cluster: a token from auth join-token, or file:PATH, or env:NAME.")
+  @Nullable String joinToken;
+
+  @Option(
       names = "--slots",
       paramLabel = "N",
       description = "The maximum number of concurrent tasks. Default: 8 per processor.")

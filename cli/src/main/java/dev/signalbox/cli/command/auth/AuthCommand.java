@@ -1,0 +1,99 @@
+package dev.signalbox.cli.command.auth;
+
+import dev.signalbox.api.v1.AuthGrpc;
+import dev.signalbox.api.v1.AuthStatus;
+import dev.signalbox.api.v1.CreateJoinTokenRequest;
+import dev.signalbox.api.v1.EnforceAuthRequest;
+import dev.signalbox.api.v1.GetAuthStatusRequest;
+import dev.signalbox.cli.session.CommandGroup;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.terminal.CliException;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox auth}: secures a cluster. */
+@Command(
+    name = "auth",
+    customSynopsis = {"Usage: signalbox auth ACTION [OPTIONS]", ""},
+    description = {"Secure a cluster, and manage its tokens and certificates.", ""},
+    footer = {
+      "",
+      "Example:",
+      "  signalbox auth token create --role runner --namespace etl --expires 90d"
+    })
+public final class AuthCommand extends CommandGroup {
+  private AuthCommand(ProcessContext context) {
+    super(context);
+  }
+
+  /** The command with its nested groups. */
+  public static CommandLine tree(ProcessContext context) {
+    return new CommandLine(new AuthCommand(context))
+        .addSubcommand(new InitCommand(context))
+        .addSubcommand(new TokenCommand(context))
+        .addSubcommand(new NodeCommand(context));
+  }
+
+  @Command(
+      name = "enforce",
+      sortOptions = false,
+      description = {"Require TLS and a token from now on, after auth init --no-enforce.", ""})
+  void enforce(@Mixin TargetOptions target) {
+    AuthStatus status =
+        target.call(context, AuthGrpc.getEnforceMethod(), EnforceAuthRequest.getDefaultInstance());
+    target.printer(context).line(status, "the cluster now requires TLS and a token");
+  }
+
+  @Command(
+      name = "ca",
+      sortOptions = false,
+      description = {"Print the certificate of the cluster's CA, for other clients.", ""},
+      footer = {"", "Example:", "  signalbox auth ca > ca.pem"})
+  void ca(@Mixin TargetOptions target) {
+    AuthStatus status =
+        target.call(
+            context, AuthGrpc.getGetStatusMethod(), GetAuthStatusRequest.getDefaultInstance());
+    if (status.getCaCertificate().isEmpty()) {
+      throw CliException.usage("SB-AUTH-409: the cluster has no CA yet; run: signalbox auth init");
+    }
+    target.printer(context).document(status, status::getCaCertificate);
+  }
+
+  @Command(
+      name = "join-token",
+      sortOptions = false,
+      description = {
+        "Create a token with which servers or workers join.",
+        "",
+        "Any number of them can use it until it expires or is revoked.",
+        ""
+      },
+      footer = {
+        "",
+        "Example:",
+        "  signalbox auth join-token worker --expires 1d > join.token",
+        "  signalbox worker --join m1:7070 --join-token file:join.token"
+      })
+  void joinToken(
+      @Parameters(paramLabel = "server|worker", description = "What may join.") String kind,
+      @Option(
+              names = "--expires",
+              paramLabel = "DURATION",
+              defaultValue = "1h",
+              description = "The token's lifetime. Default: 1h.")
+          String expires,
+      @Mixin TargetOptions target) {
+    var request =
+        CreateJoinTokenRequest.newBuilder()
+            .setKind(kind)
+            .setLifetime(TokenText.lifetime(expires, "a duration such as 30m or 1d"));
+    TokenText.print(
+        target.call(context, AuthGrpc.getCreateJoinTokenMethod(), request.build()),
+        context,
+        target);
+  }
+}

@@ -1,0 +1,183 @@
+package dev.signalbox.cli.connect;
+
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.wire.ClusterTrust;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.grpc.stub.MetadataUtils;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * How a client verifies a server and identifies itself. With either part it uses TLS, so a token is
+ * never sent in plaintext.
+ *
+ * @param token empty for none
+ * @param caCertificates PEM text; empty to trust the system's CAs. The token's cluster is always
+ *     trusted
+ * @param ofDataDir whether to ask for the cluster's certificate, whatever else the server has
+ */
+public record Credentials(String token, String caCertificates, boolean ofDataDir) {
+  public static final Credentials NONE = new Credentials("", "", false);
+
+  private static final int FILE_BYTES_MAX = 4 * 1024 * 1024;
+  private static final Pattern PEM =
+      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+  private static final Metadata.Key<String> HEADER =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Those of a data directory's owner; none if its cluster is not secured. */
+  public static Credentials ofDataDir(Path dataDir) {
+    try {
+      return new Credentials(
+          Files.readString(dataDir.resolve(ClusterTrust.OWNER_TOKEN)).strip(), "", true);
+    } catch (IOException notSecured) {
+      return NONE;
+    }
+  }
+
+  /**
+   * Validates a token as a user has saved or pasted it.
+   *
+   * @param source where it is from, for the error
+   */
+  public static String checkToken(String text, String source) {
+    return Credential.parse(text.replace("\uFEFF", "").strip())
+        .map(Credential::text)
+        .orElseThrow(
+            () ->
+                CliException.usage(
+                    "SB-AUTH-400: "
+                        + source
+                        + " does not contain a complete token; a token starts with sbt_"));
+  }
+
+  /** Reads a file of PEM certificates, and returns only the certificates. */
+  public static String readCertificates(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      String text = new String(in.readNBytes(FILE_BYTES_MAX + 1), StandardCharsets.ISO_8859_1);
+      if (text.length() > FILE_BYTES_MAX) {
+        throw new IOException("it is larger than 4 MiB");
+      }
+      String pem =
+          PEM.matcher(text)
+              .results()
+              .map(found -> found.group() + "\n")
+              .collect(Collectors.joining());
+      if (parse(pem).isEmpty()) {
+        throw new IOException("it has no certificate in PEM form");
+      }
+      return pem;
+    } catch (IOException | CertificateException e) {
+      throw CliException.usage(
+          "SB-TLS-400: cannot use "
+              + file
+              + ": "
+              + (e instanceof NoSuchFileException ? "it does not exist" : e.getMessage()));
+    }
+  }
+
+  private static Collection<? extends Certificate> parse(String pem) throws CertificateException {
+    return CertificateFactory.getInstance("X.509")
+        .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+  }
+
+  boolean usesTls() {
+    return !token.isEmpty() || !caCertificates.isEmpty();
+  }
+
+  NettyChannelBuilder apply(NettyChannelBuilder channel) {
+    if (!usesTls()) {
+      return channel.usePlaintext();
+    }
+    if (!token.isEmpty()) {
+      Metadata headers = new Metadata();
+      headers.put(HEADER, "Bearer " + token);
+      channel.intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+    if (ofDataDir) {
+      channel.overrideAuthority(ClusterTrust.SERVER_NAME);
+    }
+    String cluster = Credential.parse(token).map(Credential::cluster).orElse("");
+    try {
+      return channel.sslContext(
+          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+              .trustManager(new ClusterTrust(cluster, this::checkByName, (_, _, _) -> {}))
+              .build());
+    } catch (SSLException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The usual check: a trusted CA has issued the certificate for the host that was dialled. */
+  private void checkByName(X509Certificate[] chain, String authType, SSLEngine engine)
+      throws CertificateException {
+    ClusterTrust.checkDates(chain[0], Instant.now());
+    try {
+      trust().checkServerTrusted(chain, authType, engine);
+    } catch (CertificateException e) {
+      if (e.getCause() == null) {
+        // The JDK's messages about host names are clear. They are those without a cause.
+        throw new CertificateException(
+            e.getMessage() + "; use a name that the certificate has, or add this one to tls.hosts",
+            e);
+      }
+      throw new CertificateException(
+          ClusterTrust.isForServer(chain[0]) && !token.isEmpty()
+              ? "its certificate is from another cluster than the token"
+              : "its certificate is from "
+                  + Quoting.quote(chain[0].getIssuerX500Principal().getName())
+                  + ", which is not trusted; give that CA with signalbox login --ca-cert, or in SIGNALBOX_CA_CERT",
+          e);
+    }
+  }
+
+  private X509ExtendedTrustManager trust() throws CertificateException {
+    try {
+      KeyStore store = null;
+      if (!caCertificates.isEmpty()) {
+        store = KeyStore.getInstance("JKS");
+        store.load(null, null);
+        for (Certificate each : parse(caCertificates)) {
+          store.setCertificateEntry("ca" + store.size(), each);
+        }
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(store);
+      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException e) {
+      throw new CertificateException(e);
+    }
+  }
+
+  /** Without the token. */
+  @Override
+  public String toString() {
+    return usesTls() ? "TLS" : "plaintext";
+  }
+}

@@ -1,0 +1,35 @@
+package dev.signalbox.core.auth;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.level.Feature;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The stored form of the auth records: the kind's tag, and then the record's own bytes. */
+public final class AuthCodec {
+  private static final List<AuthRecord.Kind<?>> KINDS =
+      List.of(Authority.KIND, ApiToken.KIND, NodeIdentity.KIND);
+
+  private AuthCodec() {}
+
+  public static void write(List<AuthRecord> records, ByteWriter out) {
+    out.uses(Feature.AUTH).varint(records.size());
+    records.forEach(each -> each.write(out.u8(each.kind().tag())));
+  }
+
+  public static List<AuthRecord> read(ByteReader in) {
+    List<AuthRecord> records = new ArrayList<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      int tag = in.u8();
+      AuthRecord.Kind<?> kind =
+          KINDS.stream()
+              .filter(each -> each.tag() == tag)
+              .findFirst()
+              .orElseThrow(() -> new MalformedException("an auth record of kind " + tag));
+      records.add(kind.read().apply(in));
+    }
+    return records;
+  }
+}

@@ -1,0 +1,138 @@
+package dev.signalbox.core.state;
+
+import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.auth.AuthCodec;
+import dev.signalbox.core.auth.AuthRecord;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.WorkerPolicy;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.validation.DefaultEngines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The first block of a snapshot: its tagged fields, counters, queues and workers. */
+final class SnapshotHead {
+  private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
+  private static final Extensions.Field POLICY = new Extensions.Field(2, Feature.WORKER_POLICY);
+  private static final Extensions.Field SERVERS_DOWN =
+      new Extensions.Field(3, Feature.SERVER_ALERTS);
+  private static final Extensions.Field AUTH = new Extensions.Field(4, Feature.AUTH);
+
+  private SnapshotHead() {}
+
+  static State readExtensions(ByteReader in, FeatureLevel implied) {
+    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH));
+    State state =
+        State.blank(
+            fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
+    state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
+    fields
+        .get(SERVERS_DOWN)
+        .ifPresent(
+            ids ->
+                state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
+    fields
+        .get(AUTH)
+        .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));
+    return state;
+  }
+
+  static byte[] write(State state, boolean extended) {
+    ByteWriter out = new ByteWriter(1024);
+    if (extended) {
+      Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
+      if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
+        fields.put(POLICY, state.lines().policy()::write);
+      }
+      List<String> down = state.alerts().serversDown();
+      if (!down.isEmpty()) {
+        fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
+      }
+      List<AuthRecord> auth = state.auth().all();
+      if (!auth.isEmpty()) {
+        fields.put(AUTH, value -> AuthCodec.write(auth, value));
+      }
+      fields.write(out);
+    }
+    out.varint(state.index()).varint(state.timeMs());
+    out.varint(state.nextRun()).varint(state.nextFence());
+    out.varint(state.queues().size());
+    state.queues().forEach(queue -> out.string(queue.name()).varint(queue.concurrency()));
+    out.varint(state.workers().size());
+    state.workers().forEach(worker -> out.string(worker.id().value()).varint(worker.slots()));
+    List<WorkerSlots> labelled = state.workers().stream().filter(SnapshotHead::isLabelled).toList();
+    List<String> own = state.queues().stream().filter(QueueLine::own).map(QueueLine::name).toList();
+    boolean engines = !state.lines().engines().equals(DefaultEngines.NONE);
+    boolean limits = engines || !own.isEmpty() || !state.lines().namespaces().isPlain();
+    if (state.aheadMs() != 0 || !labelled.isEmpty() || limits) {
+      out.zigzag(state.aheadMs());
+    }
+    if (!labelled.isEmpty() || limits) {
+      out.varint(labelled.size());
+      for (WorkerSlots worker : labelled) {
+        out.string(worker.id().value()).strings(worker.labels(), worker.labels().size());
+      }
+    }
+    if (limits) {
+      state.lines().namespaces().write(out.strings(own, own.size()));
+    }
+    if (engines) {
+      state.lines().engines().write(out);
+    }
+    return out.toByteArray();
+  }
+
+  static List<Event.QueueConfigured> read(ByteReader in, State state) {
+    state.counters(in.varint(), in.varint(), in.varint(), in.varint());
+    List<Event.QueueConfigured> queues = new ArrayList<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      queues.add(new Event.QueueConfigured(in.string(), in.count(Integer.MAX_VALUE), false));
+    }
+    try {
+      for (int count = in.count(in.remaining()); count > 0; count--) {
+        WorkerId worker = new WorkerId(in.string());
+        int slots = in.count(Integer.MAX_VALUE);
+        state.evolve(new Event.WorkerRegistered(worker, slots, Command.RegisterWorker.SERVER));
+      }
+      if (in.remaining() > 0) {
+        state.restoreAhead(in.zigzag());
+      }
+      for (int count = in.remaining() == 0 ? 0 : in.count(in.remaining()); count > 0; count--) {
+        WorkerSlots worker =
+            state.worker(new WorkerId(in.string())).orElseThrow(SnapshotHead::noWorker);
+        state.evolve(new Event.WorkerRegistered(worker.id(), worker.slots(), in.strings()));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new MalformedException("a worker that cannot be", e);
+    }
+    boolean limits = in.remaining() > 0;
+    Set<String> own = new TreeSet<>(limits ? in.strings() : List.of());
+    if (limits) {
+      state.lines().namespaces().read(in);
+    }
+    if (in.remaining() > 0) {
+      state.lines().configure(DefaultEngines.read(in));
+    }
+    return queues.stream()
+        .map(q -> new Event.QueueConfigured(q.name(), q.concurrency(), own.contains(q.name())))
+        .toList();
+  }
+
+  private static MalformedException noWorker() {
+    return new MalformedException("labels of a worker that is not there");
+  }
+
+  /** Others are part of a server, and have what all of those have. */
+  private static boolean isLabelled(WorkerSlots worker) {
+    return !worker.offers(worker.slots(), Command.RegisterWorker.SERVER);
+  }
+}

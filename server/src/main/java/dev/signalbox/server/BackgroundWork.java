@@ -1,0 +1,93 @@
+package dev.signalbox.server;
+
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.ClusterOutput;
+import dev.signalbox.server.cluster.ClusterWatch;
+import dev.signalbox.server.cluster.EarlierRuns;
+import dev.signalbox.server.cluster.StateCheck;
+import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.datadir.DataDir;
+import dev.signalbox.server.datadir.MembershipCheck;
+import dev.signalbox.server.history.History;
+import dev.signalbox.server.history.HistoryArchive;
+import dev.signalbox.server.metrics.AlertMetrics;
+import dev.signalbox.server.metrics.ClusterMetrics;
+import dev.signalbox.server.notify.AlertReplica;
+import dev.signalbox.server.notify.AlertSender;
+import dev.signalbox.server.notify.Receivers;
+import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.StateApplier;
+import dev.signalbox.server.runtime.Closing;
+import dev.signalbox.server.runtime.Ticker;
+import dev.signalbox.server.upkeep.Retention;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** Starts the periodic work of a server. */
+record BackgroundWork(
+    ServerConfig config, DataDir dataDir, FileParts files, Ticker ticker, Closing closing) {
+  static final long MEMBER_ROUND_MS = 1_000;
+  private static final long LEASE_ROUND_MS = 500;
+  private static final long OUTPUT_ROUND_MS = 150;
+  private static final long TICK_MS = 50;
+
+  void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
+    ClusterWatch watch = new ClusterWatch(cluster, node, config.cluster().lease());
+    loop.onWorkerLost(watch::workerLost);
+    ticker.every(MEMBER_ROUND_MS, watch::round);
+    listeners.addMetrics(() -> ClusterMetrics.of(watch.counts()));
+  }
+
+  /** Each may wait for another member, so each has a thread of its own. */
+  void membership(
+      Cluster cluster, ClusterOutput outputs, StateCheck states, Consumer<Throwable> stop) {
+    Ticker membership = new Ticker("signalbox-member");
+    Ticker lease = new Ticker("signalbox-lease");
+    closing.add("membership", membership);
+    closing.add("lease", lease);
+    membership.every(MEMBER_ROUND_MS, cluster.membership()::round);
+    membership.every(MEMBER_ROUND_MS, cluster.handOver()::check);
+    membership.every(MEMBER_ROUND_MS, states::compare);
+    membership.every(MEMBER_ROUND_MS, cluster.upgrades()::round);
+    MembershipCheck check = new MembershipCheck(cluster, dataDir, System.currentTimeMillis());
+    membership.every(MEMBER_ROUND_MS, () -> check.problem().ifPresent(stop));
+    lease.every(LEASE_ROUND_MS, cluster::keepWorking);
+    ticker.every(OUTPUT_ROUND_MS, outputs::lookAgain);
+  }
+
+  void timers(Node node, HistoryArchive archive, ClusterOutput outputs) throws IOException {
+    ticker.again(
+        () -> {
+          node.tick();
+          return node.idleMs(TICK_MS);
+        },
+        TICK_MS);
+    History.Dropping dropping = runs -> outputs.delete(runs, node.oldestLive());
+    Path seen = dataDir.root().resolve("clock");
+    Retention retention =
+        new Retention(
+            seen,
+            config.retention(),
+            before -> archive.expire(before, dropping),
+            files.upkeep()::expire);
+    closing.add("retention", retention);
+    retention.begin();
+  }
+
+  void sendAlerts(Receivers receivers, Node node, Listeners listeners, Executor blocking) {
+    AlertSender alerts =
+        new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
+    ticker.every(LEASE_ROUND_MS, alerts::round);
+    listeners.addMetrics(() -> AlertMetrics.of(alerts.counts()));
+  }
+
+  void fetchEarlier(EarlierRuns runs) {
+    Ticker fetching = new Ticker("signalbox-earlier-runs");
+    closing.add("earlier runs", fetching);
+    fetching.again(runs::fetch, MEMBER_ROUND_MS);
+    closing.add("blobs", files);
+    files.beginFetching(MEMBER_ROUND_MS);
+  }
+}

@@ -1,0 +1,129 @@
+package dev.signalbox.server;
+
+import dev.signalbox.server.auth.AuthService;
+import dev.signalbox.server.auth.AuthStore;
+import dev.signalbox.server.auth.ClusterAuthenticator;
+import dev.signalbox.server.auth.JoinCalls;
+import dev.signalbox.server.auth.NodeCheck;
+import dev.signalbox.server.auth.NodeSecurity;
+import dev.signalbox.server.auth.SecurityRounds;
+import dev.signalbox.server.auth.TokenService;
+import dev.signalbox.server.auth.Tokens;
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.datadir.DataDir;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.operation.Authenticator;
+import dev.signalbox.server.operation.Dispatcher;
+import dev.signalbox.server.operation.OperationTable;
+import dev.signalbox.server.replica.ReplicatedState;
+import dev.signalbox.server.runtime.Closing;
+import dev.signalbox.server.runtime.Ticker;
+import dev.signalbox.server.tls.CertificateFiles;
+import dev.signalbox.server.tls.ServerTls;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires a server's TLS and authentication. */
+final class SecurityParts {
+  private static final Logger LOG = LoggerFactory.getLogger(SecurityParts.class);
+  private static final long ROUND_MS = 200;
+  private static final long FILES_ROUND_MS = 2_000;
+
+  private final ServerConfig config;
+  private final boolean local;
+  private final byte[] key;
+  private final NodeSecurity node;
+  private final Optional<CertificateFiles> files;
+
+  /** Loads the certificates, which the ports need before there is any state. */
+  SecurityParts(ServerConfig config, DataDir dataDir, boolean local) throws IOException {
+    this.config = config;
+    this.local = local;
+    this.key = dataDir.key();
+    this.node = new NodeSecurity(config, dataDir.root(), dataDir.member(), key);
+    this.files =
+        config
+            .listen()
+            .tls()
+            .files()
+            .map(pair -> new CertificateFiles(pair.certificate(), pair.key(), node.tls()));
+    if (files.isPresent()) {
+      files.get().load();
+    }
+  }
+
+  ServerTls tls() {
+    return node.tls();
+  }
+
+  /** Must precede the first call to another server. */
+  Connected connect(ReplicatedState replica, Cluster cluster, Group group, MemberChannels channels)
+      throws IOException {
+    var nodes =
+        new NodeCheck(new AuthStore(replica), node, () -> group.leader().map(Group.Member::id));
+    var rounds = new SecurityRounds(nodes, group, channels);
+    if (node.enforced()) {
+      rounds.follow();
+    }
+    return new Connected(cluster, nodes, rounds);
+  }
+
+  /** The parts that need the replicated state. */
+  final class Connected {
+    private final Cluster cluster;
+    private final NodeCheck nodes;
+    private final SecurityRounds rounds;
+
+    private Connected(Cluster cluster, NodeCheck nodes, SecurityRounds rounds) {
+      this.cluster = cluster;
+      this.nodes = nodes;
+      this.rounds = rounds;
+    }
+
+    Authenticator authenticator() {
+      var rules =
+          new ClusterAuthenticator.Rules(
+              local && !config.listen().trusted() && config.listen().grpc().isLoopback(),
+              config.listen().tls().required());
+      return new ClusterAuthenticator(nodes, rules, key, cluster::deniedTo);
+    }
+
+    void register(OperationTable table) {
+      new AuthService(nodes.store(), node).register(table);
+      new TokenService(new Tokens(nodes.store())).register(table);
+      new JoinCalls(cluster, nodes.store(), node, key).register(table);
+    }
+
+    /** Called once the log is replayed, before users are let in. */
+    void start(Dispatcher dispatcher, Closing closing, Consumer<Throwable> stop)
+        throws IOException {
+      rounds.follow();
+      warnIfOpen();
+      // Ending lapsed calls must not wait for another server, so there are two threads.
+      Ticker own = new Ticker("signalbox-security");
+      Ticker registration = new Ticker("signalbox-registration");
+      closing.add("security", own);
+      closing.add("registration", registration);
+      own.every(ROUND_MS, rounds::follow);
+      own.every(ROUND_MS, dispatcher::endLapsed);
+      files.ifPresent(watched -> own.every(FILES_ROUND_MS, watched::reload));
+      registration.every(
+          ROUND_MS, () -> rounds.register().map(IllegalStateException::new).ifPresent(stop));
+    }
+
+    private void warnIfOpen() {
+      if (!local && !node.enforced()) {
+        LOG.warn(
+            "event=no-authentication risk=\"{} can run commands as this server's user\" fix=\"signalbox auth init\"",
+            config.listen().grpc().isLoopback() && config.listen().http().isLoopback()
+                ? "every user of this machine"
+                : "anyone who can reach a port");
+      }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.signalbox.server.auth;
+
+import dev.signalbox.core.auth.AuthRecord;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.server.access.AuthErrors;
+import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.fetch.RunLookup;
+import dev.signalbox.server.replica.ReplicatedState;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Reads and changes the replicated security settings. All methods but {@link #now} may block. */
+public record AuthStore(ReplicatedState replica) {
+  private static final int TRIES_MAX = 5;
+
+  /** What this server knows, without waiting. */
+  public AuthState now() {
+    return replica.state().auth();
+  }
+
+  /** Includes every acknowledged change, if the leader can be reached. */
+  public AuthState current() {
+    replica.catchUp(RunLookup.CATCH_UP_MAX);
+    return now();
+  }
+
+  /**
+   * Changes one record, and returns its new value once this server has applied it.
+   *
+   * @param change from the present value to the new one, with empty for none; may be called again
+   */
+  public <T extends AuthRecord> Optional<T> update(
+      AuthRecord.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    for (int tries = 1; ; tries++) {
+      Optional<T> before = current().get(kind, key);
+      Optional<T> after = change.apply(before);
+      if (after.equals(before) && !replica.stale()) {
+        return after;
+      }
+      Decision decision =
+          replica
+              .propose(new Command.ChangeAuth(list(before), list(after)))
+              .toCompletableFuture()
+              .join();
+      if (!(decision instanceof Decision.Rejected rejected)) {
+        var _ = current();
+        return after;
+      }
+      if (rejected.reason() != Decision.Reason.AUTH_CHANGED || tries == TRIES_MAX) {
+        throw Refusals.rejected(rejected);
+      }
+    }
+  }
+
+  /** Throws unless {@code auth init} has run. */
+  public Authority authority() {
+    return current()
+        .authority()
+        .orElseThrow(
+            () ->
+                AuthErrors.conflict(
+                    "the cluster has no authentication yet; run: signalbox auth init"));
+  }
+
+  private static List<AuthRecord> list(Optional<? extends AuthRecord> record) {
+    return record.isPresent() ? List.of(record.get()) : List.of();
+  }
+}

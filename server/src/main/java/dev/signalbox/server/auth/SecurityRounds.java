@@ -1,0 +1,103 @@
+package dev.signalbox.server.auth;
+
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.Group.Member;
+import dev.signalbox.server.tls.CertifiedKey;
+import dev.signalbox.server.tls.ClientTls;
+import dev.signalbox.server.tls.NodeName;
+import dev.signalbox.server.tls.Pem;
+import java.io.IOException;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps this server's identity and its connections to other servers in step with the state. */
+public final class SecurityRounds {
+  private final NodeCheck nodes;
+  private final Group group;
+  private final MemberChannels channels;
+
+  /** What the present connections were made with. */
+  private record Outbound(CertifiedKey identity, List<String> revoked) {}
+
+  private Optional<Outbound> outbound = Optional.empty();
+
+  public SecurityRounds(NodeCheck nodes, Group group, MemberChannels channels) {
+    this.nodes = nodes;
+    this.group = group;
+    this.channels = channels;
+  }
+
+  /** Waits only for this server's disk. */
+  public synchronized void follow() throws IOException {
+    NodeSecurity node = nodes.node();
+    AuthState state = nodes.store().now();
+    node.follow(state);
+    // A server has a certificate before it registers, so all of them can take TLS by then.
+    Optional<Outbound> wanted =
+        node.certified()
+            .filter(
+                _ ->
+                    node.enforced()
+                        || group
+                            .members()
+                            .all()
+                            .allMatch(
+                                member -> state.get(NodeIdentity.KIND, member.id()).isPresent()))
+            .map(
+                own ->
+                    new Outbound(
+                        own.identity(),
+                        state
+                            .all(NodeIdentity.KIND)
+                            .filter(each -> each.server() && each.revoked())
+                            .map(NodeIdentity::id)
+                            .toList()));
+    if (!wanted.equals(outbound)) {
+      channels.use(
+          wanted.isPresent()
+              ? Optional.of(ClientTls.of(wanted.get().identity(), this::check))
+              : Optional.empty());
+      outbound = wanted;
+    }
+  }
+
+  private void check(NodeName server, PublicKey key) throws CertificateException {
+    Optional<String> problem = nodes.problem(server, Pem.base64(key));
+    if (problem.isPresent()) {
+      throw new CertificateException(problem.get());
+    }
+  }
+
+  /**
+   * Registers this server's key while the cluster is being secured, or after a restore. May wait
+   * for the leader.
+   *
+   * @return why this server must stop, if it must
+   */
+  public Optional<String> register() {
+    NodeSecurity node = nodes.node();
+    AuthState state = nodes.store().now();
+    if (state.authority().isEmpty() || node.certified().isEmpty()) {
+      return Optional.empty();
+    }
+    NodeName self = node.self();
+    String key = Pem.base64(node.certified().get().identity().certificate().getPublicKey());
+    Optional<NodeIdentity> known = state.get(NodeIdentity.KIND, self.id());
+    boolean alone = group.members().all().map(Member::id).toList().equals(List.of(self.id()));
+    if (known.filter(NodeIdentity::revoked).isPresent() && !alone) {
+      return Optional.of("SB-AUTH-401: " + NodeCheck.revoked(self));
+    }
+    boolean registered =
+        known.filter(each -> each.publicKey().equals(key) && !each.revoked()).isPresent();
+    if (!registered && group.leader().isPresent() && (alone || !state.enforced())) {
+      var own = new NodeIdentity(self.id(), true, key, System.currentTimeMillis(), false);
+      nodes.store().update(NodeIdentity.KIND, self.id(), _ -> Optional.of(own));
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.signalbox.server.auth;
+
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.access.AuthErrors;
+import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.operation.PeerConnection;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** Identifies the holder of a token. */
+record TokenCheck(AuthStore store, NodeSecurity node) {
+  /**
+   * Verifies a token.
+   *
+   * @return empty if the token may be newer than this server's state, and it may not block
+   */
+  Optional<Caller> identify(String text, PeerConnection connection, boolean mayBlock) {
+    Credential given =
+        Credential.parse(text)
+            .orElseThrow(
+                () -> rejected("the token is malformed or incomplete; a token starts with sbt_"));
+    Optional<Credential> owner = node.certified().map(NodeSecurity.Certified::owner);
+    if (owner.isPresent() && !owner.get().cluster().equals(given.cluster())) {
+      throw rejected("the token was issued by another cluster");
+    }
+    if (given.id().equals(NodeSecurity.OWNER_ID)) {
+      return Optional.of(asOwner(given, owner, connection));
+    }
+    Optional<ApiToken> stored = store.now().get(ApiToken.KIND, given.id());
+    if (stored.isEmpty() && !mayBlock) {
+      return Optional.empty();
+    }
+    ApiToken token =
+        stored.or(() -> store.current().get(ApiToken.KIND, given.id())).orElseThrow(this::unknown);
+    requireSecret(given, token.hash());
+    Optional<ServiceException> ended = ended(token);
+    if (ended.isPresent()) {
+      throw ended.get();
+    }
+    Caller.Kind kind =
+        switch (token.holder().use()) {
+          case API, SESSION -> Caller.Kind.USER;
+          case JOIN_SERVER -> Caller.Kind.NEW_SERVER;
+          case JOIN_WORKER -> Caller.Kind.NEW_WORKER;
+        };
+    return Optional.of(
+        new Caller(kind, token.holder().name(), token.id(), token.grants(store.now())));
+  }
+
+  private Caller asOwner(Credential given, Optional<Credential> owner, PeerConnection connection) {
+    InetAddress from = connection.remote().getAddress();
+    if (owner.isEmpty()
+        || !(from.isLoopbackAddress() || from.equals(connection.local().getAddress()))) {
+      throw rejected("the token of a data directory works only on its server's own machine");
+    }
+    requireSecret(given, owner.get().hash());
+    return new Caller(Caller.Kind.USER, "owner:" + node.self().id(), given.id(), Grants.ALL);
+  }
+
+  private static void requireSecret(Credential given, String hash) {
+    if (!MessageDigest.isEqual(
+        given.hash().getBytes(StandardCharsets.US_ASCII),
+        hash.getBytes(StandardCharsets.US_ASCII))) {
+      throw rejected("the token is forged or mistyped: its secret does not match");
+    }
+  }
+
+  private ServiceException unknown() {
+    return store.replica().stale()
+        ? Refusals.cutOff()
+        : rejected(
+            "the token is unknown: it is forged or mistyped, or it ended more than 7 days ago");
+  }
+
+  /** Why a caller that was admitted with a token would not be admitted now. */
+  Optional<ServiceException> lapsed(Caller caller) {
+    if (caller.tokenId().equals(NodeSecurity.OWNER_ID)) {
+      return Optional.empty();
+    }
+    AuthState state = store.now();
+    Optional<ApiToken> token = state.get(ApiToken.KIND, caller.tokenId());
+    if (token.isEmpty()) {
+      return Optional.of(unknown());
+    }
+    return token.get().grants(state).includes(caller.grants())
+        ? ended(token.get())
+        : Optional.of(
+            AuthErrors.forbidden(
+                "the roles of " + Quoting.quote(caller.name()) + " were reduced; call again"));
+  }
+
+  private static Optional<ServiceException> ended(ApiToken token) {
+    if (token.revokedMs() > 0) {
+      return Optional.of(ended(token, "was revoked", token.revokedMs()));
+    }
+    return token.expiredAt(System.currentTimeMillis())
+        ? Optional.of(ended(token, "expired", token.expiresMs()))
+        : Optional.empty();
+  }
+
+  private static ServiceException ended(ApiToken token, String how, long atMs) {
+    return rejected(
+        "token %s %s at %s; %s"
+            .formatted(
+                token.id(),
+                how,
+                Instant.ofEpochMilli(atMs).truncatedTo(ChronoUnit.SECONDS),
+                token.holder().use() == ApiToken.Use.SESSION
+                    ? "run: signalbox login"
+                    : "ask an admin for a new one"));
+  }
+
+  private static ServiceException rejected(String cause) {
+    return AuthErrors.unauthenticated(cause);
+  }
+}

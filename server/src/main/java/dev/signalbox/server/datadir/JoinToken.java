@@ -1,0 +1,29 @@
+package dev.signalbox.server.datadir;
+
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.secret.PasswordReference;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Reads the setting {@code join-token}. */
+final class JoinToken {
+  private JoinToken() {}
+
+  static Optional<Credential> of(ServerConfig config) throws IOException {
+    String given = config.listen().tls().joinToken();
+    if (given.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      String text =
+          Credential.looksLike(given) ? given : PasswordReference.read(given, System::getenv);
+      return Optional.of(
+          Credential.parse(text.replace("\uFEFF", "").strip())
+              .orElseThrow(
+                  () -> new IOException(given + " does not contain a complete join token")));
+    } catch (IOException e) {
+      throw new IOException("SB-CONFIG-002: join-token: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package dev.signalbox.server.operation;
+
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.access.ServiceException;
+import java.util.Optional;
+
+/** Establishes who makes a call. */
+public interface Authenticator {
+  /**
+   * Identifies the caller of an operation.
+   *
+   * @param mayBlock false on an event loop
+   * @return empty only if it would have to block
+   * @throws ServiceException if the credentials are missing or invalid
+   */
+  Optional<Caller> identify(Operation operation, Arrival arrival, boolean mayBlock);
+
+  /** Why a caller's open call must end now, if it must. Does not block. */
+  Optional<ServiceException> lapsed(Caller caller);
+
+  /** The run of a valid run token. */
+  Optional<RunId> runOf(String token);
+}

@@ -1,0 +1,53 @@
+package dev.signalbox.wire;
+
+import dev.signalbox.api.v1.Grant;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.text.Quoting;
+import java.util.List;
+
+/** Converts roles to and from API messages. */
+public final class GrantMessages {
+  private GrantMessages() {}
+
+  public static List<Grant> messages(Grants grants) {
+    return grants.roles().entrySet().stream()
+        .map(
+            each ->
+                Grant.newBuilder()
+                    .setRole(each.getValue().text())
+                    .setNamespace(each.getKey())
+                    .build())
+        .toList();
+  }
+
+  /**
+   * Reads and validates grants.
+   *
+   * @throws IllegalArgumentException with a message for users
+   */
+  public static Grants grants(List<Grant> messages) {
+    if (messages.size() > Grants.NAMESPACES_MAX) {
+      throw new IllegalArgumentException(
+          "there are %d grants, and the limit is %d"
+              .formatted(messages.size(), Grants.NAMESPACES_MAX));
+    }
+    Grants all = Grants.NONE;
+    for (Grant grant : messages) {
+      String namespace = grant.getNamespace();
+      if (!namespace.equals(Grants.EVERY) && !Bounds.isName(namespace)) {
+        throw new IllegalArgumentException(
+            Quoting.quote(namespace) + " is not a namespace; use a name, or \"*\" for all");
+      }
+      Role role =
+          Role.parse(grant.getRole())
+              .orElseThrow(
+                  () ->
+                      new IllegalArgumentException(
+                          Quoting.quote(grant.getRole()) + " is not a role; use " + Role.FORM));
+      all = all.plus(Grants.of(role, namespace));
+    }
+    return all;
+  }
+}
