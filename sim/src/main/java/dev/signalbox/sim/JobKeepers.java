@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
@@ -21,6 +22,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -88,11 +90,24 @@ final class JobKeepers {
           world.chance(0.5)
               ? new Command.SetQueue("small", 1 + world.below(4))
               : new Command.WeighNamespace("team", 1 + world.below(LimitRules.WEIGHT_MAX)));
+    } else if (world.chance(0.05)) {
+      changeIdentity();
     } else if (world.chance(0.2)) {
       backfill(world.pick(kept));
     } else {
       run(world.pick(kept));
     }
+  }
+
+  /** Admits or revokes a worker, from a state that may be out of date. */
+  private void changeIdentity() {
+    String id = "w" + world.below(JOBS);
+    Optional<NodeIdentity> known = node.get().node().state().auth().get(NodeIdentity.KIND, id);
+    NodeIdentity next =
+        known.map(NodeIdentity::revoke).orElse(new NodeIdentity(id, false, "key", 0, false));
+    ask(
+        new Command.ChangeAuth(
+            known.isPresent() ? List.of(known.get()) : List.of(), List.of(next)));
   }
 
   /** Begins one, or does something with one that goes on. */

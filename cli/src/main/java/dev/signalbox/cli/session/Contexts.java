@@ -62,7 +62,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
     Context found = all.get(name);
     if (found == null) {
       throw CliException.usage(
-          "SB-CLI-408: context "
+          "SB-CONTEXT-404: context "
               + Quoting.quote(name)
               + " does not exist."
               + Nearest.hint(name, all.keySet())
@@ -129,7 +129,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       // The parser's own message may quote a token.
       String why = e instanceof JsonProcessingException ? "it is not valid JSON" : e.getMessage();
       throw CliException.usage(
-          "SB-CLI-408: cannot read "
+          "SB-CONTEXT-400: cannot read "
               + file
               + ": "
               + why
@@ -186,7 +186,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       }
     } catch (IOException e) {
       throw CliException.usage(
-          "SB-CLI-408: cannot write "
+          "SB-CONTEXT-400: cannot write "
               + file
               + ": "
               + e

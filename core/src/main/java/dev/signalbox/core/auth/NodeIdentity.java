@@ -6,19 +6,40 @@ import dev.signalbox.core.codec.ByteWriter;
  * A server or worker that has been admitted. Its certificates are valid only with this key.
  *
  * @param publicKey in Base64
- * @param revoked permanent: the id is never admitted again
+ * @param expiresMs when a worker's latest certificate expires; 0 for a server
  */
 public record NodeIdentity(
-    String id, boolean server, String publicKey, long createdMs, boolean revoked)
+    String id, boolean server, String publicKey, long createdMs, long expiresMs, boolean revoked)
     implements AuthRecord {
   public static final Kind<NodeIdentity> KIND =
       new Kind<>(
           3,
           NodeIdentity.class,
-          in -> new NodeIdentity(in.string(), in.bool(), in.string(), in.varint(), in.bool()));
+          in ->
+              new NodeIdentity(
+                  in.string(), in.bool(), in.string(), in.varint(), in.varint(), in.bool()));
+
+  /** Workers come and go, and one whose certificate has expired needs a join token anyway. */
+  private static final long REMEMBERED_MS = 7L * 24 * 3_600 * 1_000;
+
+  public NodeIdentity(
+      String id, boolean server, String publicKey, long createdMs, boolean revoked) {
+    this(id, server, publicKey, createdMs, 0, revoked);
+  }
 
   public NodeIdentity revoke() {
-    return new NodeIdentity(id, server, publicKey, createdMs, true);
+    return new NodeIdentity(id, server, publicKey, createdMs, expiresMs, true);
+  }
+
+  /** With a certificate that expires at this time. */
+  public NodeIdentity certifiedUntil(long untilMs) {
+    return new NodeIdentity(
+        id, server, publicKey, createdMs, Math.max(expiresMs, untilMs), revoked);
+  }
+
+  @Override
+  public long obsoleteMs() {
+    return expiresMs > 0 ? expiresMs + REMEMBERED_MS : Long.MAX_VALUE;
   }
 
   @Override
@@ -33,6 +54,6 @@ public record NodeIdentity(
 
   @Override
   public void write(ByteWriter out) {
-    out.string(id).bool(server).string(publicKey).varint(createdMs).bool(revoked);
+    out.string(id).bool(server).string(publicKey).varint(createdMs).varint(expiresMs).bool(revoked);
   }
 }

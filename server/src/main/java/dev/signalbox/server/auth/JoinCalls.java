@@ -120,6 +120,9 @@ public final class JoinCalls {
                 List.of(),
                 Instant.now(),
                 node.lifetime());
+    long untilMs = issued.getNotAfter().toInstant().toEpochMilli();
+    store.update(
+        NodeIdentity.KIND, worker.id(), found -> found.map(known -> known.certifiedUntil(untilMs)));
     return EnrollResponse.newBuilder()
         .setCertificate(Pem.text(issued))
         .setCaCertificate(Pem.text(ca().certificate()))

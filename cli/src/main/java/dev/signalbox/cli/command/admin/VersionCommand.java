@@ -31,7 +31,10 @@ public final class VersionCommand extends ClientCommand {
   @Override
   public Integer call() {
     String own = BuildVersion.TEXT;
-    boolean asked = target.server != null || !context.variable("SIGNALBOX_SERVER", "").isEmpty();
+    boolean asked =
+        target.server != null
+            || target.context != null
+            || !context.variable("SIGNALBOX_SERVER", "").isEmpty();
     ServerInfo info = asked ? serverInfo() : ServerInfo.getDefaultInstance();
     StringBuilder text = new StringBuilder();
     if (target.json) {

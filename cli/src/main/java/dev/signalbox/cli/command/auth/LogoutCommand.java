@@ -35,7 +35,7 @@ public final class LogoutCommand extends ClientCommand {
             .orElseThrow(
                 () ->
                     CliException.usage(
-                        "SB-CLI-408: there is no saved login for this server; see: signalbox context list"));
+                        "SB-CONTEXT-404: there is no saved login for this server; see: signalbox context list"));
     Contexts.Context saved = Contexts.read(context).named(name);
     Contexts.change(
         context,

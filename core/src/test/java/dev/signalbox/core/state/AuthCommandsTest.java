@@ -1,0 +1,96 @@
+package dev.signalbox.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.AuthRecord;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class AuthCommandsTest {
+  private static final long DAY_MS = 24 * 3_600_000L;
+  private static final NodeIdentity SERVER = new NodeIdentity("n1", true, "key", 1, false);
+
+  private final Story story = new Story();
+
+  private static Command add(AuthRecord... records) {
+    return new Command.ChangeAuth(List.of(), List.of(records));
+  }
+
+  private static ApiToken token(String id, long expiresMs) {
+    var holder =
+        new ApiToken.Holder(ApiToken.Use.API, "ci", Grants.of(Role.RUNNER, "etl"), List.of());
+    return new ApiToken(id, "hash", holder, "admin", 1, expiresMs, 0);
+  }
+
+  @Test
+  void aChangeFromAnOutdatedReadIsRejectedWhole() {
+    story.accept(add(SERVER));
+    story.accept(new Command.ChangeAuth(List.of(SERVER), List.of(SERVER.revoke())));
+
+    assertThat(
+            story.refuse(new Command.ChangeAuth(List.of(SERVER), List.of(SERVER, token("a", 0)))))
+        .isEqualTo(Decision.Reason.AUTH_CHANGED);
+    assertThat(story.refuse(add(token("a", 0), SERVER))).isEqualTo(Decision.Reason.AUTH_CHANGED);
+    assertThat(story.state.auth().all()).containsExactly(SERVER.revoke());
+  }
+
+  @Test
+  void endedTokensAndWorkersAreRemovedAfterAWeekButARevokedServerNeverIs() {
+    story.pass(1);
+    long nowMs = story.state.clockMs();
+    NodeIdentity worker = new NodeIdentity("w1", false, "key", 1, false).certifiedUntil(nowMs);
+    story.accept(
+        add(
+            token("expired", nowMs),
+            token("revoked", 0).revokedAt(nowMs),
+            token("lasting", 0),
+            worker,
+            SERVER.revoke()));
+
+    story.pass(6 * DAY_MS);
+    story.accept(add());
+    assertThat(story.state.auth().all()).hasSize(5);
+
+    story.pass(DAY_MS);
+    story.accept(add());
+    assertThat(story.state.auth().all()).containsExactly(token("lasting", 0), SERVER.revoke());
+  }
+
+  @Test
+  void theLimitRejectsANewTokenButNotARevocation() {
+    story.accept(
+        add(
+            IntStream.range(0, AuthState.RECORDS_MAX)
+                .mapToObj(n -> token("t" + n, 0))
+                .toArray(AuthRecord[]::new)));
+
+    assertThat(story.refuse(add(token("more", 0))))
+        .isEqualTo(Decision.Reason.TOO_MANY_AUTH_RECORDS);
+    story.accept(
+        new Command.ChangeAuth(
+            List.of(token("t7", 0)), List.of(token("t7", 0).revokedAt(story.state.clockMs()))));
+  }
+
+  @Test
+  void aSnapshotHasAllRecords() {
+    story.accept(add(new Authority("pem", "sealed", true), token("a", 0), SERVER));
+
+    assertThat(StateBytes.read(StateBytes.of(story.state)).auth().all())
+        .isEqualTo(story.state.auth().all())
+        .hasSize(3);
+  }
+
+  @Test
+  void thePreviousReleaseNeverSeesTheCommand() {
+    assertThat(Entry.rejectionAt(FeatureLevel.L2, add(SERVER))).isPresent();
+    assertThat(Entry.rejectionAt(FeatureLevel.L3, add(SERVER))).isEmpty();
+  }
+}
