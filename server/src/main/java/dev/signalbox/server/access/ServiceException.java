@@ -47,6 +47,10 @@ public final class ServiceException extends RuntimeException {
   private final Kind kind;
   private final String code;
   private final String text;
+  private boolean hidesDenial;
+  private long retryAfterMs;
+  private String tokenId = "";
+  private String tokenHolder = "";
 
   public ServiceException(Kind kind, String code, String text) {
     // No stack trace: it is an answer.
@@ -67,6 +71,55 @@ public final class ServiceException extends RuntimeException {
 
   private static String cut(String text) {
     return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX - 1) + "…";
+  }
+
+  /** Marks an error, such as "not found", that conceals a denial from the caller. */
+  public ServiceException asDenial() {
+    hidesDenial = true;
+    return this;
+  }
+
+  /** Whether the audit log records it as a denial. */
+  public boolean isDenial() {
+    return hidesDenial
+        || retryAfterMs > 0
+        || kind == Kind.UNAUTHENTICATED
+        || kind == Kind.FORBIDDEN;
+  }
+
+  /** Marks a rejection by a rate limit. */
+  public ServiceException withRetryAfter(long ms) {
+    retryAfterMs = ms;
+    return this;
+  }
+
+  /** 0 unless a rate limit has rejected the call. */
+  public long retryAfterMs() {
+    return retryAfterMs;
+  }
+
+  /** The value of the header Retry-After. */
+  public String retryAfterSeconds() {
+    return Long.toString(Math.ceilDiv(retryAfterMs, 1_000));
+  }
+
+  /**
+   * Names a rejected token for the audit log.
+   *
+   * @param holder empty unless the caller has shown the token's secret
+   */
+  public ServiceException withToken(String id, String holder) {
+    tokenId = id;
+    tokenHolder = holder;
+    return this;
+  }
+
+  public String tokenId() {
+    return tokenId;
+  }
+
+  public String tokenHolder() {
+    return tokenHolder;
   }
 
   public Kind kind() {

@@ -41,11 +41,13 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
       return Optional.empty();
     }
     ApiToken token =
-        stored.or(() -> store.current().get(ApiToken.KIND, given.id())).orElseThrow(this::unknown);
+        stored
+            .or(() -> store.current().get(ApiToken.KIND, given.id()))
+            .orElseThrow(() -> unknown().withToken(given.id(), ""));
     requireSecret(given, token.hash());
     Optional<ServiceException> ended = ended(token);
     if (ended.isPresent()) {
-      throw ended.get();
+      throw ended.get().withToken(token.id(), token.holder().name());
     }
     Caller.Kind kind =
         switch (token.holder().use()) {
@@ -71,7 +73,8 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     if (!MessageDigest.isEqual(
         given.hash().getBytes(StandardCharsets.US_ASCII),
         hash.getBytes(StandardCharsets.US_ASCII))) {
-      throw rejected("the token is forged or mistyped: its secret does not match");
+      throw rejected("the token is forged or mistyped: its secret does not match")
+          .withToken(given.id(), "");
     }
   }
 

@@ -19,6 +19,11 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   static final Metadata.Key<String> STALE =
       Metadata.Key.of("signalbox-stale", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> RETRY_AFTER =
+      Metadata.Key.of("retry-after", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> RETRY_PUSHBACK =
+      Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Otherwise gRPC reports a malformed request as a bug, and logs a stack trace for each. */
   record NullIfMalformed<A>(MethodDescriptor.Marshaller<A> strict)
       implements MethodDescriptor.Marshaller<A> {
@@ -69,6 +74,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   @Override
   public synchronized void sendMessage(B message) {
     if (!interrupted) {
+      call.responded(message);
       super.sendMessage(message);
     }
   }
@@ -95,7 +101,11 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     if (!headersSent && status.getCode() == Status.Code.NOT_FOUND && stale.getAsBoolean()) {
       sendHeaders(new Metadata());
     }
-    call.end(status.getCode());
+    if (status.getCause() instanceof ServiceException e && e.retryAfterMs() > 0) {
+      trailers.put(RETRY_AFTER, e.retryAfterSeconds());
+      trailers.put(RETRY_PUSHBACK, Long.toString(e.retryAfterMs()));
+    }
+    call.end(status);
     super.close(status, trailers);
   }
 

@@ -19,6 +19,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -95,9 +97,7 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
         new Arrival(
             "grpc",
             Objects.requireNonNull(grpc.getAttributes().get(PeerFilter.CONNECTION)),
-            name ->
-                Optional.ofNullable(
-                    headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))));
+            name -> header(headers, name));
     Dispatcher.Call call = dispatcher.begin(operation, arrival);
     boolean readsState = operation.isForUsers() && !(entry.handler() instanceof Handler.Raw);
     var dispatched = new DispatchedCall<>(grpc, call, readsState ? stale : () -> false);
@@ -116,19 +116,19 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
         return held;
       }
       call.onLapse(dispatched::interrupt);
-      return dispatched.listener(
-          handler(entry.handler(), call.caller()).startCall(dispatched, headers));
+      return dispatched.listener(handler(entry.handler(), call).startCall(dispatched, headers));
     } catch (RuntimeException e) {
       dispatched.close(Statuses.of(e), new Metadata());
       return new ServerCall.Listener<>() {};
     }
   }
 
-  private <A, B> ServerCallHandler<A, B> handler(Handler<A, B> handler, Caller caller) {
+  private <A, B> ServerCallHandler<A, B> handler(Handler<A, B> handler, Dispatcher.Call call) {
+    Caller caller = call.caller();
     return switch (handler) {
       case Handler.Raw<A, B> raw -> raw.grpc().apply(caller);
       case Handler.Unary<A, B> unary ->
-          ServerCalls.asyncUnaryCall((request, out) -> unary(unary, caller, request, out));
+          ServerCalls.asyncUnaryCall((request, out) -> unary(unary, call, request, out));
       case Handler.Streaming<A, B> streaming ->
           ServerCalls.asyncServerStreamingCall(
               (request, out) -> stream(streaming, caller, request, out));
@@ -136,24 +136,38 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
   }
 
   private <A, B> void unary(
-      Handler.Unary<A, B> handler, Caller caller, A request, StreamObserver<B> out) {
+      Handler.Unary<A, B> handler, Dispatcher.Call dispatched, A request, StreamObserver<B> out) {
     Presence client = new Presence();
     var call = (ServerCallStreamObserver<B>) out;
     call.setOnCancelHandler(client::leave);
     call.setOnCloseHandler(client::served);
+    boolean outlivesClient = dispatched.awaitHandler();
+    BiConsumer<@Nullable B, @Nullable Throwable> done =
+        (response, failure) -> {
+          if (!outlivesClient && call.isCancelled()) {
+            return;
+          }
+          Status status = failure == null ? Status.OK : Statuses.of(failure);
+          dispatched.handled(response, status);
+          if (failure == null && !call.isCancelled()) {
+            out.onNext(response);
+          }
+          finish(out, failure == null ? null : status.asException());
+        };
     try {
       handler
-          .handle(new CallContext(caller, client, Sizing.PROTOBUF, blocking), request)
-          .whenComplete(
-              (response, failure) -> {
-                if (failure == null && !call.isCancelled()) {
-                  out.onNext(response);
-                }
-                finish(out, failure);
-              });
+          .handle(new CallContext(dispatched.caller(), client, Sizing.PROTOBUF, blocking), request)
+          .whenComplete(done);
     } catch (Exception | Error e) {
-      finish(out, e);
+      done.accept(null, e);
     }
+  }
+
+  private static Optional<String> header(Metadata headers, String name) {
+    var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    return name.equals(Arrival.FORWARDED_FOR)
+        ? Optional.ofNullable(headers.getAll(key)).map(all -> String.join(",", all))
+        : Optional.ofNullable(headers.get(key));
   }
 
   private <A, B> void stream(

@@ -28,7 +28,12 @@ final class Statuses {
       return status.withDescription(cut(String.valueOf(e.getMessage())));
     }
     ServiceException e = Refusals.from(failure);
-    return e.kind().grpc().toStatus().withDescription(cut(String.valueOf(e.getMessage())));
+    // The cause is not sent. The dispatcher reads it when the call is closed.
+    return e.kind()
+        .grpc()
+        .toStatus()
+        .withDescription(cut(String.valueOf(e.getMessage())))
+        .withCause(e);
   }
 
   /**

@@ -45,6 +45,9 @@ final class Answers {
     if (e.kind() == ServiceException.Kind.UNAUTHENTICATED) {
       response.setHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"");
     }
+    if (e.retryAfterMs() > 0) {
+      response.setHeader("Retry-After", e.retryAfterSeconds());
+    }
     send(response, Error.newBuilder().setCode(e.code()).setMessage(e.text()).build());
   }
 

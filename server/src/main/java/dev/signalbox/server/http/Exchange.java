@@ -1,9 +1,11 @@
 package dev.signalbox.server.http;
 
+import com.google.protobuf.Message;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.fetch.Presence;
+import dev.signalbox.server.operation.Arrival;
 import dev.signalbox.server.operation.PeerConnection;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
@@ -40,6 +43,7 @@ final class Exchange {
   private final Response response;
   private final Connections.Connection connection;
   private boolean complete;
+  private Consumer<Message> results = _ -> {};
   private volatile @Nullable ServiceException interruption;
 
   Exchange(Request request, Response response, Connections.Connection connection) {
@@ -68,7 +72,9 @@ final class Exchange {
   }
 
   Optional<String> header(String name) {
-    return Optional.ofNullable(request.getHeaders().get(name));
+    return name.equals(Arrival.FORWARDED_FOR)
+        ? Optional.of(String.join(",", request.getHeaders().getValuesList(name)))
+        : Optional.ofNullable(request.getHeaders().get(name));
   }
 
   PeerConnection peer() {
@@ -125,6 +131,15 @@ final class Exchange {
   }
 
   // ---- the response --------------------------------------------------------------------------
+
+  void onResult(Consumer<Message> listener) {
+    results = listener;
+  }
+
+  /** Reports that the handler has succeeded, whether or not its response reaches the client. */
+  void result(Message result) {
+    results.accept(result);
+  }
 
   void setStatus(int status) {
     response.setStatus(status);

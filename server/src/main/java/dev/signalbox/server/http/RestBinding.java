@@ -98,7 +98,9 @@ final class RestBinding {
     return (exchange, call, request) -> {
       CompletionStage<B> response =
           handler.handle(call, marshaller.getMessageClass().cast(request));
-      page(call).send(exchange, (Message) await(response));
+      Message result = (Message) await(response);
+      exchange.result(result);
+      page(call).send(exchange, result);
     };
   }
 

@@ -93,6 +93,7 @@ final class Router {
     try (PageShare.Call _ = pages.get().open()) {
       Message request = requests.read(route, exchange);
       call.received(request);
+      exchange.onResult(result -> call.handled(result, Status.OK));
       // The request has its own thread, so blocking work stays on it.
       var context = new CallContext(call.caller(), client, new PrintedPage(answers), Runnable::run);
       route.work().handle(exchange, context, request);
@@ -109,7 +110,7 @@ final class Router {
       Thread.currentThread().interrupt();
     }
     ServiceException error = Refusals.from(failure);
-    call.end(error.kind().grpc());
+    call.end(error.kind().grpc().toStatus().withCause(error));
     if (exchange.committed()) {
       // Part of the response has been sent, and must not look complete.
       throw new Exchange.Aborted(error.text());

@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,8 @@ public final class Dispatcher {
   private final Supplier<Authenticator> authenticator;
   private final Consumer<Call> ended;
   private final Map<Call, Consumer<ServiceException>> open = new ConcurrentHashMap<>();
+  private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
+  private volatile Throttle throttle = Throttle.NONE;
 
   /**
    * @param authenticator may wait until the server is wired
@@ -43,6 +47,14 @@ public final class Dispatcher {
 
   public Gate gate() {
     return gate;
+  }
+
+  public void observe(CallObserver observer) {
+    observers.add(observer);
+  }
+
+  public void limit(Throttle limits) {
+    throttle = limits;
   }
 
   /** Starts a call. The transport then admits it, and ends it in any case. */
@@ -65,16 +77,20 @@ public final class Dispatcher {
   public final class Call {
     private final Operation operation;
     private final Arrival arrival;
+    private final CallKind kind;
     private final long startNs = System.nanoTime();
     private final AtomicBoolean over = new AtomicBoolean();
     private volatile Caller caller = Caller.NOBODY;
     private volatile @Nullable Object request;
-    private Status.Code outcome = Status.Code.UNKNOWN;
+    private volatile @Nullable Object response;
+    private volatile boolean awaitsHandler;
+    private Status outcome = Status.UNKNOWN;
     private long durationNs;
 
     private Call(Operation operation, Arrival arrival) {
       this.operation = operation;
       this.arrival = arrival;
+      this.kind = CallKind.of(operation);
     }
 
     /**
@@ -96,12 +112,29 @@ public final class Dispatcher {
       if (operation.isForUsers()) {
         gate.enter();
       }
-      Optional<Caller> identified = authenticator.get().identify(operation, arrival, mayBlock);
+      Optional<Caller> identified = identify(mayBlock);
       if (identified.isPresent()) {
         caller = identified.get();
+        throttle.admit(this);
         Authorizer.check(operation, caller);
       }
       return identified.isPresent();
+    }
+
+    private Optional<Caller> identify(boolean mayBlock) {
+      try {
+        Optional<Caller> identified = authenticator.get().identify(operation, arrival, false);
+        if (identified.isPresent() || !mayBlock) {
+          return identified;
+        }
+        throttle.beforeLookup(this);
+        return authenticator.get().identify(operation, arrival, true);
+      } catch (ServiceException e) {
+        if (e.kind() == ServiceException.Kind.UNAUTHENTICATED) {
+          throttle.authenticationFailed(this, e);
+        }
+        throw e;
+      }
     }
 
     /** Sets how the transport ends an admitted call whose credentials lapse. It must not block. */
@@ -122,20 +155,70 @@ public final class Dispatcher {
      */
     public void received(Object message) {
       request = message;
+      for (CallObserver observer : observers) {
+        observer.received(this);
+      }
+    }
+
+    /** Records a response. Only the first one of a change is retained. */
+    public void responded(Object message) {
+      if (kind.mayChange() && response == null) {
+        response = message;
+        if (operation.rpc() != null && operation.rpc().isServerStreaming()) {
+          observers.forEach(observer -> observer.started(this));
+        }
+      }
+    }
+
+    /**
+     * Announces a unary handler. A change continues if its client leaves, so it ends only with
+     * {@link #handled}.
+     *
+     * @return whether this is such a call
+     */
+    public boolean awaitHandler() {
+      awaitsHandler = kind.mayChange();
+      return kind.mayChange();
+    }
+
+    /** Reports the result of a unary handler. This ends a change before its response is sent. */
+    public void handled(@Nullable Object result, Status status) {
+      if (kind.mayChange()) {
+        response = result;
+        finish(status);
+      }
     }
 
     /** Ends the call. Only the first outcome counts. */
     public void end(Status.Code code) {
+      end(code.toStatus());
+    }
+
+    /** The same, with a {@link ServiceException} as the cause if there is one. */
+    public void end(Status status) {
+      if (!awaitsHandler) {
+        finish(status);
+      }
+    }
+
+    private void finish(Status status) {
       if (over.compareAndSet(false, true)) {
         open.remove(this);
-        outcome = code;
+        outcome = status;
         durationNs = System.nanoTime() - startNs;
         ended.accept(this);
+        for (CallObserver observer : observers) {
+          observer.ended(this);
+        }
       }
     }
 
     public Operation operation() {
       return operation;
+    }
+
+    public CallKind kind() {
+      return kind;
     }
 
     public Arrival arrival() {
@@ -148,11 +231,17 @@ public final class Dispatcher {
 
     /** Never contains a token, because a token is a credential. Computed on each use. */
     public Resource resource() {
-      Resource named = Resource.of(operation.rule().getResource(), message());
+      return resource(request());
+    }
+
+    /** The same for a part of the request, such as one item of a batch. */
+    public Resource resource(@Nullable Message part) {
+      Resource named = Resource.of(operation.rule().getResource(), part);
       return new Resource(named.kind(), named.names().stream().map(this::withoutToken).toList());
     }
 
-    private String withoutToken(String name) {
+    /** Replaces an API token by its id, and a run token by its run's id. */
+    public String withoutToken(String name) {
       if (Credential.looksLike(name)) {
         return Credential.parse(name).map(Credential::id).orElse("(invalid token)");
       }
@@ -161,21 +250,49 @@ public final class Dispatcher {
           : name;
     }
 
-    private @Nullable Message message() {
+    /** Null if it has not been read. A relayed one is parsed on each use. */
+    public @Nullable Message request() {
+      return parsed(request, Descriptors.MethodDescriptor::getInputType);
+    }
+
+    /** The first response of a change. */
+    public @Nullable Message response() {
+      return parsed(response, Descriptors.MethodDescriptor::getOutputType);
+    }
+
+    /** The encoded size of the request and response that this call retains. */
+    public long retainedBytes() {
+      return size(request) + size(response);
+    }
+
+    private static long size(@Nullable Object value) {
+      return value instanceof Message message
+          ? message.getSerializedSize()
+          : value instanceof byte[] bytes ? bytes.length : 0;
+    }
+
+    private @Nullable Message parsed(
+        @Nullable Object value,
+        Function<Descriptors.MethodDescriptor, Descriptors.Descriptor> type) {
       Descriptors.MethodDescriptor rpc = operation.rpc();
-      if (request instanceof byte[] bytes && rpc != null) {
+      if (value instanceof byte[] bytes && rpc != null) {
         try {
-          return DynamicMessage.parseFrom(rpc.getInputType(), bytes);
+          return DynamicMessage.parseFrom(type.apply(rpc), bytes);
         } catch (InvalidProtocolBufferException e) {
           return null; // The receiver rejects it.
         }
       }
-      return request instanceof Message message ? message : null;
+      return value instanceof Message message ? message : null;
     }
 
     /** In gRPC's terms, for REST too. Valid once the call has ended. */
     public Status.Code outcome() {
-      return outcome;
+      return outcome.getCode();
+    }
+
+    /** The error that the client was sent, unless it was relayed. Valid once the call has ended. */
+    public Optional<ServiceException> error() {
+      return outcome.getCause() instanceof ServiceException e ? Optional.of(e) : Optional.empty();
     }
 
     /** Valid once the call has ended. */
