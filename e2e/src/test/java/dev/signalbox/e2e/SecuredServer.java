@@ -6,6 +6,8 @@ import dev.signalbox.api.v1.CreateTokenRequest;
 import dev.signalbox.api.v1.EnforceAuthRequest;
 import dev.signalbox.api.v1.GetAuthStatusRequest;
 import dev.signalbox.api.v1.InitAuthRequest;
+import dev.signalbox.api.v1.PoliciesGrpc;
+import dev.signalbox.api.v1.Policy;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -57,18 +59,35 @@ final class SecuredServer implements AutoCloseable {
     http = httpClient(caFile);
   }
 
+  /** Every namespace may run tasks as the server's user. */
   static SecuredServer start(Path dataDir, String... arguments) throws Exception {
     return secure(ServerProcess.start(dataDir, arguments));
   }
 
   /** Secures the cluster of a running server, which is closed with the result. */
   static SecuredServer secure(ServerProcess process) throws Exception {
+    SecuredServer server = secureWithoutPolicy(process);
+    server.allowTasks("*");
+    return server;
+  }
+
+  /** As {@link #secure}, but sets no default policy. */
+  static SecuredServer secureWithoutPolicy(ServerProcess process) throws Exception {
     try {
       return new SecuredServer(process);
     } catch (Exception | AssertionError e) {
       process.close();
       throw e;
     }
+  }
+
+  /** Lets a namespace run anything as the server's user. */
+  void allowTasks(String namespace) throws IOException {
+    setPolicy(Policy.newBuilder().setNamespace(namespace).setUser("server"));
+  }
+
+  void setPolicy(Policy.Builder policy) throws IOException {
+    var _ = PoliciesGrpc.newBlockingStub(channel(admin)).setPolicy(policy.build());
   }
 
   /** Each grant is ROLE:NAMESPACE. */

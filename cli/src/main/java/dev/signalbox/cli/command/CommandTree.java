@@ -17,6 +17,7 @@ import dev.signalbox.cli.command.auth.AuthCommand;
 import dev.signalbox.cli.command.auth.ContextCommand;
 import dev.signalbox.cli.command.auth.LoginCommand;
 import dev.signalbox.cli.command.auth.LogoutCommand;
+import dev.signalbox.cli.command.auth.PolicyCommand;
 import dev.signalbox.cli.command.auth.WhoAmICommand;
 import dev.signalbox.cli.command.job.BackfillCommand;
 import dev.signalbox.cli.command.job.EventCommand;
@@ -102,7 +103,11 @@ final class CommandTree {
     commands.put("backfill", BackfillCommand::new);
     commands.put("event", EventCommand::new);
     commands.put("queue", QueueCommand::new);
-    commands.put("namespace", NamespaceCommand::new);
+    commands.put(
+        "namespace",
+        context ->
+            new CommandLine(new NamespaceCommand(context))
+                .addSubcommand(new PolicyCommand(context)));
     commands.put("secret", SecretCommand::new);
     commands.put("variable", VariableCommand::new);
     commands.put("alerts", AlertsCommand::new);

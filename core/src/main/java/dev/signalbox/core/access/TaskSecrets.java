@@ -68,6 +68,11 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
     return FullName.in(namespace, end < 0 ? key : key.substring(0, end));
   }
 
+  /** The namespace whose secrets and policy apply to a task. */
+  public static String namespaceOf(Run run, int task) {
+    return FullName.namespace(jobOf(run, run.taskSpec(task)));
+  }
+
   /** A task of a job within another one has what that job's namespace has. */
   private static String jobOf(Run run, TaskSpec task) {
     boolean within = !task.parent().isEmpty();

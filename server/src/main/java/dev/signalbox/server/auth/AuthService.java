@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 /** The API calls that secure a cluster, and those for the identities of its nodes. */
 public record AuthService(AuthStore store, NodeSecurity node) {
   public void register(OperationTable table) {
+    new PolicyService(store).register(table);
     table.blocking(AuthGrpc.getInitMethod(), (caller, request) -> init(request));
     table.blocking(AuthGrpc.getEnforceMethod(), (caller, request) -> enforce(caller));
     table.blocking(AuthGrpc.getGetStatusMethod(), (caller, request) -> status());
@@ -74,10 +75,16 @@ public record AuthService(AuthStore store, NodeSecurity node) {
               + String.join(", ", pending)
               + ". Start them, or remove lost servers with signalbox cluster remove. Then run: signalbox auth enforce");
     }
-    store.update(
-        Authority.KIND,
-        "",
-        _ -> Optional.of(new Authority(authority.certificate(), authority.sealedKey(), true)));
+    if (!authority.enforced()) {
+      var policies = new PolicyService(store);
+      policies.admitNamespacesInUse();
+      store.update(
+          Authority.KIND,
+          "",
+          _ -> Optional.of(new Authority(authority.certificate(), authority.sealedKey(), true)));
+      // For runs that were submitted in between.
+      policies.admitNamespacesInUse();
+    }
     node.follow(store.now());
     return status();
   }

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 /** {@code signalbox namespace}: who gets how much where several want the same. */
 @Command(
     name = "namespace",
-    customSynopsis = {"Usage: signalbox namespace set|list [NAME] [OPTIONS]", ""},
-    description = {"Manage each namespace's fair share of workers and queues.", ""},
+    customSynopsis = {"Usage: signalbox namespace set|list|policy [NAME] [OPTIONS]", ""},
+    description = {"Manage each namespace's fair share and policy.", ""},
     footer = {"", "Example:", "  signalbox namespace set team-a --weight 3"})
 public final class NamespaceCommand extends CommandGroup {
 

@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.EnforceAuthRequest;
 import dev.signalbox.api.v1.GetAuthStatusRequest;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import picocli.CommandLine;
@@ -46,6 +47,9 @@ public final class AuthCommand extends CommandGroup {
     AuthStatus status =
         target.call(context, AuthGrpc.getEnforceMethod(), EnforceAuthRequest.getDefaultInstance());
     target.printer(context).line(status, "the cluster now requires TLS and a token");
+    try (Session session = Session.open(context, target)) {
+      PolicyCommand.explain(context, session);
+    }
   }
 
   @Command(

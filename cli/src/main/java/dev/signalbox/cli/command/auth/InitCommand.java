@@ -88,6 +88,7 @@ final class InitCommand extends ClientCommand {
         if (!permissive) {
           var _ =
               session.call(AuthGrpc.getEnforceMethod(), EnforceAuthRequest.getDefaultInstance());
+          PolicyCommand.explain(context, session);
         }
       }
       Session.say(

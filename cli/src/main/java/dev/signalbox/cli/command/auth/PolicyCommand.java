@@ -1,0 +1,214 @@
+package dev.signalbox.cli.command.auth;
+
+import dev.signalbox.api.v1.DeletePolicyRequest;
+import dev.signalbox.api.v1.GetPolicyRequest;
+import dev.signalbox.api.v1.ListPoliciesRequest;
+import dev.signalbox.api.v1.ListPoliciesResponse;
+import dev.signalbox.api.v1.PoliciesGrpc;
+import dev.signalbox.api.v1.Policy;
+import dev.signalbox.cli.session.CommandGroup;
+import dev.signalbox.cli.session.Pages;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.text.Table;
+import dev.signalbox.core.auth.NamespacePolicy;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox namespace policy}. */
+@Command(
+    name = "policy",
+    customSynopsis = {"Usage: signalbox namespace policy set|get|list|delete [NAME] [OPTIONS]", ""},
+    description = {"Manage the OS user of a namespace's tasks, and what they may use.", ""})
+public final class PolicyCommand extends CommandGroup {
+  private static final String NAME = "The namespace, or '*' for the default policy.";
+
+  public PolicyCommand(ProcessContext context) {
+    super(context);
+  }
+
+  /** The options of {@code set}. */
+  static final class Rules {
+    @Option(
+        names = "--user",
+        paramLabel = "USER",
+        required = true,
+        description =
+            "An account, UID or UID:GID. \"server\" is the server's own user, and allows everything by default.")
+    String user = "";
+
+    @Option(
+        names = "--engines",
+        paramLabel = "ENGINE",
+        split = ",",
+        description =
+            "Any of process, sql, wait-for, docker, kubernetes, argo. Default: the first three.")
+    List<String> engines = new ArrayList<>();
+
+    @Option(
+        names = "--mounts",
+        paramLabel = "PATH[:ro]",
+        split = ",",
+        description = "Host directories and volumes that containers may mount.")
+    List<String> mounts = new ArrayList<>();
+
+    @Option(
+        names = "--data-sources",
+        paramLabel = "NAME",
+        split = ",",
+        description = "Data sources by name, or kinds of URL such as \"postgresql:\".")
+    List<String> dataSources = new ArrayList<>();
+
+    @Option(
+        names = "--networks",
+        paramLabel = "NAME",
+        split = ",",
+        description = "Container networks besides the default network and none.")
+    List<String> networks = new ArrayList<>();
+
+    @Option(
+        names = "--container-users",
+        paramLabel = "USER",
+        split = ",",
+        description = "Allowed values of container.user.")
+    List<String> containerUsers = new ArrayList<>();
+  }
+
+  @Command(
+      name = "set",
+      sortOptions = false,
+      description = {
+        "Create or replace the policy of a namespace.",
+        "",
+        "It applies to attempts that start afterwards. In a list, '*' allows everything.",
+        ""
+      },
+      footer = {
+        "",
+        "Example:",
+        "  signalbox namespace policy set etl --user etl-user --data-sources warehouse"
+      })
+  void set(
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Mixin Rules rules,
+      @Mixin TargetOptions target) {
+    Policy request =
+        Policy.newBuilder()
+            .setNamespace(name)
+            .setUser(rules.user)
+            .addAllEngines(rules.engines)
+            .addAllMounts(rules.mounts)
+            .addAllDataSources(rules.dataSources)
+            .addAllNetworks(rules.networks)
+            .addAllContainerUsers(rules.containerUsers)
+            .build();
+    print(target.call(context, PoliciesGrpc.getSetPolicyMethod(), request), target);
+  }
+
+  @Command(
+      name = "get",
+      sortOptions = false,
+      description = {"Show the policy that applies to a namespace.", ""})
+  void get(
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Mixin TargetOptions target) {
+    var request = GetPolicyRequest.newBuilder().setNamespace(name).build();
+    print(target.call(context, PoliciesGrpc.getGetPolicyMethod(), request), target);
+  }
+
+  @Command(
+      name = "list",
+      sortOptions = false,
+      description = {"List all policies.", ""})
+  void list(@Mixin TargetOptions target) {
+    try (Session session = Session.open(context, target)) {
+      List<Policy> all = all(session);
+      target.printer(context).list(all, "no policies", () -> text(all));
+      all.forEach(this::warn);
+    }
+  }
+
+  @Command(
+      name = "delete",
+      sortOptions = false,
+      description = {"Delete the policy of a namespace.", ""})
+  void delete(
+      @Parameters(paramLabel = "NAME", description = NAME) String name,
+      @Mixin TargetOptions target) {
+    var request = DeletePolicyRequest.newBuilder().setNamespace(name).build();
+    Policy deleted = target.call(context, PoliciesGrpc.getDeletePolicyMethod(), request);
+    target.printer(context).line(deleted, "the policy of " + name + " is deleted");
+  }
+
+  /** Tells the admin who has just secured a cluster what its namespaces may run. */
+  static void explain(ProcessContext context, Session session) {
+    List<Policy> all = all(session);
+    List<String> unrestricted =
+        all.stream()
+            .filter(each -> each.getUser().equals(NamespacePolicy.SERVER))
+            .map(Policy::getNamespace)
+            .toList();
+    if (!unrestricted.isEmpty()) {
+      Session.say(
+          context,
+          "warning: tasks of these namespaces still run as the server's user, and can read its keys: "
+              + String.join(", ", unrestricted));
+    }
+    Session.say(
+        context,
+        "a namespace needs a policy to run tasks. Set or restrict one with: signalbox namespace policy set NAME --user OS-USER");
+  }
+
+  private static List<Policy> all(Session session) {
+    return Pages.all(
+        page ->
+            session.call(
+                PoliciesGrpc.getListPoliciesMethod(),
+                ListPoliciesRequest.newBuilder().setPageToken(page).build()),
+        ListPoliciesResponse::getPoliciesList,
+        ListPoliciesResponse::getNextPageToken);
+  }
+
+  private void print(Policy policy, TargetOptions target) {
+    target.printer(context).document(policy, () -> text(List.of(policy)));
+    warn(policy);
+  }
+
+  private void warn(Policy policy) {
+    policy
+        .getWarningsList()
+        .forEach(text -> Session.say(context, "warning: " + policy.getNamespace() + ": " + text));
+  }
+
+  private String text(List<Policy> policies) {
+    Table table =
+        new Table(
+            "NAMESPACE",
+            "USER",
+            "ENGINES",
+            "MOUNTS",
+            "DATA SOURCES",
+            "NETWORKS",
+            "CONTAINER USERS");
+    for (Policy each : policies) {
+      table.row(
+          each.getNamespace(),
+          each.getUser(),
+          cell(each.getEnginesList()),
+          cell(each.getMountsList()),
+          cell(each.getDataSourcesList()),
+          cell(each.getNetworksList()),
+          cell(each.getContainerUsersList()));
+    }
+    return table.text(context.terminal());
+  }
+
+  private static String cell(List<String> values) {
+    return values.isEmpty() ? "-" : String.join(",", values);
+  }
+}

@@ -1,0 +1,171 @@
+package dev.signalbox.core.validation;
+
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.token.SecretSeal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Checks namespace policies, and tasks against them. Workers check what depends on a machine. */
+public final class PolicyCheck {
+  public static final String PROCESS = "process";
+  public static final List<String> DEFAULT_ENGINES = List.of(PROCESS, "sql", Action.WaitFor.KIND);
+
+  private static final List<String> ENGINES =
+      Stream.concat(DEFAULT_ENGINES.stream(), Engines.ALL.stream()).toList();
+  private static final int ENTRIES_MAX = 100;
+  private static final int ENTRY_CHARS_MAX = 1_024;
+  private static final String READ_ONLY = ":ro";
+  private static final Pattern USER =
+      Pattern.compile("[A-Za-z_][A-Za-z0-9_.@-]{0,63}|[0-9]{1,9}(:[0-9]{1,9})?");
+  private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.:-]*");
+  private static final Pattern SOURCE = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*|[a-z0-9]+:");
+
+  private PolicyCheck() {}
+
+  /** Why a policy cannot be stored. */
+  public static Optional<String> invalid(NamespacePolicy policy) {
+    if (!Bounds.isName(policy.namespace()) && !policy.namespace().equals(Grants.EVERY)) {
+      return Optional.of(Quoting.quote(policy.namespace()) + " is not a namespace's name or \"*\"");
+    }
+    if (!USER.matcher(policy.user()).matches() || policy.user().matches("root|0+(:.*)?")) {
+      return Optional.of(
+          "the user is "
+              + Quoting.quote(policy.user())
+              + "; it must be an account other than root, a UID, UID:GID, or \"server\"");
+    }
+    String mount = "an absolute path without \"..\", or a volume's name, optionally with :ro";
+    String source = "a data source's name, or a kind of URL such as postgresql:";
+    return invalid(policy.engines(), ENGINES::contains, "one of " + String.join(", ", ENGINES))
+        .or(() -> invalid(policy.mounts(), PolicyCheck::isMountRule, mount))
+        .or(() -> invalid(policy.dataSources(), SOURCE.asMatchPredicate(), source))
+        .or(() -> invalid(policy.networks(), WORD.asMatchPredicate(), "a network's name"))
+        .or(() -> invalid(policy.containerUsers(), WORD.asMatchPredicate(), "a user"));
+  }
+
+  private static Optional<String> invalid(
+      List<String> list, Predicate<String> valid, String expected) {
+    if (list.size() > ENTRIES_MAX) {
+      return Optional.of("a list has " + list.size() + " entries, and the limit is " + ENTRIES_MAX);
+    }
+    // The rest of a URL is not repeated, because it may contain a password.
+    return list.stream()
+        .filter(each -> !each.equals(NamespacePolicy.ANY))
+        .filter(each -> each.length() > ENTRY_CHARS_MAX || !valid.test(each))
+        .findFirst()
+        .map(each -> Quoting.quote(each.replaceFirst("(?s):.{3,}", ":…")) + " is not " + expected);
+  }
+
+  private static boolean isMountRule(String rule) {
+    String source = sourceOf(rule);
+    return Container.isMount(source + ":/target")
+        && source.chars().allMatch(c -> c >= ' ')
+        && !hasDots(source);
+  }
+
+  /** Why a task may not run under a policy, as a message with its code. */
+  public static Optional<String> problem(NamespacePolicy policy, TaskSpec task) {
+    if (policy.isUnrestricted() || task.action() instanceof Action.SubJob) {
+      return Optional.empty();
+    }
+    if (policy.user().isEmpty()) {
+      return Optional.of(
+          ("SB-POLICY-403: namespace %1$s has no policy, so it cannot run tasks. A cluster admin"
+                  + " sets one with: signalbox namespace policy set %1$s --user OS-USER")
+              .formatted(policy.namespace()));
+    }
+    return forbidden(policy, task)
+        .map(
+            what ->
+                ("SB-POLICY-403: task %s uses %s, which the policy of namespace %s does not allow."
+                        + " See: signalbox namespace policy get %3$s")
+                    .formatted(task.name(), what, policy.namespace()));
+  }
+
+  private static Optional<String> forbidden(NamespacePolicy policy, TaskSpec task) {
+    if (!allows(policy.engines(), engine(task))) {
+      return Optional.of("the engine " + engine(task));
+    }
+    if (task.action() instanceof Action.Sql sql
+        && !allows(policy.dataSources(), dataSource(sql.datasource()))) {
+      return Optional.of("the data source " + Quoting.quote(dataSource(sql.datasource())));
+    }
+    Container container = task.container();
+    if (!List.of("", "none").contains(container.network())
+        && !allows(policy.networks(), container.network())) {
+      return Optional.of("the network " + Quoting.quote(container.network()));
+    }
+    if (!container.user().isEmpty() && !allows(policy.containerUsers(), container.user())) {
+      return Optional.of("the container user " + Quoting.quote(container.user()));
+    }
+    return container.mounts().stream()
+        .filter(mount -> !policy.mounts().contains(NamespacePolicy.ANY))
+        .filter(mount -> mountRoot(policy, mount, Engines.isInPod(task)).isEmpty())
+        .findFirst()
+        .map(mount -> "the mount " + Quoting.quote(mount));
+  }
+
+  private static boolean allows(List<String> list, String value) {
+    return list.contains(NamespacePolicy.ANY) || list.contains(value);
+  }
+
+  private static String engine(TaskSpec task) {
+    if (Engines.isInPod(task)) {
+      return Engines.isInWorkflow(task) ? Engines.ARGO : Engines.KUBERNETES;
+    }
+    if (Engines.isInContainer(task)) {
+      return Engines.DOCKER;
+    }
+    return DEFAULT_ENGINES.contains(task.action().kind()) ? task.action().kind() : PROCESS;
+  }
+
+  /** A name, or the kind of a URL with its colon. */
+  private static String dataSource(String given) {
+    if (SecretSeal.isSealed(given)) {
+      return SecretSeal.label(given) + ":";
+    }
+    return Datasource.isUrl(given) ? Datasource.kind(given) + ":" : given;
+  }
+
+  /**
+   * The innermost directory or volume of the policy that allows a mount.
+   *
+   * @param exact excludes subdirectories, for a machine on which nobody can check for symlinks
+   */
+  public static Optional<String> mountRoot(NamespacePolicy policy, String mount, boolean exact) {
+    String source = mount.substring(0, Math.max(0, mount.indexOf(':')));
+    if (hasDots(source)) {
+      return Optional.empty();
+    }
+    String directory = withSlash(source);
+    return policy.mounts().stream()
+        .filter(rule -> mount.endsWith(READ_ONLY) || !rule.endsWith(READ_ONLY))
+        .map(PolicyCheck::sourceOf)
+        .filter(
+            root ->
+                exact ? directory.equals(withSlash(root)) : directory.startsWith(withSlash(root)))
+        .max(Comparator.comparingInt(String::length));
+  }
+
+  private static String sourceOf(String rule) {
+    return rule.replaceFirst(":r[ow]$", "");
+  }
+
+  private static String withSlash(String path) {
+    return path.endsWith("/") ? path : path + "/";
+  }
+
+  private static boolean hasDots(String path) {
+    return withSlash(path).contains("/../") || withSlash(path).contains("/./");
+  }
+}
