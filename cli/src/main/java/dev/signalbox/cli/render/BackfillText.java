@@ -67,6 +67,9 @@ public final class BackfillText {
     if (backfill.getFailures() > 0) {
       text.append(", ").append(backfill.getFailures()).append(" unsuccessful");
     }
+    if (!backfill.getStartedBy().isEmpty()) {
+      text.append("; started by ").append(Cells.printable(backfill.getStartedBy()));
+    }
     text.append('\n');
     if (!backfill.getMessage().isEmpty()) {
       text.append("  ").append(Cells.printable(backfill.getMessage())).append('\n');

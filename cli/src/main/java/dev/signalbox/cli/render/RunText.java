@@ -115,6 +115,10 @@ public final class RunText {
     if (queues) {
       head.add("QUEUE");
     }
+    boolean callers = runs.stream().anyMatch(run -> !run.getStartedBy().isEmpty());
+    if (callers) {
+      head.add("BY");
+    }
     head.add("MESSAGE");
     Table table = new Table(head);
     table.keepWhole("CREATED");
@@ -127,6 +131,9 @@ public final class RunText {
       cells.add(Cell.right(took(run)));
       if (queues) {
         cells.add(Cell.left(run.getQueue()));
+      }
+      if (callers) {
+        cells.add(Cell.left(Cells.printable(run.getStartedBy())));
       }
       // A terminal has room for the error's own words only.
       String message =
@@ -196,6 +203,9 @@ public final class RunText {
     if (!run.getBackfill().isEmpty()) {
       facts.append(' ').append(run.getBackfill());
       facts.append(" for ").append(run.getParamsOrDefault("tick", ""));
+    }
+    if (!run.getStartedBy().isEmpty()) {
+      facts.append("; started by ").append(Cells.printable(run.getStartedBy()));
     }
     return facts.toString();
   }

@@ -9,12 +9,34 @@ import dev.signalbox.wire.BlobMessages;
 import dev.signalbox.wire.RemoteBlobs;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Function;
 
 /** The cluster's blobs. A transfer continues on another server if its own is lost. */
-public record SessionBlobs(Session session) implements BlobPort {
+public final class SessionBlobs implements BlobPort {
+  private final Session session;
+
+  /** By the blob's hash, as the server has issued them. */
+  private final Map<String, String> permits = new HashMap<>();
+
+  public SessionBlobs(Session session) {
+    this.session = session;
+  }
+
+  /** Accepts a blob as the server has returned it, so that it can be read. */
+  public Blob accept(dev.signalbox.api.v1.Blob archive) throws IOException {
+    permits.put(archive.getSha256(), archive.getPermit());
+    return BlobMessages.blob(archive);
+  }
+
+  /** Adds the permit of a blob that was accepted or uploaded. */
+  public dev.signalbox.api.v1.Blob withPermit(dev.signalbox.api.v1.Blob archive) {
+    return archive.toBuilder().setPermit(permits.getOrDefault(archive.getSha256(), "")).build();
+  }
+
   public InputStream open(dev.signalbox.api.v1.Blob archive) throws IOException {
-    return new Download(this, BlobMessages.blob(archive));
+    return new Download(this, accept(archive));
   }
 
   @Override
@@ -29,8 +51,16 @@ public record SessionBlobs(Session session) implements BlobPort {
 
   private RemoteBlobs remote() {
     return new RemoteBlobs(
-        request -> call(stub -> stub.writeBlob(request)),
-        request -> call(stub -> stub.readBlob(request)));
+        request -> {
+          var response = call(stub -> stub.writeBlob(request));
+          permits.put(request.getBlob().getSha256(), response.getPermit());
+          return response;
+        },
+        request ->
+            call(
+                stub ->
+                    stub.readBlob(
+                        request.toBuilder().setBlob(withPermit(request.getBlob())).build())));
   }
 
   private <T> T call(Function<FileServiceGrpc.FileServiceBlockingStub, T> call) {

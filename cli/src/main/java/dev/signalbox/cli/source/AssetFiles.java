@@ -101,8 +101,9 @@ public final class AssetFiles implements AssetSource {
         files.add(name, directory.resolve(name), true);
       }
       Blob archive = files.blob();
-      files.upload(new SessionBlobs(session), archive);
-      return BlobMessages.of(archive);
+      SessionBlobs blobs = new SessionBlobs(session);
+      files.upload(blobs, archive);
+      return blobs.withPermit(BlobMessages.of(archive));
     } catch (IOException e) {
       throw CliException.usage(FileProblem.describe("send the assets", e), e);
     }

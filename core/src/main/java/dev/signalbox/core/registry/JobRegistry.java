@@ -91,6 +91,11 @@ public final class JobRegistry {
     return marked.needs().getOrDefault(job, List.of());
   }
 
+  /** The jobs that a job's tasks run. */
+  public List<String> subJobs(String job) {
+    return marked.runs().getOrDefault(job, List.of());
+  }
+
   /** Those that come after others. */
   public Set<String> followers() {
     return Collections.unmodifiableSet(marked.needs().keySet());
@@ -158,17 +163,22 @@ public final class JobRegistry {
 
   /** The same in the wording of a feature level. */
   public Optional<String> problem(FeatureLevel level) {
-    String registered = level.wording("registered", "kept");
-    return afterProblem(registered).or(() -> runsProblem(registered));
+    return problem(level, name -> name);
   }
 
-  private Optional<String> runsProblem(String registered) {
+  /** The same with each job's name replaced, for a reader who may not see all of them. */
+  public Optional<String> problem(FeatureLevel level, UnaryOperator<String> shown) {
+    String registered = level.wording("registered", "kept");
+    return afterProblem(registered, shown).or(() -> runsProblem(registered, shown));
+  }
+
+  private Optional<String> runsProblem(String registered, UnaryOperator<String> shown) {
     for (Map.Entry<String, List<String>> job : marked.runs().entrySet()) {
       for (String other : job.getValue()) {
         if (byName.get(other) == null) {
           return Optional.of(
               "a task of "
-                  + job.getKey()
+                  + shown.apply(job.getKey())
                   + " runs the job "
                   + other
                   + ", which would not be "
@@ -177,21 +187,25 @@ public final class JobRegistry {
       }
     }
     return Cycle.find(marked.runs())
-        .map(cycle -> "these jobs run each other: " + String.join(" \u2192 ", cycle));
+        .map(cycle -> "these jobs run each other: " + chain(cycle, shown));
   }
 
-  private Optional<String> afterProblem(String registered) {
+  private Optional<String> afterProblem(String registered, UnaryOperator<String> shown) {
     for (Map.Entry<String, List<String>> job : marked.needs().entrySet()) {
       for (String other : job.getValue()) {
         RegisteredJob first = byName.get(other);
         if (first == null || first.schedule().isNone()) {
           String why = first == null ? ", which is not " + registered : ", which has no schedule";
-          return Optional.of(job.getKey() + " comes after " + other + why);
+          return Optional.of(shown.apply(job.getKey()) + " comes after " + other + why);
         }
       }
     }
     return Cycle.find(marked.needs())
-        .map(cycle -> "these jobs wait for each other: " + String.join(" \u2192 ", cycle));
+        .map(cycle -> "these jobs wait for each other: " + chain(cycle, shown));
+  }
+
+  private static String chain(List<String> jobs, UnaryOperator<String> shown) {
+    return String.join(" \u2192 ", jobs.stream().map(shown).toList());
   }
 
   /** The job as it is after a change that was found right. */

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope how much of its job it does
  * @param note of a retry, for people: which part, who asked for it, and why
  * @param impliedWindow nobody named its scheduled time: it got the latest one
+ * @param startedBy the authenticated caller that asked for it; empty if there was none
  */
 public record Origin(
     int version,
@@ -18,7 +19,8 @@ public record Origin(
     long backfill,
     Scope scope,
     String note,
-    boolean impliedWindow) {
+    boolean impliedWindow,
+    String startedBy) {
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Scope {
     WHOLE,
@@ -40,11 +42,15 @@ public record Origin(
   }
 
   public Origin(int version, @Nullable RunId retried, long backfill, Scope scope, String note) {
-    this(version, retried, backfill, scope, note, false);
+    this(version, retried, backfill, scope, note, false, "");
   }
 
   public Origin withImpliedWindow(boolean implied) {
-    return new Origin(version, retried, backfill, scope, note, implied);
+    return new Origin(version, retried, backfill, scope, note, implied, startedBy);
+  }
+
+  public Origin withStartedBy(String caller) {
+    return new Origin(version, retried, backfill, scope, note, impliedWindow, caller);
   }
 
   /** Whether its success completes the scheduled time in its parameters, for jobs that wait. */

@@ -53,6 +53,10 @@ public final class RunCodec {
   private static final Extensions.Field IMPLIED_WINDOW =
       new Extensions.Field(1, Feature.MANUAL_RUN_WINDOWS);
 
+  private static final Extensions.Field STARTED_BY = new Extensions.Field(2, Feature.AUTH);
+
+  private static final List<Extensions.Field> ORIGIN_FIELDS = List.of(IMPLIED_WINDOW, STARTED_BY);
+
   private RunCodec() {}
 
   public static byte[] encode(Run run) {
@@ -160,10 +164,8 @@ public final class RunCodec {
     boolean noted = origin.scope() != Origin.Scope.WHOLE || !origin.note().isEmpty();
     flags |= noted ? HAS_NOTE : 0;
     out.u8(submission.cause().ordinal() | flags).string(submission.requestId());
-    if (origin.impliedWindow()) {
-      new Extensions().put(IMPLIED_WINDOW, value -> {}).write(out);
-    }
     if (made) {
+      extensions(origin).write(out);
       RunId retried = origin.retried();
       out.varint(origin.version()).varint(retried == null ? 0 : retried.value());
     }
@@ -173,6 +175,17 @@ public final class RunCodec {
     if (noted) {
       out.u8(origin.scope().ordinal()).string(origin.note());
     }
+  }
+
+  private static Extensions extensions(Origin origin) {
+    Extensions fields = new Extensions();
+    if (origin.impliedWindow()) {
+      fields.put(IMPLIED_WINDOW, value -> {});
+    }
+    if (!origin.startedBy().isEmpty()) {
+      fields.put(STARTED_BY, value -> value.string(origin.startedBy()));
+    }
+    return fields;
   }
 
   public static Submission readSubmission(ByteReader in) {
@@ -201,7 +214,7 @@ public final class RunCodec {
   }
 
   private static Origin readOrigin(ByteReader in, int flags) {
-    boolean implied = Extensions.read(in, List.of(IMPLIED_WINDOW)).get(IMPLIED_WINDOW).isPresent();
+    Extensions fields = Extensions.read(in, ORIGIN_FIELDS);
     int version = in.count(Integer.MAX_VALUE);
     long number = in.varint();
     RunId retried = number == 0 ? null : new RunId(number);
@@ -210,15 +223,18 @@ public final class RunCodec {
         (flags & HAS_NOTE) == 0
             ? new Origin(version, retried, backfill)
             : new Origin(version, retried, backfill, in.oneOf(Origin.Scope.values()), in.string());
-    return origin.withImpliedWindow(implied);
+    return origin
+        .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
+        .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
 
-  /** Tells two submissions apart whatever their request ids; the same on every node. */
+  /** Tells two submissions apart whatever their request ids and callers; the same on every node. */
   public static long bodyHash(Submission submitted) {
     Submission submission =
         submitted
             .withParams(Parameters.withoutVariables(submitted.params()))
             .withoutImpliedWindow()
+            .withStartedBy("")
             .withFormOf(Assets.map(submitted.spec(), Assets::reference));
     ByteWriter out = new ByteWriter(256);
     if (submission.origin().version() > 0) {

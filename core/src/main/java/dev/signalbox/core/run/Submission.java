@@ -3,6 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.validation.Variables;
 import java.util.Map;
@@ -108,6 +109,20 @@ public record Submission(
 
   public Submission withOrigin(Origin from) {
     return new Submission(spec, params, priority, fetchTimeoutMs, cause, requestId, from);
+  }
+
+  public Submission withStartedBy(String caller) {
+    return caller.equals(origin.startedBy()) ? this : withOrigin(origin.withStartedBy(caller));
+  }
+
+  /**
+   * What the request id is stored under. The ids of authenticated callers count per namespace, so
+   * that nobody can take or probe the ids of another one.
+   */
+  public String requestKey() {
+    return origin.startedBy().isEmpty()
+        ? requestId
+        : FullName.namespace(spec.name()) + "\0" + requestId;
   }
 
   /** The spec's parameters with this submission's over them. */

@@ -3,27 +3,36 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.schedule.Backfill.Ran;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The bytes of backfills, and of what is asked for. */
 public final class BackfillCodec {
+  private static final Extensions.Field STARTED_BY = new Extensions.Field(1, Feature.AUTH);
+
   private BackfillCodec() {}
 
   public static void write(BackfillOrder order, ByteWriter out) {
+    if (!order.startedBy().isEmpty()) {
+      new Extensions().put(STARTED_BY, value -> value.string(order.startedBy())).write(out);
+    }
     out.string(order.requestId()).string(order.job()).string(order.queue());
     TickCodec.write(order.ticks(), out.varint(order.atMost()).bool(order.goesOn()));
   }
 
   public static BackfillOrder readOrder(ByteReader in) {
+    Extensions fields = Extensions.read(in, List.of(STARTED_BY));
     return new BackfillOrder(
         in.string(),
         in.string(),
         in.string(),
         in.count(BackfillOrder.AT_MOST_MAX),
         in.bool(),
-        TickCodec.read(in));
+        TickCodec.read(in),
+        fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
 
   public static void write(Backfill backfill, ByteWriter out) {

@@ -13,9 +13,16 @@ import java.util.List;
  * @param atMost so many of them at a time
  * @param goesOn whether the next ones begin though one has failed
  * @param ticks in the order in which they run; those of a backfill that has ended are forgotten
+ * @param startedBy the authenticated caller that asked for it; empty if there was none
  */
 public record BackfillOrder(
-    String requestId, String job, String queue, int atMost, boolean goesOn, List<Tick> ticks) {
+    String requestId,
+    String job,
+    String queue,
+    int atMost,
+    boolean goesOn,
+    List<Tick> ticks,
+    String startedBy) {
   /** An hourly job's year has fewer. */
   public static final int TICKS_MAX = 10_000;
 
@@ -33,7 +40,12 @@ public record BackfillOrder(
     ticks = List.copyOf(ticks);
   }
 
+  public BackfillOrder(
+      String requestId, String job, String queue, int atMost, boolean goesOn, List<Tick> ticks) {
+    this(requestId, job, queue, atMost, goesOn, ticks, "");
+  }
+
   BackfillOrder withoutTicks() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, List.of());
+    return new BackfillOrder(requestId, job, queue, atMost, goesOn, List.of(), startedBy);
   }
 }

@@ -133,7 +133,8 @@ final class BackfillCommands {
             0,
             Cause.BACKFILL,
             "",
-            new Origin(job.latest().number(), null, number));
+            new Origin(job.latest().number(), null, number)
+                .withStartedBy(backfill.order().startedBy()));
     step.submit(submission, id -> step.emit(new Event.BackfillRan(number, id.value())));
     return true;
   }

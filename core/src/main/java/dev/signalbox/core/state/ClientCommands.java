@@ -25,7 +25,7 @@ final class ClientCommands {
             state.level(), submitted.withFormOf(state.jobs().withAssets(submitted.spec())));
     Requests requests = state.requests();
     if (!submission.requestId().isEmpty()) {
-      var known = requests.find(submission.requestId(), state.timeMs());
+      var known = requests.find(submission, state.timeMs());
       if (known.isPresent()) {
         boolean same = known.get().bodyHash() == RunCodec.bodyHash(submission);
         return same

@@ -19,25 +19,29 @@ import dev.signalbox.core.text.Spans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Says of a live run what it waits for. */
-final class Reasons {
+public final class Reasons {
   /** Of a list of names in a sentence. */
   private static final int NAMES_MAX = 5;
 
   private final State state;
   private final Run run;
+  private final Predicate<String> visible;
   private final List<Reason> reasons = new ArrayList<>();
   private String slot = "";
 
-  private Reasons(State state, Run run) {
+  private Reasons(State state, Run run, Predicate<String> visible) {
+    this.visible = visible;
     this.state = state;
     this.run = run;
   }
 
-  static List<Reason> of(State state, Run run) {
-    Reasons reasons = new Reasons(state, run);
+  /** The reasons name runs of other jobs only if those jobs are visible. */
+  public static List<Reason> of(State state, Run run, Predicate<String> visible) {
+    Reasons reasons = new Reasons(state, run, visible);
     if (run.stop().requested()) {
       reasons.add("", "is being stopped: " + run.message());
     } else if (run.isLate()) {
@@ -101,7 +105,12 @@ final class Reasons {
   private Stream<String> inQueue(String queue, RunState now) {
     return state.runs().values().stream()
         .filter(other -> other.state() == now && other.spec().queue().equals(queue))
-        .map(other -> other.id() + " " + other.spec().name());
+        .map(
+            other ->
+                visible.test(other.spec().name())
+                    ? other.id() + " " + other.spec().name()
+                    : "runs of other namespaces")
+        .distinct();
   }
 
   /** What tasks lack that may start; the same for all of them. */

@@ -3,7 +3,9 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -40,6 +42,18 @@ final class Requests {
       ByteBuffer hash = hash(requestId);
       return new Entry(hash.getLong(), hash.getLong(), run, bodyHash, timeMs);
     }
+  }
+
+  /**
+   * The earlier submission with this one's request id. One without a caller counts only if it is
+   * the same, so that a client that has got a token in between can still repeat it.
+   */
+  Optional<Entry> find(Submission submission, long nowMs) {
+    Optional<Entry> found = find(submission.requestKey(), nowMs);
+    return found.isPresent() || submission.origin().startedBy().isEmpty()
+        ? found
+        : find(submission.requestId(), nowMs)
+            .filter(entry -> entry.bodyHash() == RunCodec.bodyHash(submission));
   }
 
   Optional<Entry> find(String requestId, long nowMs) {

@@ -213,7 +213,7 @@ public final class State {
 
   /** What a run waits for; nothing if it is not live. */
   public List<Reason> why(RunId id) {
-    return run(id).map(run -> Reasons.of(this, run)).orElse(List.of());
+    return run(id).map(run -> Reasons.of(this, run, _ -> true)).orElse(List.of());
   }
 
   /** Whether a worker could take something now, if it were let. */
@@ -311,7 +311,8 @@ public final class State {
     String requestId = run.submission().requestId();
     if (!requestId.isEmpty()) {
       long hash = RunCodec.bodyHash(run.submission());
-      requests.remember(requestId, Requests.Entry.of(requestId, run.id(), hash, timeMs), level());
+      var entry = Requests.Entry.of(run.submission().requestKey(), run.id(), hash, timeMs);
+      requests.remember(requestId, entry, level());
     }
     enlist(run);
   }

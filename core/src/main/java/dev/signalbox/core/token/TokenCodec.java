@@ -85,6 +85,13 @@ public final class TokenCodec {
     return text(out.toByteArray());
   }
 
+  /** A signature of any text, which never fits a token. */
+  public String sign(String text) {
+    byte[] mac =
+        Hashes.hmac(key).doFinal(("signalbox signature\0" + text).getBytes(StandardCharsets.UTF_8));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(mac, MAC_BYTES));
+  }
+
   /** Reads a text from outside; empty if it is not a token of this key. */
   public Optional<Token> decode(String text) {
     if (text.length() > CHARS_MAX || !looksLikeToken(text)) {

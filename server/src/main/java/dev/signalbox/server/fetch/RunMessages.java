@@ -113,6 +113,7 @@ public final class RunMessages {
             .setQueue(run.spec().queue())
             .setPriority(run.submission().priority())
             .setCause(run.submission().cause().name().toLowerCase(Locale.ROOT))
+            .setStartedBy(run.submission().origin().startedBy())
             .setJobVersion(run.submission().origin().version())
             .putAllParams(ValueType.visible(run.submission().effectiveParams()));
     long backfill = run.submission().origin().backfill();

@@ -1,7 +1,6 @@
 package dev.signalbox.server.http;
 
 import com.google.protobuf.Message;
-import dev.signalbox.api.v1.Permission;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.Refusals;
@@ -56,9 +55,7 @@ final class Router {
     Optional<Route> route = routed ? find(exchange) : Optional.empty();
     Dispatcher.Call call =
         dispatcher.begin(
-            route
-                .map(Route::operation)
-                .orElseGet(() -> Operation.of(UNROUTED, Permission.PERMISSION_VIEW)),
+            route.map(Route::operation).orElseGet(() -> Operation.forAnyViewer(UNROUTED)),
             new Arrival("http", exchange.peer(), exchange::header));
     try {
       exchange.checkTransferEncoding();

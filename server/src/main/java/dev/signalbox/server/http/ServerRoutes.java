@@ -25,6 +25,7 @@ record ServerRoutes(
   static final String LIVENESS = "/healthz";
 
   private static final String READINESS = "/readyz";
+  private static final String OPEN_API = "/openapi.json";
 
   List<Route> routes() {
     return List.of(
@@ -36,7 +37,7 @@ record ServerRoutes(
         route(READINESS, "ready", "Reports whether the server is ready for calls.", this::ready),
         route("/metrics", "metrics", "Returns metrics for Prometheus.", this::sendMetrics),
         route(
-            "/openapi.json",
+            OPEN_API,
             "openapi",
             "Returns this API's OpenAPI document.",
             (exchange, call, request) -> answers.send(exchange, openApi.get())));
@@ -48,7 +49,7 @@ record ServerRoutes(
             ? Permission.PERMISSION_PUBLIC
             : Permission.PERMISSION_VIEW;
     return new Route(
-        Operation.of(path, permission),
+        path.equals(OPEN_API) ? Operation.forAnyViewer(path) : Operation.of(path, permission),
         HttpRoute.newBuilder().setGet(path).setId(id).setSummary(summary).build(),
         Empty.getDefaultInstance(),
         new Route.Answer(path.endsWith(".json") ? Answers.JSON : Route.Answer.TEXT, null, null),

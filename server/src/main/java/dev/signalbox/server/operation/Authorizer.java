@@ -1,32 +1,62 @@
 package dev.signalbox.server.operation;
 
+import dev.signalbox.api.v1.OperationRule;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
 import java.util.Optional;
+import java.util.Set;
 
-/** Checks an identified caller against the permission of an operation. */
+/**
+ * Checks an identified caller against the permission of an operation. By default a call needs its
+ * role in all namespaces. It passes with the role in any namespace only if its handler checks the
+ * namespace, as its kind of resource or {@code any_namespace} declares.
+ */
 final class Authorizer {
+  private static final Set<String> NAMESPACED_KINDS =
+      Set.of(
+          "namespace",
+          "run",
+          "job",
+          "backfill",
+          "queue",
+          "secret",
+          "variable",
+          "event",
+          "blob",
+          "token",
+          "armada-queue",
+          "armada-job");
+
   private Authorizer() {}
 
   /** Runs before the request is read, so it does not know the namespace. */
   static void check(Operation operation, Caller caller) {
-    Optional<Role> role = operation.role();
-    if (role.isEmpty()) {
+    OperationRule rule = operation.rule();
+    if (operation.isForUsers() && isNode(caller)) {
+      if (caller.kind() != Caller.Kind.WORKER || !kind(rule).equals("blob")) {
+        throw AuthErrors.forbidden("this call needs a user's token, not a node's certificate");
+      }
       return;
     }
-    String resource = operation.rule().getResource();
-    if (role.get() == Role.ADMIN
-        && !resource.startsWith("namespace/")
-        && !resource.startsWith("token/")) {
-      caller.require(Role.ADMIN, Grants.EVERY);
-    } else if (!caller.grants().allowsSomewhere(role.get()) && !isBlobOfWorker(resource, caller)) {
+    Optional<Role> role = operation.role();
+    if (role.isEmpty() || caller.grants().allowsEverywhere(role.get())) {
+      return;
+    }
+    if (!rule.getAnyNamespace() && !NAMESPACED_KINDS.contains(kind(rule))) {
+      caller.require(role.get(), Grants.EVERY);
+    } else if (!caller.grants().allowsSomewhere(role.get())) {
       throw AuthErrors.lacks(caller, role.get().text());
     }
   }
 
-  private static boolean isBlobOfWorker(String resource, Caller caller) {
-    return caller.kind() == Caller.Kind.WORKER && resource.startsWith("blob/");
+  private static boolean isNode(Caller caller) {
+    return caller.kind() == Caller.Kind.WORKER || caller.kind() == Caller.Kind.SERVER;
+  }
+
+  private static String kind(OperationRule rule) {
+    int slash = rule.getResource().indexOf('/');
+    return slash < 0 ? rule.getResource() : rule.getResource().substring(0, slash);
   }
 }

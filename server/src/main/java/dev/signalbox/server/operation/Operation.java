@@ -32,6 +32,12 @@ public record Operation(
     return new Operation(name, rule.build(), null);
   }
 
+  /** The same for one that reveals nothing of a namespace, so a viewer of any may call it. */
+  public static Operation forAnyViewer(String name) {
+    OperationRule rule = of(name, Permission.PERMISSION_VIEW).rule();
+    return new Operation(name, rule.toBuilder().setAnyNamespace(true).build(), null);
+  }
+
   /** Whether users call it, unlike probes and the cluster's own servers and workers. */
   public boolean isForUsers() {
     return switch (rule.getPermission()) {

@@ -43,6 +43,12 @@ public record RunQuery(
     return new RunQuery(states, name, queue, createdAfterMs, createdBeforeMs, id, limit);
   }
 
+  /** The same query for one namespace. */
+  public RunQuery in(String namespace) {
+    return new RunQuery(
+        states, namespace + "/", queue, createdAfterMs, createdBeforeMs, beforeId, limit);
+  }
+
   boolean matches(Run run) {
     return matches(run.state(), run.spec().name(), run.spec().queue(), run.createdMs());
   }

@@ -23,6 +23,9 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
   private static final String UNKNOWN =
       ", but the leader has no such channel; configure the same alerts on all servers";
 
+  /** A receiver's response may quote an alert of any namespace. */
+  private static final String FAILED = "delivery failed; a viewer of all namespaces can see why";
+
   void register(OperationTable table) {
     table.blocking(AlertServiceGrpc.getListMethod(), (caller, request) -> list(caller));
     table.blocking(AlertServiceGrpc.getTestMethod(), this::test);
@@ -31,18 +34,25 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
   public ListAlertChannelsResponse list(Caller caller) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListAlertChannelsResponse.Builder all = ListAlertChannelsResponse.newBuilder();
-    replica.alerts().outboxes().forEach(box -> all.addChannels(message(box)));
+    for (Outbox box : replica.alerts().outboxes()) {
+      if (Roles.sees(caller, box.channel())) {
+        all.addChannels(message(caller, box));
+      }
+    }
     return all.build();
   }
 
-  private static AlertChannel message(Outbox box) {
+  private static AlertChannel message(Caller caller, Outbox box) {
     AlertChannel.Builder message =
         AlertChannel.newBuilder()
             .setName(box.channel().name())
             .addAllOn(box.channel().on().stream().map(AlertEvent::word).toList())
-            .addAllNamespaces(box.channel().namespaces())
+            .addAllNamespaces(
+                box.channel().namespaces().stream()
+                    .filter(each -> Roles.seesAudience(caller, each))
+                    .toList())
             .setWaiting(count(box.owed()) + count(box.gathering()))
-            .setError(box.error());
+            .setError(box.error().isEmpty() || Roles.seesAll(caller) ? box.error() : FAILED);
     if (box.deliveredMs() > 0) {
       message.setDeliverTime(Timestamps.fromMillis(box.deliveredMs()));
     }

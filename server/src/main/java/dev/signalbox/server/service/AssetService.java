@@ -11,27 +11,25 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.files.Archives;
-import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.template.RunAssets;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.operation.OperationTable;
-import dev.signalbox.wire.BlobMessages;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * The files that runs were made of.
  *
  * @param runs finds one with its files; may read a disk
  */
-public record AssetService(Function<String, Run> runs, BlobPort blobs) {
+public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits permits) {
   void register(OperationTable table) {
     table.blocking(AssetServiceGrpc.getGetMethod(), this::get);
   }
 
   /** May read a disk or wait. */
   public dev.signalbox.api.v1.RunAssets get(Caller caller, GetAssetsRequest request) {
-    Run run = runs.apply(request.getRun());
+    Run run = runs.apply(caller, request.getRun());
     TaskFiles files = RunAssets.of(run);
     if (!files.problem().isEmpty()) {
       throw ServiceException.of(ServiceException.Kind.INVALID, files.problem());
@@ -46,24 +44,26 @@ public record AssetService(Function<String, Run> runs, BlobPort blobs) {
                         .setName(name)
                         .setSize(bytes.length)
                         .setContent(UnsafeByteOperations.unsafeWrap(bytes))));
-    addLarge("", run.spec().assets(), answer);
+    addLarge(caller, "", run.spec().assets(), answer);
     for (TaskSpec task : run.spec().tasks()) {
       if (task.action() instanceof Action.SubJob job) {
-        addLarge(task.name() + "/", job.assets(), answer);
+        addLarge(caller, task.name() + "/", job.assets(), answer);
       }
     }
     return answer.build();
   }
 
-  private void addLarge(String prefix, Assets assets, dev.signalbox.api.v1.RunAssets.Builder to) {
+  private void addLarge(
+      Caller caller, String prefix, Assets assets, dev.signalbox.api.v1.RunAssets.Builder to) {
     for (Blob archive : assets.archive().stream().toList()) {
-      FileService.refusing(() -> Archives.list(blobs, archive))
+      var message = permits.issue(caller, archive);
+      FileService.refusing(() -> Archives.list(permits.blobs(), archive))
           .forEach(
               (path, size) ->
                   to.addAssetsBuilder()
                       .setName(prefix + path)
                       .setSize(size)
-                      .setArchive(BlobMessages.of(archive))
+                      .setArchive(message)
                       .setArchivePath(path));
     }
   }

@@ -9,8 +9,11 @@ import dev.signalbox.api.v1.ControlBackfillRequest;
 import dev.signalbox.api.v1.GetBackfillRequest;
 import dev.signalbox.api.v1.ListBackfillsRequest;
 import dev.signalbox.api.v1.ListBackfillsResponse;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.RunId;
@@ -35,9 +38,11 @@ import dev.signalbox.server.replica.ReplicatedState;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Runs for times that are past. All of it may wait for other members. */
@@ -55,9 +60,11 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   // ---- changing ------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
-    BackfillOrder order = order(request);
+    BackfillOrder order = order(caller, request);
     List<BackfillOrder> more =
-        request.getDownstream() ? downstream(order, request.getBeforeStart()) : List.of();
+        request.getDownstream() ? downstream(caller, order, request.getBeforeStart()) : List.of();
+    authorize(caller, order);
+    more.forEach(each -> authorize(caller, each));
     if (request.getDryRun()) {
       return wouldRun(order)
           .addAllDownstream(more.stream().map(each -> wouldRun(each).build()).toList())
@@ -67,6 +74,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     dev.signalbox.api.v1.Backfill.Builder begun = begin(order).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(each)));
     return begun.build();
+  }
+
+  private void authorize(Caller caller, BackfillOrder order) {
+    JobSpec job = jobs.registered(caller, Role.RUNNER, order.job()).spec();
+    if (!order.queue().isEmpty() && !order.queue().equals(job.queue())) {
+      Roles.requireQueue(caller, Role.RUNNER, order.queue());
+    }
+    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
   }
 
   private static dev.signalbox.api.v1.Backfill.Builder wouldRun(BackfillOrder order) {
@@ -83,9 +98,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
             replica.backfills().ofRequest(order.requestId()).orElseThrow(Refusals::notAppliedYet));
   }
 
-  private List<BackfillOrder> downstream(BackfillOrder first, boolean beforeStart) {
+  private List<BackfillOrder> downstream(Caller caller, BackfillOrder first, boolean beforeStart) {
     List<BackfillOrder> orders = new ArrayList<>();
-    Downstream.of(first, replica.jobs(), System.currentTimeMillis(), beforeStart)
+    Downstream.of(
+            first,
+            replica.jobs(),
+            System.currentTimeMillis(),
+            beforeStart,
+            job -> Roles.has(caller, Role.RUNNER, job))
         .forEach(
             (job, ticks) -> {
               if (ticks.size() > BackfillOrder.TICKS_MAX) {
@@ -98,13 +118,20 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
                   UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
                       .toString();
               orders.add(
-                  new BackfillOrder(id, job, first.queue(), first.atMost(), first.goesOn(), ticks));
+                  new BackfillOrder(
+                      id,
+                      job,
+                      first.queue(),
+                      first.atMost(),
+                      first.goesOn(),
+                      ticks,
+                      first.startedBy()));
             });
     return orders;
   }
 
-  private BackfillOrder order(BackfillRequest request) {
-    RegisteredJob job = jobs.registered(request.getJob());
+  private BackfillOrder order(Caller caller, BackfillRequest request) {
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
     int atMost = request.getAtMost() == 0 ? 1 : request.getAtMost();
     if (atMost < 1 || atMost > BackfillOrder.AT_MOST_MAX) {
       throw Refusals.badRequest(
@@ -117,17 +144,28 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     if (request.getRequestId().length() > Bounds.NAME_CHARS_MAX) {
       throw Refusals.badRequest("requestId has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
-    String id =
-        request.getRequestId().isEmpty() ? UUID.randomUUID().toString() : request.getRequestId();
+    String startedBy = Roles.author(caller, "");
     List<Tick> ticks =
         ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
     return new BackfillOrder(
-        id,
+        requestId(request, startedBy),
         job.name(),
         request.getQueue(),
         atMost,
         request.getGoOn(),
-        request.getNewestFirst() ? ticks.reversed() : ticks);
+        request.getNewestFirst() ? ticks.reversed() : ticks,
+        startedBy);
+  }
+
+  /** The ids of authenticated callers count per namespace. */
+  private static String requestId(BackfillRequest request, String startedBy) {
+    if (request.getRequestId().isEmpty()) {
+      return UUID.randomUUID().toString();
+    }
+    String scoped = FullName.namespace(request.getJob()) + "\0" + request.getRequestId();
+    return startedBy.isEmpty()
+        ? request.getRequestId()
+        : HexFormat.of().formatHex(Hashes.sha256().digest(scoped.getBytes(UTF_8)));
   }
 
   private static List<Tick> ticks(Schedule schedule, BackfillRequest request) {
@@ -173,7 +211,8 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   }
 
   public dev.signalbox.api.v1.Backfill control(Caller caller, ControlBackfillRequest request) {
-    Backfill backfill = find(request.getBackfill());
+    Backfill backfill = find(caller, request.getBackfill());
+    Roles.require(caller, Role.RUNNER, backfill.job());
     if (!ACTIONS.contains(request.getAction())) {
       throw Refusals.badRequest(
           "action "
@@ -201,23 +240,25 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   // ---- reading -------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill get(Caller caller, GetBackfillRequest request) {
-    return whole(find(request.getBackfill()));
+    return whole(find(caller, request.getBackfill()));
   }
 
-  private Backfill find(String id) {
+  private Backfill find(Caller caller, String id) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
     return Backfill.parse(id)
         .flatMap(number -> replica.backfills().get(number))
+        .filter(backfill -> Roles.sees(caller, backfill.job()))
         .orElseThrow(() -> Refusals.noSuchBackfill(id));
   }
 
   public ListBackfillsResponse list(Caller caller, ListBackfillsRequest request) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    String filter = ListQueries.namespace(request.getNamespace());
+    Predicate<String> listed =
+        Roles.listed(caller, ListQueries.namespace(request.getNamespace()))
+            .and(Roles.listed(caller, request.getJob()));
     ListBackfillsResponse.Builder answer = ListBackfillsResponse.newBuilder();
     replica.backfills().all().stream()
-        .filter(b -> request.getJob().isEmpty() || b.job().equals(request.getJob()))
-        .filter(b -> FullName.matches(filter, b.job()))
+        .filter(b -> listed.test(b.job()))
         .forEach(backfill -> answer.addBackfills(0, brief(backfill)));
     return answer.build();
   }
@@ -237,6 +278,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
         dev.signalbox.api.v1.Backfill.newBuilder()
             .setId(backfill.id())
             .setJob(backfill.job())
+            .setStartedBy(backfill.order().startedBy())
             .setState(backfill.phase().name())
             .setMessage(backfill.message())
             .setRuns(backfill.count())

@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.RemoveServerRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TransferLeaderRequest;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
@@ -15,7 +16,9 @@ import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.ServerFacts;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Shows and maintains the cluster. Each call may block, and returns the cluster as it is then. */
 public record ClusterService(ReplicatedState replica) {
@@ -58,7 +61,27 @@ public record ClusterService(ReplicatedState replica) {
   }
 
   public ClusterInfo describe(Caller caller) {
-    return replica.admin().describe();
+    ClusterInfo info = replica.admin().describe();
+    if (Roles.seesAll(caller)) {
+      return info;
+    }
+    ClusterInfo.Builder shown = info.toBuilder().clearWarnings();
+    for (ClusterInfo.Worker.Builder worker : shown.getWorkersBuilderList()) {
+      List<String> visible =
+          worker.getAttemptsList().stream().filter(attempt -> sees(caller, attempt)).toList();
+      worker.clearAttempts().addAllAttempts(visible);
+    }
+    return shown.build();
+  }
+
+  /** For an attempt such as "r42/train/1". */
+  private boolean sees(Caller caller, String attempt) {
+    OptionalLong run = RunId.parse(attempt.split("/", 2)[0]);
+    return run.isPresent()
+        && replica
+            .live(new RunId(run.getAsLong()))
+            .filter(live -> Roles.sees(caller, live))
+            .isPresent();
   }
 
   public ClusterInfo removeServer(Caller caller, RemoveServerRequest request) {

@@ -24,7 +24,6 @@ import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.NamespaceWriter;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.wire.BlobMessages;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,8 @@ final class Documents {
    *
    * @throws ServiceException with all that is wrong, and where
    */
-  static Good read(JobDocument document, SubmissionRules rules) {
+  static Good read(JobDocument document, Submitter from) {
+    SubmissionRules rules = from.rules();
     List<Problem> problems = new ArrayList<>();
     String name = FullName.in(FullName.DEFAULT, document.getName());
     if (!name.isEmpty()) {
@@ -61,7 +61,7 @@ final class Documents {
         new JobFile.Defaults(
             document.getName(),
             document.getDirectory(),
-            AssetSource.of(assets(document), largeAssets(document, rules)));
+            AssetSource.of(assets(document), largeAssets(document, from)));
     return switch (JobFile.parse(text, defaults)) {
       case Good good when document.hasAssetArchive() && good.spec().assets().archive().isEmpty() ->
           throw Refusals.badSpec(
@@ -83,8 +83,8 @@ final class Documents {
    *
    * @throws ServiceException as {@link #read}; also if a data source's URL holds a password
    */
-  static JobDefinition definition(JobDocument document, SubmissionRules rules) {
-    Good good = read(document, rules);
+  static JobDefinition definition(JobDocument document, Submitter from) {
+    Good good = read(document, from);
     List<Problem> problems = new ArrayList<>();
     for (TaskSpec task : good.spec().tasks()) {
       if (task.action() instanceof Action.Sql sql && SecretSeal.isSealed(sql.datasource())) {
@@ -104,9 +104,9 @@ final class Documents {
       }
     }
     for (String channel : good.alerts().to()) {
-      if (!rules.alerts().names().contains(channel)) {
+      if (!from.channels().contains(channel)) {
         String what = "unknown alert channel " + Quoting.quote(channel) + ".";
-        String hint = Nearest.hint(channel, rules.alerts().names());
+        String hint = Nearest.hint(channel, from.channels());
         String advice = " Define channels with alerts.NAME.url in the server's configuration";
         problems.add(new Problem("alerts.to", what + hint + advice));
       }
@@ -129,14 +129,14 @@ final class Documents {
         pinning.toDirectory(job, document.getDirectory(), document.getWorker()));
   }
 
-  private static AssetSource.Rest largeAssets(JobDocument document, SubmissionRules rules) {
+  private static AssetSource.Rest largeAssets(JobDocument document, Submitter from) {
     return !document.hasAssetArchive()
         ? AssetSource.Rest.NONE
         : FileService.refusing(
             () -> {
-              Blob archive = BlobMessages.blob(document.getAssetArchive());
+              Blob archive = from.permits().check(from.caller(), document.getAssetArchive());
               return new AssetSource.Rest(
-                  Map.of(), Archives.list(rules.blobs(), archive), Optional.of(archive));
+                  Map.of(), Archives.list(from.rules().blobs(), archive), Optional.of(archive));
             });
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What has to run again when a job has run again for some times: the jobs that come after it, for
@@ -22,20 +23,30 @@ final class Downstream {
   private final JobRegistry jobs;
   private final long nowMs;
   private final boolean beforeStart;
+  private final Predicate<String> included;
 
   /** Each job after those that it needs. */
   private final Map<String, List<Tick>> again = new LinkedHashMap<>();
 
-  private Downstream(JobRegistry jobs, long nowMs, boolean beforeStart) {
+  private Downstream(
+      JobRegistry jobs, long nowMs, boolean beforeStart, Predicate<String> included) {
+    this.included = included;
     this.beforeStart = beforeStart;
     this.jobs = jobs;
     this.nowMs = nowMs;
   }
 
-  /** The ticks of each such job, in an order in which they may run. */
+  /**
+   * The ticks of each such job, in an order in which they may run. A job that is not included does
+   * not run again, so it causes no others to.
+   */
   static Map<String, List<Tick>> of(
-      BackfillOrder first, JobRegistry jobs, long nowMs, boolean beforeStart) {
-    Downstream all = new Downstream(jobs, nowMs, beforeStart);
+      BackfillOrder first,
+      JobRegistry jobs,
+      long nowMs,
+      boolean beforeStart,
+      Predicate<String> included) {
+    Downstream all = new Downstream(jobs, nowMs, beforeStart, included);
     all.again.put(first.job(), first.ticks());
     jobs.followers().forEach(all::ticks);
     all.again.remove(first.job());
@@ -50,7 +61,10 @@ final class Downstream {
     }
     TreeSet<Long> needed = new TreeSet<>();
     jobs.needs(job).forEach(other -> ticks(other).forEach(tick -> needed.add(tick.timeMs())));
-    List<Tick> ticks = needed.isEmpty() ? List.of() : touched(jobs.get(job).orElseThrow(), needed);
+    List<Tick> ticks =
+        needed.isEmpty() || !included.test(job)
+            ? List.of()
+            : touched(jobs.get(job).orElseThrow(), needed);
     again.put(job, ticks);
     return ticks;
   }

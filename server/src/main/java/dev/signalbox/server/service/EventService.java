@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
@@ -41,7 +42,9 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
       throw Refusals.badRequest("id has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
     List<RegisteredJob> starting =
-        jobs.current().startedBy(request.getEvent(), request.getFieldsMap());
+        jobs.current().startedBy(request.getEvent(), request.getFieldsMap()).stream()
+            .filter(job -> Roles.has(caller, Role.RUNNER, job.name()))
+            .toList();
     SendEventResponse.Builder answer = SendEventResponse.newBuilder();
     for (int first = 0; first < starting.size(); first += batchMax) {
       List<RegisteredJob> batch =

@@ -3,23 +3,25 @@ package dev.signalbox.server.service;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Reason;
+import dev.signalbox.core.state.Reasons;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.time.Instant;
-import java.util.function.Function;
+import java.util.List;
 
-/**
- * Says what a run waits for.
- *
- * @param runs finds one, or refuses
- */
-record Explanations(ReplicatedState replica, Function<String, Run> runs, Suspensions suspensions) {
-  WhyResponse why(GetRequest request) {
+/** Says what a run waits for. */
+record Explanations(RunFinder runs, Suspensions suspensions) {
+  WhyResponse why(Caller caller, GetRequest request) {
+    ReplicatedState replica = runs.replica();
     Delay delay =
-        RunReference.isJob(request.getRun())
+        RunReference.isJob(request.getRun()) && Roles.sees(caller, request.getRun())
             ? replica.read(state -> state.delay(request.getRun()))
             : Delay.NONE;
     if (!delay.waitsFor().isEmpty()) {
@@ -29,7 +31,7 @@ record Explanations(ReplicatedState replica, Function<String, Run> runs, Suspens
           .setStatus(RunMessages.status(JobStatus.Code.PENDING, ""))
           .build();
     }
-    Run run = runs.apply(request.getRun());
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
     WhyResponse.Builder answer = WhyResponse.newBuilder().setStatus(RunMessages.status(run));
     if (delay.skippedMs() > 0) {
       String text =
@@ -41,7 +43,7 @@ record Explanations(ReplicatedState replica, Function<String, Run> runs, Suspens
     if (suspensions.suspended().test(run.id())) {
       answer.addReasonsBuilder().setText("its workflow is suspended: signalbox resume " + run.id());
     }
-    for (Reason reason : replica.read(state -> state.why(run.id()))) {
+    for (Reason reason : replica.read(state -> reasons(caller, state, run.id()))) {
       WhyResponse.Reason.Builder told =
           answer.addReasonsBuilder().setTask(reason.task()).setText(reason.text());
       if (reason.untilMs() > 0) {
@@ -49,5 +51,12 @@ record Explanations(ReplicatedState replica, Function<String, Run> runs, Suspens
       }
     }
     return answer.build();
+  }
+
+  private static List<Reason> reasons(Caller caller, State state, RunId id) {
+    return state
+        .run(id)
+        .map(run -> Reasons.of(state, run, job -> Roles.sees(caller, job)))
+        .orElse(List.of());
   }
 }

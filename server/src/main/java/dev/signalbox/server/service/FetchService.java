@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.InputResponse;
 import dev.signalbox.api.v1.LogChunk;
 import dev.signalbox.api.v1.LogsRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.Token;
@@ -105,26 +106,28 @@ public final class FetchService {
   /** What is new since the token. Waits as long as the request says; reads a disk. */
   public FetchResponse fetch(Caller caller, FetchRequest request, Presence client, Sizing sizing)
       throws InterruptedException {
-    return fetching.fetch(started(request), client, sizing);
+    return fetching.fetch(started(caller, request), client, sizing);
   }
 
   /** The same for the rows of at most one result, with its head. */
   public RowPage fetchRows(Caller caller, FetchRequest request, Presence client)
       throws InterruptedException {
-    return rowPages.fetch(started(request), client);
+    return rowPages.fetch(started(caller, request), client);
   }
 
   /** A run that is named otherwise than by a token is fetched from its beginning. */
-  private FetchRequest started(FetchRequest request) {
+  private FetchRequest started(Caller caller, FetchRequest request) {
     if (request.getToken().isEmpty() || TokenCodec.looksLikeToken(request.getToken())) {
+      runs.checkToken(caller, request.getToken());
       return request;
     }
-    Run run = runs.found(request.getToken());
+    Run run = runs.found(caller, Role.VIEWER, request.getToken());
     return request.toBuilder().setToken(tokens.encode(runs.start(run))).build();
   }
 
   /** From a token on, as the reader wants it. Must be closed; reads a disk and waits. */
   public Reading read(Caller caller, String token, Presence client) {
+    runs.checkToken(caller, token);
     return fetching.read(token, client);
   }
 
@@ -135,7 +138,7 @@ public final class FetchService {
 
   /** From a token to the end of the run, step by step. Its steps wait and read a disk. */
   public Following follow(Caller caller, FetchRequest request, Sizing sizing) {
-    return new Following(fetching, started(request), sizing);
+    return new Following(fetching, started(caller, request), sizing);
   }
 
   /**
@@ -143,7 +146,7 @@ public final class FetchService {
    * story. May read a disk or wait.
    */
   public String tokenOf(Caller caller, GetRequest request, Optional<String> last) {
-    RunReference reference = runs.reference(request.getRun());
+    RunReference reference = runs.reference(caller, request.getRun());
     if (last.isPresent()) {
       Token token = tokens.decode(last.get()).orElseThrow(Refusals::badToken);
       if (!token.run().equals(reference.run())) {
@@ -151,20 +154,27 @@ public final class FetchService {
       }
       return last.get();
     }
-    Run run = runs.find(reference).orElseThrow(() -> RunFinder.noSuchRun(reference));
+    Run run =
+        runs.find(caller, reference)
+            .orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run()));
     return tokens.encode(runs.start(run));
   }
 
   /** The log bytes of a run, step by step. May read a disk or wait, as its steps do. */
   public LogReading logs(Caller caller, LogsRequest request) {
-    Run run = runs.found(request.getRun());
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
     return LogReading.of(run, request, replica, output, fetching.pages());
   }
 
   /** A part of what the run's task reads. Waits a few seconds for room; may read a disk. */
   public InputResponse input(Caller caller, InputRequest request, Presence client)
       throws InterruptedException {
-    Run run = runs.found(request.getRun());
+    Run run = runs.found(caller, Role.RUNNER, request.getRun());
+    String owner = run.submission().origin().startedBy();
+    if (!owner.isEmpty() && !owner.equals(Roles.author(caller, ""))) {
+      // A SQL session may be connected with its owner's own password.
+      Roles.require(caller, Role.ADMIN, run.spec().name(), run.id() + " was started by " + owner);
+    }
     return inputs.send(run, request, client);
   }
 }

@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.ReadBlobRequest;
 import dev.signalbox.api.v1.ReadBlobResponse;
 import dev.signalbox.api.v1.WriteBlobRequest;
 import dev.signalbox.api.v1.WriteBlobResponse;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
@@ -33,12 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Artifacts, and the transfer of blobs. Every method may read a disk or wait. */
-public record FileService(
-    Function<String, Run> runs, BlobPort blobs, Supplier<FeatureLevel> level) {
+public record FileService(RunFinder runs, BlobPermits permits) {
   private static final int PAGE_BYTES_MAX = 1024 * 1024;
 
   /** Listing an archive may take calls to another server. */
@@ -75,19 +74,21 @@ public record FileService(
   }
 
   public WriteBlobResponse write(Caller caller, WriteBlobRequest request) {
-    if (!level.get().has(Feature.FILES)) {
-      throw Refusals.rejected(Entry.rejection(level.get(), Feature.FILES));
+    FeatureLevel level = runs.replica().levels().latest();
+    if (!level.has(Feature.FILES)) {
+      throw Refusals.rejected(Entry.rejection(level, Feature.FILES));
     }
-    return refusing(() -> BlobMessages.write(blobs, request));
+    return refusing(() -> permits.write(caller, request));
   }
 
   public ReadBlobResponse read(Caller caller, ReadBlobRequest request) {
-    return refusing(() -> BlobMessages.read(blobs, request));
+    refusing(() -> permits.check(caller, request.getBlob()));
+    return refusing(() -> BlobMessages.read(permits.blobs(), request));
   }
 
   /** A page token is the task and the path of the first artifact that the page has. */
   public ListArtifactsResponse list(Caller caller, ListArtifactsRequest request) {
-    Run run = runs.apply(request.getRun());
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
     String[] from = (request.getPageToken() + "/").split("/", 2);
     String fromPath = from[1].replaceFirst("/$", "");
     var page = ListArtifactsResponse.newBuilder().setRun(run.id().toString());
@@ -98,7 +99,8 @@ public record FileService(
       if (++archives > PAGE_ARCHIVES_MAX) {
         return page.setNextPageToken(of.getKey()).build();
       }
-      SortedMap<String, Long> files = refusing(() -> Archives.list(blobs, of.getValue()));
+      SortedMap<String, Long> files = refusing(() -> Archives.list(permits.blobs(), of.getValue()));
+      var archive = permits.issue(caller, of.getValue());
       for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
         if (bytes > PAGE_BYTES_MAX) {
           return page.setNextPageToken(of.getKey() + "/" + file.getKey()).build();
@@ -108,7 +110,7 @@ public record FileService(
                 .setTask(of.getKey())
                 .setPath(file.getKey())
                 .setSize(file.getValue())
-                .setArchive(BlobMessages.of(of.getValue()))
+                .setArchive(archive)
                 .build();
         bytes += artifact.getSerializedSize();
         page.addArtifacts(artifact);
@@ -141,15 +143,15 @@ public record FileService(
     if (of.getTask().isEmpty() || path.isEmpty()) {
       throw Refusals.badRequest("name the artifact with task and path");
     }
-    Run run = runs.apply(of.getRun());
+    Run run = runs.found(caller, Role.VIEWER, of.getRun());
     Blob archive =
         Optional.ofNullable(archives(run, of.getTask()).get(of.getTask()))
-            .filter(blob -> refusing(() -> Archives.list(blobs, blob)).containsKey(path))
+            .filter(blob -> refusing(() -> Archives.list(permits.blobs(), blob)).containsKey(path))
             .orElseThrow(() -> notFound(of.getTask() + " has no artifact " + Quoting.quote(path)));
     refusing(
         () -> {
           OutputStream out = to.get();
-          Archives.copy(new Download(blobs, archive), path, out);
+          Archives.copy(new Download(permits.blobs(), archive), path, out);
           // Only now: closing says that the file is complete.
           out.close();
           return archive;

@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
@@ -11,6 +12,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobDefinition;
@@ -20,6 +22,7 @@ import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
 import dev.signalbox.core.validation.Variables;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import java.util.ArrayList;
@@ -45,6 +48,7 @@ final class JobPlan {
   /** So many documents are read side by side, and held before they are counted. */
   private static final int AT_ONCE = 16;
 
+  private final Caller caller;
   private final JobRegistry now;
   private final Map<String, JobDefinition> wanted = new TreeMap<>();
   private final Set<String> names = new HashSet<>();
@@ -53,7 +57,8 @@ final class JobPlan {
   private int differencesChars;
   private long changesBytes;
 
-  private JobPlan(JobRegistry now) {
+  private JobPlan(Caller caller, JobRegistry now) {
+    this.caller = caller;
     this.now = now;
   }
 
@@ -61,16 +66,18 @@ final class JobPlan {
    * The way from the jobs that are kept to the documents.
    *
    * @param prune whether what is in no document goes, of the namespace that they belong to
+   * @param role what the caller needs in the namespace of each document
    * @throws ServiceException with what is wrong in the documents
    */
   static JobPlan of(
-      List<JobDocument> documents, boolean prune, JobRegistry now, SubmissionRules rules) {
-    JobPlan plan = new JobPlan(now);
-    plan.read(documents, rules);
+      List<JobDocument> documents, boolean prune, JobRegistry now, Submitter from, Role role) {
+    JobPlan plan = new JobPlan(from.caller(), now);
+    plan.read(documents, from);
+    plan.authorize(role);
     plan.wanted.values().forEach(job -> plan.refuseWrongParams(job.spec()));
     plan.wanted.forEach(plan::change);
     plan.wanted.values().stream()
-        .flatMap(job -> rules.pinning().warning(job.spec()).stream())
+        .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
         .limit(PROBLEMS_TOLD)
         .forEach(plan.answer::addWarnings);
     if (prune) {
@@ -81,6 +88,34 @@ final class JobPlan {
       plan.refuseTooMuch();
     }
     return plan;
+  }
+
+  /** A plan only reads the queues and jobs that the documents refer to; applying uses them. */
+  private void authorize(Role role) {
+    if (caller.grants().allowsEverywhere(role)) {
+      return;
+    }
+    names.forEach(name -> Roles.require(caller, role, name));
+    Role use = role == Role.VIEWER ? Role.VIEWER : Role.RUNNER;
+    wanted.forEach(
+        (name, job) -> {
+          Optional<RegisteredJob> before = now.get(name);
+          if (before.filter(old -> old.is(job)).isPresent()) {
+            return;
+          }
+          if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
+            Roles.requireQueue(caller, use, job.spec().queue());
+          }
+          Roles.requireSubJobs(caller, use, job.spec(), this::subJobsAfterwards);
+          for (String other : job.schedule().after().jobs()) {
+            Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
+          }
+        });
+  }
+
+  private List<String> subJobsAfterwards(String job) {
+    JobDefinition changed = wanted.get(job);
+    return changed == null ? now.subJobs(job) : changed.spec().subJobs();
   }
 
   /** One file too many, of another team perhaps, must not delete all that this team has. */
@@ -136,7 +171,7 @@ final class JobPlan {
   private void warnOfMove(JobDefinition job) {
     String name = job.spec().name();
     String before = FullName.name(name);
-    if (before.equals(name) || now.get(name).isPresent()) {
+    if (before.equals(name) || !Roles.sees(caller, before) || now.get(name).isPresent()) {
       return;
     }
     now.get(before)
@@ -149,8 +184,8 @@ final class JobPlan {
   }
 
   /** To delete one job. */
-  static JobPlan without(RegisteredJob job, JobRegistry now) {
-    JobPlan plan = new JobPlan(now);
+  static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
+    JobPlan plan = new JobPlan(caller, now);
     plan.delete(job);
     return plan;
   }
@@ -175,7 +210,9 @@ final class JobPlan {
         changed.add(now.changed(definition, "", 0));
       }
     }
-    now.with(changed, gone).problem().ifPresent(JobPlan::refuse);
+    now.with(changed, gone)
+        .problem(FeatureLevel.CURRENT, job -> Roles.shown(caller, job))
+        .ifPresent(JobPlan::refuse);
   }
 
   /** Refuses a job whose tasks give others what those do not take: its runs would fail. */
@@ -209,6 +246,7 @@ final class JobPlan {
   /** What is there word for word already is not read again. */
   private boolean isThere(JobDocument document) {
     return now.get(name(document))
+        .filter(job -> Roles.sees(caller, job.name()))
         .map(RegisteredJob::latest)
         .filter(job -> job.text().equals(document.getText()))
         .filter(job -> job.directory().equals(document.getDirectory()))
@@ -225,12 +263,12 @@ final class JobPlan {
   private record Reading(
       String job, @Nullable JobDefinition changed, @Nullable ServiceException problem) {}
 
-  private void read(List<JobDocument> documents, SubmissionRules rules) {
+  private void read(List<JobDocument> documents, Submitter from) {
     List<ServiceException> problems = new ArrayList<>();
     for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_TOLD; i += AT_ONCE) {
       // Most of the time of a large plan goes into reading YAML, which each processor can do.
       List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + AT_ONCE));
-      some.parallelStream().map(document -> reading(document, rules)).toList().stream()
+      some.parallelStream().map(document -> reading(document, from)).toList().stream()
           .flatMap(reading -> take(reading).stream())
           .forEach(problems::add);
     }
@@ -243,14 +281,17 @@ final class JobPlan {
     return FullName.in(FullName.DEFAULT, document.getName());
   }
 
-  private Reading reading(JobDocument document, SubmissionRules rules) {
+  private Reading reading(JobDocument document, Submitter from) {
     if (document.getWorker().isEmpty() && isThere(document)) {
       return new Reading(name(document), null, null);
     }
     try {
-      JobDefinition definition = Documents.definition(document, rules);
+      JobDefinition definition = Documents.definition(document, from);
       return new Reading(definition.spec().name(), definition, null);
     } catch (ServiceException e) {
+      if (e.kind() == ServiceException.Kind.FORBIDDEN) {
+        throw e;
+      }
       return new Reading(name(document), null, e);
     }
   }

@@ -12,6 +12,7 @@ import dev.signalbox.api.v1.ListJobsRequest;
 import dev.signalbox.api.v1.ListJobsResponse;
 import dev.signalbox.api.v1.Parameter;
 import dev.signalbox.api.v1.PauseJobRequest;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
@@ -38,20 +39,21 @@ import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
-import dev.signalbox.wire.BlobMessages;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 
 /** What can be done with the jobs that the cluster keeps. All of it may wait for other members. */
-public record JobService(ReplicatedState replica, SubmissionRules rules) {
+public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPermits permits) {
   /** Of what a call has compressed. */
   private static final int DOCUMENTS_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -67,21 +69,21 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
   // ---- changing ------------------------------------------------------------------------------
 
   public ApplyJobsResponse plan(Caller caller, ApplyJobsRequest request) {
-    JobPlan plan = planned(request);
+    JobPlan plan = planned(caller, Role.VIEWER, request);
     plan.refuseDisorder();
     return plan.answer();
   }
 
   public CompletionStage<ApplyJobsResponse> apply(Caller caller, ApplyJobsRequest request) {
-    return carryOut(planned(request), request.getAuthor());
+    return carryOut(caller, planned(caller, Role.EDITOR, request), request.getAuthor());
   }
 
   public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
-    RegisteredJob job = registered(request.getJob());
-    return carryOut(JobPlan.without(job, current()), "");
+    RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
+    return carryOut(caller, JobPlan.without(caller, job, current()), "");
   }
 
-  private JobPlan planned(ApplyJobsRequest request) {
+  private JobPlan planned(Caller caller, Role role, ApplyJobsRequest request) {
     List<JobDocument> documents = new ArrayList<>(request.getDocumentsList());
     if (!request.getGzip().isEmpty()) {
       documents.addAll(unpacked(request.getGzip()).getDocumentsList());
@@ -89,7 +91,12 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
     if (documents.isEmpty()) {
       throw Refusals.badRequest("the request has no documents; to delete a job, delete it by name");
     }
-    return JobPlan.of(documents, request.getPrune(), current(), rules).warn(replica.values());
+    return JobPlan.of(documents, request.getPrune(), current(), submitter(caller), role)
+        .warn(replica.values());
+  }
+
+  Submitter submitter(Caller caller) {
+    return new Submitter(caller, rules, permits, replica.alerts());
   }
 
   private static ApplyJobsRequest unpacked(ByteString gzip) {
@@ -106,18 +113,33 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
     }
   }
 
-  private CompletionStage<ApplyJobsResponse> carryOut(JobPlan plan, String author) {
+  private CompletionStage<ApplyJobsResponse> carryOut(Caller caller, JobPlan plan, String author) {
     if (plan.changes().isEmpty()) {
       return CompletableFuture.completedStage(plan.answer());
     }
+    if (!Roles.seesAll(caller)) {
+      // The state's own message could name jobs that the caller may not see.
+      plan.refuseDisorder();
+    }
     Command command =
-        new Command.ChangeJobs(plan.changes().stream().map(this::storable).toList(), author);
+        new Command.ChangeJobs(
+            plan.changes().stream().map(this::storable).toList(), Roles.author(caller, author));
     int bytes = Entry.encode(command).length;
     if (bytes > ReplicatedState.COMMAND_BYTES_MAX) {
       throw tooLarge(
           "these changes take " + bytes + " bytes when compressed, and the limit is 3 MiB");
     }
-    return replica.propose(command).thenCompose(decision -> done(decision, plan::answer));
+    return replica
+        .propose(command)
+        .thenCompose(decision -> done(withoutNames(caller, decision), plan::answer));
+  }
+
+  private static Decision withoutNames(Caller caller, Decision decision) {
+    return !Roles.seesAll(caller)
+            && decision instanceof Decision.Rejected rejected
+            && rejected.reason() == Decision.Reason.JOB_ORDER
+        ? new Decision.Rejected(rejected.reason(), "a related job was changed concurrently")
+        : decision;
   }
 
   /** Earlier feature levels do not record a version's worker. Its tasks are pinned all the same. */
@@ -135,7 +157,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
 
   public CompletionStage<dev.signalbox.api.v1.KeptJob> pause(
       Caller caller, PauseJobRequest request) {
-    RegisteredJob job = registered(request.getJob());
+    RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
     return replica
         .propose(new Command.PauseJob(job.name(), !request.getResume()))
         .thenCompose(
@@ -151,7 +173,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
   // ---- reading -------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.KeptJob get(Caller caller, GetJobRequest request) {
-    RegisteredJob job = registered(request.getJob());
+    RegisteredJob job = registered(caller, Role.VIEWER, request.getJob());
     int number = request.getVersion();
     JobVersion version =
         number == 0 ? job.latest() : job.version(number).orElseThrow(() -> noVersion(job, number));
@@ -166,7 +188,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
     version
         .assets()
         .archive()
-        .map(BlobMessages::of)
+        .map(archive -> permits.issue(caller, archive))
         .ifPresent(message.getDocumentBuilder()::setAssetArchive);
     return message
         .addAllParameters(parameters(job.spec()))
@@ -221,10 +243,17 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
 
   public ListJobsResponse list(Caller caller, ListJobsRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    String filter = ListQueries.namespace(request.getNamespace());
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
     ListJobsResponse.Builder answer = ListJobsResponse.newBuilder();
-    for (RegisteredJob job : current().after(request.getPageToken())) {
-      if (!FullName.matches(filter, job.name())) {
+    JobRegistry all = current();
+    Iterator<RegisteredJob> next = all.after(request.getPageToken()).iterator();
+    while (next.hasNext()) {
+      RegisteredJob job = next.next();
+      if (!listed.test(job.name())) {
+        if (job.name().contains("/")) {
+          // The jobs of a namespace are adjacent, so all of them can be skipped.
+          next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
+        }
         continue;
       }
       if (answer.getJobsCount() == size) {
@@ -282,15 +311,22 @@ public record JobService(ReplicatedState replica, SubmissionRules rules) {
     return whole;
   }
 
-  /** The job of this name, as it is now. */
-  RegisteredJob registered(String name) {
+  /** The job of this name as it is now, if the caller has the role in its namespace. */
+  RegisteredJob registered(Caller caller, Role role, String name) {
+    Roles.require(caller, role, name);
     JobRegistry jobs = current();
-    return jobs.get(name).orElseThrow(() -> noSuchJob(name, jobs));
+    return jobs.get(name).orElseThrow(() -> noSuchJob(caller, name, jobs));
   }
 
-  private static ServiceException noSuchJob(String name, JobRegistry jobs) {
+  private static ServiceException noSuchJob(Caller caller, String name, JobRegistry jobs) {
     return Refusals.noSuchJob(
-        name, Nearest.hint(name, jobs.all().stream().map(RegisteredJob::name).toList()));
+        name,
+        Nearest.hint(
+            name,
+            jobs.all().stream()
+                .map(RegisteredJob::name)
+                .filter(each -> Roles.sees(caller, each))
+                .toList()));
   }
 
   /** As new as anybody can have seen them. */

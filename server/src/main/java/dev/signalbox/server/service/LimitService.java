@@ -9,6 +9,8 @@ import dev.signalbox.api.v1.Namespace;
 import dev.signalbox.api.v1.Queue;
 import dev.signalbox.api.v1.SetNamespaceRequest;
 import dev.signalbox.api.v1.SetQueueRequest;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -26,6 +28,7 @@ import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Queues and namespaces. All of it may wait for other members. */
 public record LimitService(ReplicatedState replica) {
@@ -39,7 +42,7 @@ public record LimitService(ReplicatedState replica) {
   }
 
   public Queue setQueue(Caller caller, SetQueueRequest request) {
-    String name = name(request.getName());
+    String name = editable(caller, request.getName());
     int concurrency = request.getConcurrency();
     if (concurrency < 1 || concurrency > Bounds.CONCURRENCY_MAX) {
       throw refused(
@@ -51,7 +54,7 @@ public record LimitService(ReplicatedState replica) {
   }
 
   public Queue deleteQueue(Caller caller, DeleteQueueRequest request) {
-    String name = name(request.getName());
+    String name = editable(caller, request.getName());
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       throw refused("the queue \"default\" cannot be deleted, but its limit can be changed");
     }
@@ -61,7 +64,11 @@ public record LimitService(ReplicatedState replica) {
         throw new ServiceException(
             ServiceException.Kind.CONFLICT,
             "SB-QUEUE-409",
-            "job " + job.name() + " runs in queue " + name + "; give it another queue first");
+            (Roles.sees(caller, job.name()) ? "job " : "")
+                + Roles.shown(caller, job.name())
+                + " runs in queue "
+                + name
+                + "; give it another queue first");
       }
     }
     change(new Command.SetQueue(name, 0));
@@ -71,11 +78,13 @@ public record LimitService(ReplicatedState replica) {
   public ListQueuesResponse listQueues(Caller caller, ListQueuesRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     String filter = ListQueries.namespace(request.getNamespace());
+    Predicate<String> listed =
+        Roles.listed(caller, filter)
+            .or(name -> filter.isEmpty() && name.equals(JobSpec.QUEUE_DEFAULT));
     replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListQueuesResponse.Builder answer = ListQueuesResponse.newBuilder();
     for (QueueCounts queue : replica.read(state -> state.lines().queueCounts())) {
-      if (queue.name().compareTo(request.getPageToken()) <= 0
-          || !FullName.matches(filter, queue.name())) {
+      if (queue.name().compareTo(request.getPageToken()) <= 0 || !listed.test(queue.name())) {
         continue;
       }
       if (answer.getQueuesCount() == size) {
@@ -113,6 +122,7 @@ public record LimitService(ReplicatedState replica) {
           FullName.namespace(job.name()),
           name -> new NamespaceCounts(name, NamespaceLine.WEIGHT_DEFAULT, 0, 0));
     }
+    all.keySet().removeIf(name -> !caller.grants().allows(Role.VIEWER, name));
     ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
     for (NamespaceCounts each : all.values()) {
       answer
@@ -141,13 +151,18 @@ public record LimitService(ReplicatedState replica) {
     }
   }
 
-  private static String name(String given) {
+  private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
         .ifPresent(
             problem -> {
               throw refused(problem.toString());
             });
+    if (name.equals(JobSpec.QUEUE_DEFAULT)) {
+      // All namespaces share it.
+      caller.require(Role.EDITOR, Grants.EVERY);
+    }
+    Roles.require(caller, Role.EDITOR, name);
     return name;
   }
 

@@ -17,6 +17,7 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import java.util.List;
@@ -47,7 +48,7 @@ final class Retries {
    *
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
-  Submission submission(JobRegistry jobs, SubmissionRules rules) {
+  Submission submission(Caller caller, JobRegistry jobs, SubmissionRules rules) {
     check();
     int version = before.submission().origin().version();
     Optional<RegisteredJob> kept = version > 0 ? jobs.get(before.spec().name()) : Optional.empty();
@@ -72,7 +73,12 @@ final class Retries {
     JobSpec limited = kept.map(now -> job.withLimits(now.spec().limits())).orElse(job);
     RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
     return SpecConversion.retry(again, limited, before.submission().priority(), rules)
-        .withOrigin(new Origin(version, before.id(), 0, scope(job), note()));
+        .withOrigin(new Origin(version, before.id(), 0, scope(job), note(caller)));
+  }
+
+  /** The queue of the run that is retried, unless the new run has another name. */
+  String queue() {
+    return request.getName().isEmpty() ? before.spec().queue() : "";
   }
 
   private void check() {
@@ -166,7 +172,7 @@ final class Retries {
         : Scope.PART;
   }
 
-  private String note() {
+  private String note(Caller caller) {
     StringBuilder note = new StringBuilder();
     if (!isWhole()) {
       note.append(request.getUnfinished() ? "(what failed" : "(")
@@ -176,7 +182,8 @@ final class Retries {
           .append(String.join(", ", options.getDoneList()))
           .append(") ");
     }
-    return Bounds.message(note + RunControl.by(options.getAuthor(), options.getReason()));
+    return Bounds.message(
+        note + RunControl.by(Roles.author(caller, options.getAuthor()), options.getReason()));
   }
 
   private static ServiceException refused(String path, String why) {

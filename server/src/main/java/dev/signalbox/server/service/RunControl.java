@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.MarkRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
@@ -36,49 +37,58 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
   /** The run as it is once it has been asked to stop; it may take its grace period to end. */
   public CompletionStage<dev.signalbox.api.v1.Run> cancel(Caller caller, CancelRequest request) {
     if (!RunReference.isJob(request.getRun())) {
-      RunReference reference = runs.reference(request.getRun());
-      if (!reference.byToken() || isLive(reference)) {
-        return cancel(reference, request);
+      RunReference reference = runs.reference(caller, request.getRun());
+      if (mayChangeNow(caller, reference)) {
+        return cancel(caller, reference, request);
       }
     }
-    return CompletableFuture.supplyAsync(() -> checked(request.getRun()), blocking)
-        .thenCompose(reference -> cancel(reference, request));
+    return CompletableFuture.supplyAsync(() -> checked(caller, request.getRun()), blocking)
+        .thenCompose(reference -> cancel(caller, reference, request));
   }
 
-  private boolean isLive(RunReference reference) {
-    return runs.live(reference).isPresent();
+  /** Whether that is known without blocking. */
+  private boolean mayChangeNow(Caller caller, RunReference reference) {
+    return (!reference.byToken() && caller.grants().allowsEverywhere(Role.RUNNER))
+        || runs.live(caller, reference)
+            .filter(run -> Roles.has(caller, Role.RUNNER, run.spec().name()))
+            .isPresent();
   }
 
-  /** Commands carry only an id, so a token must be checked against its run first. May block. */
-  private RunReference checked(String text) {
-    RunReference reference = runs.reference(text);
-    if (reference.byToken() && !isLive(reference) && runs.find(reference).isEmpty()) {
-      throw Refusals.noSuchRun(reference.run().toString());
+  /** Commands carry only an id, so the token and the caller must be checked first. May block. */
+  private RunReference checked(Caller caller, String text) {
+    RunReference reference = runs.reference(caller, text);
+    if (!mayChangeNow(caller, reference)) {
+      Roles.require(caller, Role.RUNNER, found(caller, reference).spec().name());
     }
     return reference;
   }
 
+  private Run found(Caller caller, RunReference reference) {
+    return runs.find(caller, reference)
+        .orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run()));
+  }
+
   private CompletionStage<dev.signalbox.api.v1.Run> cancel(
-      RunReference reference, CancelRequest request) {
-    String why = request.getReason().isBlank() ? "cancelled by a client" : request.getReason();
+      Caller caller, RunReference reference, CancelRequest request) {
+    String why =
+        request.getReason().isBlank()
+            ? "cancelled " + by(Roles.author(caller, ""), "")
+            : request.getReason();
     return runs.replica()
         .cancel(
             reference.run(),
             request.getNow() ? StopCause.AT_ONCE : StopCause.CANCEL,
             Bounds.message(why))
-        .thenComposeAsync(decision -> cancelled(reference, decision), blocking);
+        .thenApplyAsync(decision -> cancelled(caller, reference, decision), blocking);
   }
 
-  private CompletionStage<dev.signalbox.api.v1.Run> cancelled(
-      RunReference reference, Decision decision) {
+  private dev.signalbox.api.v1.Run cancelled(
+      Caller caller, RunReference reference, Decision decision) {
     if (decision instanceof Decision.Accepted accepted && accepted.run() != null) {
-      return CompletableFuture.completedStage(RunMessages.full(accepted.run()));
+      return RunMessages.full(accepted.run());
     }
     // It had ended before, which is what was wanted.
-    return CompletableFuture.completedStage(
-        RunMessages.full(
-            runs.find(reference)
-                .orElseThrow(() -> Refusals.noSuchRun(reference.run().toString()))));
+    return RunMessages.full(found(caller, reference));
   }
 
   /** The run once somebody has decided for one of its tasks. May read a disk. */
@@ -91,22 +101,28 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
               throw Refusals.badRequest(
                   "state: " + Quoting.quote(request.getState()) + " is not SKIPPED or SUCCEEDED");
         };
-    RunReference reference = checked(request.getRun());
+    RunReference reference = checked(caller, request.getRun());
+    // A mark changes which of a sub-job's tasks run.
+    runs.live(caller, reference)
+        .ifPresent(
+            run ->
+                Roles.requireSubJobs(
+                    caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
 
     Command mark =
         new Command.MarkTask(
             reference.run(),
             Bounds.cut(request.getTask(), Bounds.NAME_CHARS_MAX),
             state,
-            "marked " + by(request.getAuthor(), request.getReason()));
+            "marked " + by(Roles.author(caller, request.getAuthor()), request.getReason()));
     return runs.replica()
         .propose(mark)
-        .thenApplyAsync(decision -> marked(reference, decision), blocking);
+        .thenApplyAsync(decision -> marked(caller, reference, decision), blocking);
   }
 
   /** Lets no further step of a run on Argo begin, or lets them again. Waits for Kubernetes. */
   public dev.signalbox.api.v1.Run suspend(Caller caller, GetRequest request, boolean suspended) {
-    Run run = runs.found(request.getRun());
+    Run run = runs.found(caller, Role.RUNNER, request.getRun());
     if (run.state().terminal()) {
       throw new ServiceException(
           ServiceException.Kind.CONFLICT, "SB-ARGO-409", run.id() + " has ended");
@@ -137,11 +153,12 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
         + (reason.isBlank() ? "" : ": " + reason);
   }
 
-  private dev.signalbox.api.v1.Run marked(RunReference reference, Decision decision) {
+  private dev.signalbox.api.v1.Run marked(
+      Caller caller, RunReference reference, Decision decision) {
     if (decision instanceof Decision.Accepted accepted && accepted.run() != null) {
       return RunMessages.full(accepted.run());
     }
-    runs.find(reference)
+    runs.find(caller, reference)
         .filter(run -> run.state().terminal())
         .ifPresent(
             run -> {

@@ -1,8 +1,11 @@
 package dev.signalbox.server.service;
 
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.RunLookup;
@@ -10,33 +13,63 @@ import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import java.util.Optional;
 
-/** Finds the run that a client names by its id, a token or its job. */
+/**
+ * Finds the run that a caller names by its id, a token or its job. A run that the caller may not
+ * view looks like one that does not exist.
+ */
 record RunFinder(ReplicatedState replica, TokenCodec tokens) {
   /** May read a disk if it is a job's name. */
-  RunReference reference(String text) {
+  RunReference reference(Caller caller, String text) {
     return RunReference.parse(
-        text, tokens, job -> replica.list(RunQuery.latestOf(job)).stream().findFirst());
+        text,
+        tokens,
+        job -> {
+          Roles.require(caller, Role.VIEWER, job);
+          return replica.list(RunQuery.latestOf(job)).stream().findFirst();
+        });
   }
 
-  Run found(String text) {
-    RunReference reference = reference(text);
-    return find(reference).orElseThrow(() -> noSuchRun(reference));
+  /** The run, if the caller has the role in its namespace. */
+  Run found(Caller caller, Role role, String text) {
+    RunReference reference = reference(caller, text);
+    Run run = find(caller, reference).orElseThrow(() -> noSuchRun(caller, reference.run()));
+    Roles.require(caller, role, run.spec().name());
+    return run;
   }
 
-  Optional<Run> find(RunReference reference) {
+  Optional<Run> find(Caller caller, RunReference reference) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return RunLookup.find(replica, reference.token());
+    return RunLookup.find(replica, reference.token()).filter(run -> Roles.sees(caller, run));
   }
 
-  Optional<Run> live(RunReference reference) {
-    return replica.live(reference.run()).filter(reference.token()::isOf);
+  /** From memory; never blocks. */
+  Optional<Run> live(Caller caller, RunReference reference) {
+    return replica
+        .live(reference.run())
+        .filter(run -> reference.token().isOf(run) && Roles.sees(caller, run));
+  }
+
+  /** Throws unless the caller may view the token's run. May read a disk. */
+  void checkToken(Caller caller, String text) {
+    if (!Roles.seesAll(caller)) {
+      Token token = tokens.decode(text).orElseThrow(Refusals::badToken);
+      if (RunLookup.find(replica, token).filter(run -> Roles.sees(caller, run)).isEmpty()) {
+        throw noSuchRun(caller, token.run());
+      }
+    }
   }
 
   Token start(Run run) {
     return Token.start(run, replica.levels().of(run.id()));
   }
 
-  static ServiceException noSuchRun(RunReference reference) {
-    return Refusals.noSuchRun(reference.run().toString());
+  static ServiceException noSuchRun(Caller caller, RunId run) {
+    ServiceException error = Refusals.noSuchRun(run.toString());
+    return Roles.seesAll(caller)
+        ? error
+        : new ServiceException(
+            error.kind(),
+            error.code(),
+            error.text() + ". Runs of namespaces in which you have no role are hidden");
   }
 }

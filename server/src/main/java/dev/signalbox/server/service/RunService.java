@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
@@ -17,6 +18,7 @@ import dev.signalbox.server.fetch.Sizing;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.RunQuery;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,14 +49,17 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
   /** The status of a live run, from memory: never blocks. Empty if the run is not live. */
   public Optional<JobStatus> statusNow(Caller caller, GetRequest request) {
     return runs.replica().current() && !RunReference.isJob(request.getRun())
-        ? runs.live(runs.reference(request.getRun())).map(RunMessages::status)
+        ? runs.live(caller, runs.reference(caller, request.getRun())).map(RunMessages::status)
         : Optional.empty();
   }
 
   /** May read a disk or wait. */
   public JobStatus status(Caller caller, GetRequest request) {
-    RunReference reference = runs.reference(request.getRun());
-    Optional<Run> run = runs.find(reference);
+    RunReference reference = runs.reference(caller, request.getRun());
+    Optional<Run> run = runs.find(caller, reference);
+    if (run.isEmpty() && !Roles.seesAll(caller)) {
+      throw RunFinder.noSuchRun(caller, reference.run());
+    }
     if (run.isEmpty() && !reference.byToken()) {
       throw Refusals.noSuchRun(request.getRun());
     }
@@ -63,13 +68,13 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
 
   /** What a run waits for. May read a disk or wait. */
   public WhyResponse why(Caller caller, GetRequest request) {
-    return new Explanations(runs.replica(), runs::found, rules.suspensions()).why(request);
+    return new Explanations(runs, rules.suspensions()).why(caller, request);
   }
 
   /** A live run, from memory: never blocks. Empty if the run is not live, or is large. */
   public Optional<dev.signalbox.api.v1.Run> getNow(Caller caller, GetRequest request) {
     return runs.replica().current() && !RunReference.isJob(request.getRun())
-        ? runs.live(runs.reference(request.getRun()))
+        ? runs.live(caller, runs.reference(caller, request.getRun()))
             .filter(RunMessages::isSmall)
             .map(RunMessages::full)
         : Optional.empty();
@@ -77,14 +82,14 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
 
   /** May read a disk or wait. */
   public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
-    return RunMessages.full(runs.found(request.getRun()));
+    return RunMessages.full(runs.found(caller, Role.VIEWER, request.getRun()));
   }
 
   /** May read a disk. */
   public ListResponse list(Caller caller, ListRequest request, Sizing sizing) {
     RunQuery query = ListQueries.query(request);
     runs.replica().catchUp(RunLookup.CATCH_UP_MAX);
-    List<RunId> ids = runs.replica().list(query);
+    List<RunId> ids = visible(caller, query);
     ListResponse.Builder response = ListResponse.newBuilder();
     int bytes = 0;
     for (RunId id : ids) {
@@ -105,6 +110,21 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
       response.setNextPageToken(ids.getLast().toString());
     }
     return response.build();
+  }
+
+  /** Queries each of the caller's namespaces, so that other runs are never loaded. */
+  private List<RunId> visible(Caller caller, RunQuery query) {
+    if (!query.name().isEmpty()) {
+      Roles.require(caller, Role.VIEWER, query.name());
+    }
+    if (!query.name().isEmpty() || Roles.seesAll(caller)) {
+      return runs.replica().list(query);
+    }
+    return caller.grants().roles().keySet().stream()
+        .flatMap(namespace -> runs.replica().list(query.in(namespace)).stream())
+        .sorted(Comparator.reverseOrder())
+        .limit(query.limit())
+        .toList();
   }
 
   private static boolean isJob(Run run) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service;
 
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.output.OutputSource;
@@ -34,7 +35,8 @@ public record Services(
       SubmissionRules rules,
       Executor blocking) {
     RunFinder runs = new RunFinder(replica, tokens);
-    JobService jobs = new JobService(replica, rules);
+    BlobPermits permits = new BlobPermits(rules.blobs(), tokens);
+    JobService jobs = new JobService(replica, rules, permits);
     SubmitService submits = new SubmitService(runs, jobs, rules, blocking);
     return new Services(
         submits,
@@ -47,8 +49,9 @@ public record Services(
         ValueService.ofSecrets(replica, rules.secrets()),
         ValueService.ofVariables(replica),
         new AlertService(replica, rules.alerts()),
-        new AssetService(run -> jobs.withAssets(runs.found(run)), rules.blobs()),
-        new FileService(runs::found, rules.blobs(), () -> replica.levels().latest()),
+        new AssetService(
+            (caller, run) -> jobs.withAssets(runs.found(caller, Role.VIEWER, run)), permits),
+        new FileService(runs, permits),
         new LimitService(replica),
         new ClusterService(replica));
   }

@@ -44,10 +44,10 @@ final class SpecConversion {
    *
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
-  static Submission submission(RunRequest request, SubmissionRules rules, RunWindows windows) {
-    SpecConversion conversion = new SpecConversion(rules);
+  static Submission submission(RunRequest request, Submitter from, RunWindows windows) {
+    SpecConversion conversion = new SpecConversion(from.rules());
     return request.hasDocument()
-        ? conversion.ofDocument(request, windows)
+        ? conversion.ofDocument(request, from, windows)
         : conversion.ofSpec(request);
   }
 
@@ -81,12 +81,12 @@ final class SpecConversion {
     return conversion.checked(conversion.submission(request, job, wanted, Cause.RETRY));
   }
 
-  private Submission ofDocument(RunRequest request, RunWindows windows) {
+  private Submission ofDocument(RunRequest request, Submitter from, RunWindows windows) {
     if (request.hasSpec()) {
       problem("spec", "cannot be combined with document; remove one of them");
       stopAtProblems();
     }
-    Good job = Documents.read(request.getDocument(), rules);
+    Good job = Documents.read(request.getDocument(), from);
     return withWindow(ofJob(request, job.spec(), job.priority()), job.schedule(), windows);
   }
 

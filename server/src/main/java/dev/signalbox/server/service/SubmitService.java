@@ -6,6 +6,9 @@ import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunManyResponse;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -63,7 +66,7 @@ public final class SubmitService {
 
   /** May block unless the request has a spec. */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
-    Submission submission = submission(request);
+    Submission submission = submission(caller, request);
     refuseIfRefusing();
     return replica.submit(submission).thenCompose(this::job);
   }
@@ -84,7 +87,7 @@ public final class SubmitService {
     List<Integer> places = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       try {
-        sound.add(submission(request.getRequests(i)));
+        sound.add(submission(caller, request.getRequests(i)));
         places.add(i);
         items.add(new CompletableFuture<>());
       } catch (ServiceException e) {
@@ -104,14 +107,34 @@ public final class SubmitService {
                     .build());
   }
 
-  private Submission submission(RunRequest request) {
+  private Submission submission(Caller caller, RunRequest request) {
     if (!request.getRetry().isEmpty()) {
-      Retries retry = new Retries(request, run -> jobs.withAssets(runs.found(run)));
-      return retry.submission(replica.jobs(), rules);
+      Retries retry =
+          new Retries(request, run -> jobs.withAssets(runs.found(caller, Role.RUNNER, run)));
+      return authorized(caller, retry.submission(caller, replica.jobs(), rules), retry.queue());
     }
-    return request.getJob().isEmpty()
-        ? SpecConversion.submission(request, rules, windows)
-        : SpecConversion.submission(request, jobs.registered(request.getJob()), rules, windows);
+    if (request.getJob().isEmpty()) {
+      return authorized(
+          caller, SpecConversion.submission(request, jobs.submitter(caller), windows), "");
+    }
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
+    return authorized(
+        caller, SpecConversion.submission(request, job, rules, windows), job.spec().queue());
+  }
+
+  /**
+   * Checks the submission after all overrides, and records its caller.
+   *
+   * @param approvedQueue needs no role, because whoever chose it for the job had one
+   */
+  private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
+    JobSpec job = submission.spec();
+    Roles.require(caller, Role.RUNNER, job.name());
+    if (!job.queue().equals(approvedQueue)) {
+      Roles.requireQueue(caller, Role.RUNNER, job.queue());
+    }
+    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
+    return submission.withStartedBy(Roles.author(caller, ""));
   }
 
   private static void complete(

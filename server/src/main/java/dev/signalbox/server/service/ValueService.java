@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.state.Command;
@@ -24,6 +25,7 @@ import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.secret.NamespaceSecrets;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 
 /**
  * The secrets of namespaces, or their variables. A secret is sealed here, before the log or
@@ -62,15 +64,16 @@ public final class ValueService {
 
   public dev.signalbox.api.v1.SharedValue set(Caller caller, SetValueRequest request) {
     String name = name(request.getName());
+    Roles.require(caller, Role.EDITOR, name);
     String value = request.getValue();
+    String author = Roles.author(caller, request.getAuthor());
     problem(value)
         .ifPresent(
             why -> {
               throw refused("the value of " + Quoting.quote(name) + " " + why);
             });
-    change(new Command.ShareValue(kind, name, kept.apply(name, value), request.getAuthor()));
-    return message(
-        new SharedValue(kind, name, value, request.getAuthor(), System.currentTimeMillis()));
+    change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
+    return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
   }
 
   private Optional<String> problem(String value) {
@@ -90,18 +93,18 @@ public final class ValueService {
 
   public dev.signalbox.api.v1.SharedValue delete(Caller caller, DeleteValueRequest request) {
     String name = name(request.getName());
+    Roles.require(caller, Role.EDITOR, name);
     change(new Command.ShareValue(kind, name, null, ""));
     return dev.signalbox.api.v1.SharedValue.newBuilder().setName(name).build();
   }
 
   public ListValuesResponse list(Caller caller, ListValuesRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    String filter = ListQueries.namespace(request.getNamespace());
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
     replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListValuesResponse.Builder answer = ListValuesResponse.newBuilder();
     for (SharedValue value : replica.values().all(kind)) {
-      if (value.name().compareTo(request.getPageToken()) <= 0
-          || !FullName.matches(filter, value.name())) {
+      if (value.name().compareTo(request.getPageToken()) <= 0 || !listed.test(value.name())) {
         continue;
       }
       if (answer.getValuesCount() == size) {

@@ -18,6 +18,7 @@ import dev.signalbox.api.v1.MarkRequest;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -82,7 +83,8 @@ final class JobServiceTest {
     apply(files().addDocuments(job.setText("script: one").setWorker("first")));
     apply(files().addDocuments(job.setText("script: two").setWorker("second")));
     apply(files().addDocuments(get("a", 1).getDocument()));
-    assertThat(jobs.registered("a").spec().tasks().getFirst().runsOn())
+    assertThat(
+            jobs.registered(Caller.ANONYMOUS, Role.VIEWER, "a").spec().tasks().getFirst().runsOn())
         .containsExactly("worker=first");
   }
 

@@ -23,7 +23,6 @@ import dev.signalbox.files.Archives;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
-import dev.signalbox.wire.BlobMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -102,8 +101,9 @@ public final class GraphCommand extends ClientCommand {
 
   private static Map<String, Long> largeAssets(Session session, JobDocument document) {
     try {
+      SessionBlobs blobs = new SessionBlobs(session);
       return document.hasAssetArchive()
-          ? Archives.list(new SessionBlobs(session), BlobMessages.blob(document.getAssetArchive()))
+          ? Archives.list(blobs, blobs.accept(document.getAssetArchive()))
           : Map.of();
     } catch (IOException e) {
       throw new CliException(ExitCode.UNREACHABLE, FileProblem.describe("list the assets", e), e);

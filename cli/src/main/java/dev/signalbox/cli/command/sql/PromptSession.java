@@ -37,16 +37,16 @@ final class PromptSession implements SqlRunner, AutoCloseable {
 
   private final ProcessContext context;
   private final Session session;
-  private final String datasource;
+  private final SqlRuns.Where where;
   private final FollowView view;
   private final Object opening = new Object();
   private volatile @Nullable TypedRun run;
   private final AtomicInteger interrupts = new AtomicInteger();
 
-  PromptSession(ProcessContext context, Session session, String datasource, ResultShape shape) {
+  PromptSession(ProcessContext context, Session session, SqlRuns.Where where, ResultShape shape) {
     this.context = context;
     this.session = session;
-    this.datasource = datasource;
+    this.where = where;
     this.view = new ResultView(Screen.plain(context.terminal()), shape);
   }
 
@@ -67,7 +67,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
     synchronized (opening) {
       TypedRun now = run;
       if (now == null) {
-        RunRequest.Builder request = SqlRuns.request(context, session, datasource, PROGRAM, true);
+        RunRequest.Builder request = SqlRuns.request(context, session, where, PROGRAM, true);
         request.setFetchTimeout(Times.duration(FETCH_TIMEOUT));
         Job job = session.submit(request.build());
         now = new TypedRun(session, job, view);

@@ -3,6 +3,7 @@ package dev.signalbox.cli.command.sql;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.Interrupts;
+import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.OutputOptions;
 import dev.signalbox.cli.session.ProcessContext;
@@ -84,6 +85,7 @@ public final class SqlCommand extends ClientCommand {
   private @Nullable String dialect;
 
   @Mixin private OutputOptions output = new OutputOptions();
+  @Mixin private NamespaceOption namespace = new NamespaceOption();
 
   public SqlCommand(ProcessContext context) {
     super(context);
@@ -100,13 +102,14 @@ public final class SqlCommand extends ClientCommand {
     }
     ResultShape shape = output.shape(false);
     Dialect spoken = dialect();
+    var where = new SqlRuns.Where(namespace.job(context, "sql"), datasource);
     Optional<String> program = program();
     try (Session session = open()) {
       ResultShape itsShape = shape.of(datasource);
       if (program.isPresent()) {
-        return once(new SqlRuns(context, session, datasource, itsShape), program.get());
+        return once(new SqlRuns(context, session, where, itsShape), program.get());
       }
-      try (var typed = new PromptSession(context, session, datasource, itsShape)) {
+      try (var typed = new PromptSession(context, session, where, itsShape)) {
         typed.begin();
         prompt(typed, spoken);
       }

@@ -32,7 +32,7 @@ final class SqlRuns {
 
   private final ProcessContext context;
   private final Session session;
-  private final String datasource;
+  private final Where where;
   private final ResultShape shape;
 
   /** Ctrl-C was pressed for what runs; its run is known only once it is submitted. */
@@ -40,10 +40,10 @@ final class SqlRuns {
 
   private @Nullable String running;
 
-  SqlRuns(ProcessContext context, Session session, String datasource, ResultShape shape) {
+  SqlRuns(ProcessContext context, Session session, Where where, ResultShape shape) {
     this.context = context;
     this.session = session;
-    this.datasource = datasource;
+    this.where = where;
     this.shape = shape;
   }
 
@@ -51,7 +51,7 @@ final class SqlRuns {
   JobStatus status(String program) {
     Screen screen = Screen.plain(context.terminal());
     ErrorWatch view = new ErrorWatch(new ResultView(screen, shape));
-    RunRequest request = request(context, session, datasource, program, false).build();
+    RunRequest request = request(context, session, where, program, false).build();
     Job job = session.submit(request);
     submitted(job.getId());
     JobStatus status = follow(job, view);
@@ -116,13 +116,18 @@ final class SqlRuns {
 
   /** A request for a program, as the only task of its run. */
   static RunRequest.Builder request(
-      ProcessContext context, Session session, String datasource, String program, boolean input) {
+      ProcessContext context, Session session, Where where, String program, boolean input) {
+    String datasource = where.datasource();
     Action sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
     TaskSpec task = input ? TaskSpec.of("sql", sql).withInput() : TaskSpec.of("sql", sql);
     RunRequest.Builder request = RunRequest.newBuilder().setRequestId("cli-" + UUID.randomUUID());
-    new SingleTask(context, session, context.directory(), task).addTo(request, "sql", List.of());
+    new SingleTask(context, session, context.directory(), task)
+        .addTo(request, where.job(), List.of());
     return request;
   }
+
+  /** The full name of a program's run, and its data source. */
+  record Where(String job, String datasource) {}
 
   /** Remembers whether a statement's error was among what was shown. */
   private static final class ErrorWatch implements FollowView {

@@ -1,0 +1,16 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.server.access.Caller;
+import java.util.List;
+
+/** Who sends job documents, and what is needed to check what they refer to. Lives for one call. */
+record Submitter(Caller caller, SubmissionRules rules, BlobPermits permits, Alerts alerts) {
+  /** The alert channels that the caller's jobs may name. */
+  List<String> channels() {
+    return rules.alerts().names().stream()
+        .filter(
+            name -> alerts.outbox(name).map(box -> Roles.sees(caller, box.channel())).orElse(true))
+        .toList();
+  }
+}
