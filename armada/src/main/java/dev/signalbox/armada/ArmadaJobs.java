@@ -1,5 +1,6 @@
 package dev.signalbox.armada;
 
+import dev.signalbox.api.jobservice.JobServiceGrpc;
 import dev.signalbox.api.v1.ArmadaFigures;
 import dev.signalbox.api.v1.ArmadaJobsRequest;
 import dev.signalbox.api.v1.ArmadaJobsResponse;
@@ -7,7 +8,6 @@ import dev.signalbox.api.v1.ForgetArmadaJobSetRequest;
 import dev.signalbox.api.v1.ForgetArmadaJobSetResponse;
 import dev.signalbox.api.v1.ListArmadaJobSetsResponse;
 import io.grpc.ChannelCredentials;
-import io.grpc.HandlerRegistry;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ServerServiceDefinition;
@@ -35,7 +35,7 @@ public final class ArmadaJobs implements AutoCloseable {
   private final Connections connections;
   private final EventStreams streams;
   private final StateKeeper keeper;
-  private final JobServiceCalls jobService;
+  private final JobSets sets;
   private final FollowCalls follow;
   private final JobQueries queries;
   private final JobSetList list;
@@ -53,13 +53,14 @@ public final class ArmadaJobs implements AutoCloseable {
     streams = new EventStreams(cache, source, config.streams(), clock);
     keeper = new StateKeeper(file, cache, config.retention().toMillis(), streams::close, clock);
     keeper.loaded().thenRun(streams::begin);
-    JobSets sets = new JobSets(cache, streams, keeper, patience, clock);
+    sets = new JobSets(cache, streams, keeper, patience, clock);
     JobFinder finder = new JobFinder(connections, credentials, sets::ask);
     queries = new JobQueries(sets);
     list = new JobSetList(cache, streams, keeper, sets, peers);
-    jobService = new JobServiceCalls(sets);
     follow = new FollowCalls(sets, list::forgetHere);
-    methods = new ArmadaMethods(connections, new JobsApi(sets, finder));
+    methods =
+        new ArmadaMethods(
+            connections, credentials, new JobsApi(sets, finder), new JobQueues(sets, finder));
   }
 
   /**
@@ -118,13 +119,8 @@ public final class ArmadaJobs implements AutoCloseable {
   }
 
   /** Armada's former Job Service. */
-  public ServerServiceDefinition jobService() {
-    return jobService.bindService();
-  }
-
-  /** The methods of Armada's API that pollers call. They are found without a lookup. */
-  public ServerServiceDefinition polled() {
-    return methods.polled();
+  public JobServiceGrpc.JobServiceImplBase jobService(ArmadaCaller caller) {
+    return new JobServiceCalls(sets, caller);
   }
 
   /** For other servers of the cluster, and nobody else. */
@@ -132,8 +128,8 @@ public final class ArmadaJobs implements AutoCloseable {
     return follow.bindService();
   }
 
-  /** Every other method of Armada's API. */
-  public HandlerRegistry armadaMethods() {
+  /** Armada's own API. */
+  public ArmadaMethods armadaMethods() {
     return methods;
   }
 

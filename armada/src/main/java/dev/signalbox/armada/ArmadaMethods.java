@@ -1,58 +1,73 @@
 package dev.signalbox.armada;
 
-import dev.signalbox.api.armada.JobsGrpc;
+import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Every method of Armada's own API, also of versions to come: each goes to Armada, unless the cache
  * has the answer.
  */
-final class ArmadaMethods extends HandlerRegistry {
+public final class ArmadaMethods {
+  /** The methods that pollers call. */
+  public static final List<String> POLLED = List.of(JobsApi.STATUS, JobsApi.ERRORS);
+
   private static final String PACKAGE = "api.";
 
   private final Channel armada;
+  private final CallCredentials login;
   private final JobsApi jobs;
+  private final JobQueues queues;
 
-  ArmadaMethods(Channel armada, JobsApi jobs) {
+  ArmadaMethods(Channel armada, CallCredentials login, JobsApi jobs, JobQueues queues) {
     this.armada = armada;
+    this.login = login;
     this.jobs = jobs;
+    this.queues = queues;
   }
 
-  /** Those that are asked all the time, found without a search. */
-  ServerServiceDefinition polled() {
-    return ServerServiceDefinition.builder(JobsGrpc.SERVICE_NAME)
-        .addMethod(method(JobsApi.STATUS))
-        .addMethod(method(JobsApi.ERRORS))
-        .build();
+  /** Empty if the name is not in Armada's package. */
+  public static Optional<MethodDescriptor<byte[], byte[]>> named(String name) {
+    return name.startsWith(PACKAGE)
+        ? Optional.of(
+            MethodDescriptor.newBuilder(Bytes.AS_THEY_ARE, Bytes.AS_THEY_ARE)
+                .setType(MethodType.UNKNOWN)
+                .setFullMethodName(name)
+                .build())
+        : Optional.empty();
   }
 
-  @Override
-  public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
-      String name, @Nullable String authority) {
-    return name.startsWith(PACKAGE) ? method(name) : null;
+  /** Handles a call of any of the {@link #named} methods. */
+  public ServerCallHandler<byte[], byte[]> handler(ArmadaCaller caller) {
+    return (call, headers) -> {
+      Function<ServerCall<byte[], byte[]>, ServerCall.Listener<byte[]>> relay =
+          to -> new Relay(to, () -> forward(to.getMethodDescriptor(), caller, headers), jobs);
+      return caller.allowedIn(ArmadaCaller.EVERY_QUEUE)
+          ? relay.apply(call)
+          : new QueueGuard(call, caller, queues, relay);
+    };
   }
 
-  private ServerMethodDefinition<byte[], byte[]> method(String name) {
-    MethodDescriptor<byte[], byte[]> method =
-        MethodDescriptor.newBuilder(Bytes.AS_THEY_ARE, Bytes.AS_THEY_ARE)
-            .setType(MethodType.UNKNOWN)
-            .setFullMethodName(name)
-            .build();
-    return ServerMethodDefinition.create(
-        method,
-        (call, headers) ->
-            new Relay(call, headers, () -> armada.newCall(method, CallOptions.DEFAULT), jobs));
+  private Relay.Forward forward(
+      MethodDescriptor<byte[], byte[]> method, ArmadaCaller caller, Metadata headers) {
+    Metadata forwarded = caller.forwarded(headers);
+    CallOptions options =
+        caller.authenticated() && !forwarded.containsKey(Credentials.AUTHORIZATION)
+            ? CallOptions.DEFAULT.withCallCredentials(login)
+            : CallOptions.DEFAULT;
+    return new Relay.Forward(armada.newCall(method, options), forwarded);
   }
 
   /** Messages that nobody looks into. */

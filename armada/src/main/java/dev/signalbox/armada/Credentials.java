@@ -12,9 +12,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** How our own calls say to Armada who we are. Callers whose calls go through bring their own. */
+/** The server's own login to Armada. */
 final class Credentials extends CallCredentials {
-  private static final Metadata.Key<String> AUTHORIZATION =
+  static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Callable<String> authorization;

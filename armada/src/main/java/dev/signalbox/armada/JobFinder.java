@@ -1,5 +1,6 @@
 package dev.signalbox.armada;
 
+import dev.signalbox.api.armada.JobDetails;
 import dev.signalbox.api.armada.JobDetailsRequest;
 import dev.signalbox.api.armada.JobsGrpc;
 import io.grpc.CallCredentials;
@@ -8,6 +9,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -18,7 +20,7 @@ import java.util.function.Consumer;
  */
 final class JobFinder implements Consumer<List<String>> {
   /** As many as Armada answers at once. */
-  private static final int JOBS_MAX = 500;
+  static final int JOBS_MAX = 500;
 
   private static final long PATIENCE_SECONDS = 10;
 
@@ -41,19 +43,23 @@ final class JobFinder implements Consumer<List<String>> {
     if (jobs.isEmpty() || !asking.compareAndSet(false, true)) {
       return;
     }
-    JobDetailsRequest request =
-        JobDetailsRequest.newBuilder()
-            .addAllJobIds(jobs.subList(0, Math.min(jobs.size(), JOBS_MAX)))
-            .build();
+    List<String> first = jobs.subList(0, Math.min(jobs.size(), JOBS_MAX));
     // A new thread has no gRPC context, so the call outlives the request that caused it.
-    Thread.startVirtualThread(() -> find(request));
+    Thread.startVirtualThread(() -> find(first));
   }
 
-  private void find(JobDetailsRequest request) {
+  /** Asks Armada about at most {@link #JOBS_MAX} jobs, and waits for the answer. */
+  Map<String, JobDetails> details(List<String> jobs) {
+    JobDetailsRequest request = JobDetailsRequest.newBuilder().addAllJobIds(jobs).build();
+    CallOptions limited = options.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return ClientCalls.blockingUnaryCall(
+            armada, JobsGrpc.getGetJobDetailsMethod(), limited, request)
+        .getJobDetailsMap();
+  }
+
+  private void find(List<String> jobs) {
     try {
-      CallOptions limited = options.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS);
-      ClientCalls.blockingUnaryCall(armada, JobsGrpc.getGetJobDetailsMethod(), limited, request)
-          .getJobDetailsMap()
+      details(jobs)
           .values()
           .forEach(job -> found.accept(new JobSet.Key(job.getQueue(), job.getJobset())));
     } catch (StatusRuntimeException ignored) {

@@ -14,12 +14,14 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Answers the pollers of Armada's old Job Service. They take any error of a call for the end of
- * their task, so there is none: whatever is wrong is a state.
+ * their task, so a denial is the only one: any other problem is a state.
  */
 final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
   private final JobSets sets;
+  private final ArmadaCaller caller;
 
-  JobServiceCalls(JobSets sets) {
+  JobServiceCalls(JobSets sets, ArmadaCaller caller) {
+    this.caller = caller;
     this.sets = sets;
   }
 
@@ -30,6 +32,10 @@ final class JobServiceCalls extends JobServiceGrpc.JobServiceImplBase {
 
   @Override
   public void getJobStatus(JobServiceRequest request, StreamObserver<JobServiceResponse> observer) {
+    if (!caller.allowedIn(request.getQueue())) {
+      observer.onError(caller.denied(request.getQueue()).asRuntimeException());
+      return;
+    }
     JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSetId());
     JobId id = JobId.of(request.getJobId());
     sets.answered().increment();

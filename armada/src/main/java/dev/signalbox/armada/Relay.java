@@ -9,13 +9,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of Armada's API on its way: the cache answers it, or Armada does. Then messages,
- * metadata and errors go through as they are, and nothing of them is kept.
+ * One call of Armada's API on its way: the cache answers it, or Armada does. Then messages and
+ * errors go through as they are, and nothing of them is kept.
  */
 final class Relay extends ServerCall.Listener<byte[]> {
+  /** A call to Armada that has not started, and its headers. */
+  record Forward(ClientCall<byte[], byte[]> call, Metadata headers) {}
+
   private final ServerCall<byte[], byte[]> caller;
-  private final Metadata headers;
-  private final Supplier<ClientCall<byte[], byte[]>> armada;
+  private final Supplier<Forward> armada;
   private final JobsApi jobs;
   private final String method;
 
@@ -29,13 +31,8 @@ final class Relay extends ServerCall.Listener<byte[]> {
   /**
    * @param armada begins a call of the same method
    */
-  Relay(
-      ServerCall<byte[], byte[]> caller,
-      Metadata headers,
-      Supplier<ClientCall<byte[], byte[]>> armada,
-      JobsApi jobs) {
+  Relay(ServerCall<byte[], byte[]> caller, Supplier<Forward> armada, JobsApi jobs) {
     this.caller = caller;
-    this.headers = headers;
     this.armada = armada;
     this.jobs = jobs;
     this.method = caller.getMethodDescriptor().getFullMethodName();
@@ -67,9 +64,10 @@ final class Relay extends ServerCall.Listener<byte[]> {
   private ClientCall<byte[], byte[]> begun() {
     ClientCall<byte[], byte[]> begun = call;
     if (begun == null) {
-      begun = armada.get();
+      Forward forward = armada.get();
+      begun = forward.call();
       call = begun;
-      begun.start(new Answers(begun), headers);
+      begun.start(new Answers(begun), forward.headers());
       begun.request(1);
     }
     return begun;

@@ -6,8 +6,12 @@ import dev.signalbox.api.jobservice.JobServiceResponse;
 import dev.signalbox.api.jobservice.JobServiceResponse.State;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import io.grpc.Channel;
+import io.grpc.HandlerRegistry;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
@@ -34,6 +38,35 @@ final class Fixture implements AutoCloseable {
         @Override
         public List<Channel> all() {
           return List.of();
+        }
+      };
+
+  /** A caller of an open cluster. */
+  private static final ArmadaCaller ANYONE =
+      new ArmadaCaller() {
+        @Override
+        public boolean allowedIn(String queue) {
+          return true;
+        }
+
+        @Override
+        public Status denied(String queue) {
+          throw new AssertionError(queue);
+        }
+
+        @Override
+        public Status deniedJob(String id) {
+          throw new AssertionError(id);
+        }
+
+        @Override
+        public Metadata forwarded(Metadata headers) {
+          return headers;
+        }
+
+        @Override
+        public boolean authenticated() {
+          return false;
         }
       };
 
@@ -102,17 +135,28 @@ final class Fixture implements AutoCloseable {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
-            .fallbackHandlerRegistry(begun.armadaMethods());
-    builder
-        .addService(begun.jobService())
-        .addService(begun.polled())
-        .addService(new ArmadaCalls(begun));
+            .fallbackHandlerRegistry(relayed(begun));
+    builder.addService(begun.jobService(ANYONE)).addService(new ArmadaCalls(begun));
     builder.addService(begun.follow());
     Server listening = builder.build().start();
     jobs = begun;
     server = listening;
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", listening.getPort()).usePlaintext().build();
+  }
+
+  private static HandlerRegistry relayed(ArmadaJobs jobs) {
+    return new HandlerRegistry() {
+      @Override
+      public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+          String name, @Nullable String authority) {
+        return ArmadaMethods.named(name)
+            .map(
+                method ->
+                    ServerMethodDefinition.create(method, jobs.armadaMethods().handler(ANYONE)))
+            .orElse(null);
+      }
+    };
   }
 
   /** Ends what is tested; Armada goes on. */

@@ -211,7 +211,7 @@ class ArmadaTest {
     return Airflow.start(environments.resolve(operator), temp.resolve(operator), variables);
   }
 
-  private static Path install() throws Exception {
+  static Path install() throws Exception {
     Path environments = Launcher.root().resolve("e2e/target/airflow");
     Shell.Result made =
         Shell.run(

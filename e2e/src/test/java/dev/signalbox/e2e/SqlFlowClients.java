@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
@@ -54,12 +55,18 @@ final class SqlFlowClients {
   /** Runs programs one after the other in one process. */
   static List<Answer> run(String client, ServerProcess server, String source, String... programs)
       throws Exception {
+    return run(client, server, Map.of("SQLFLOW_DATASOURCE", source), programs);
+  }
+
+  static List<Answer> run(
+      String client, ServerProcess server, Map<String, String> variables, String... programs)
+      throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(
             DIR.resolve(client).resolve("bin/python").toString(),
             script("run_programs.py").toString(),
             server.address());
-    builder.environment().put("SQLFLOW_DATASOURCE", source);
+    builder.environment().putAll(variables);
     Path errors = Files.createTempFile("sqlflow", ".err");
     Process process = builder.redirectError(errors.toFile()).start();
     try {

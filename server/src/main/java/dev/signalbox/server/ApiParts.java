@@ -37,7 +37,8 @@ record ApiParts(
   Api api() {
     OperationTable table = services.operations();
     table.streaming(MaintenanceGrpc.getBackupMethod(), this::backup);
-    new SqlFlowService(services, SqlFlowLimits.DEFAULT, blocking).register(table);
+    new SqlFlowService(services, SqlFlowLimits.DEFAULT, security.sqlFlowJobIds(), blocking)
+        .register(table);
     armada.register(table);
     security.register(table);
     internal.members().register(table);

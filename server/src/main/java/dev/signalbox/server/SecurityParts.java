@@ -1,5 +1,6 @@
 package dev.signalbox.server;
 
+import dev.signalbox.server.access.SqlFlowJobIds;
 import dev.signalbox.server.auth.AuthService;
 import dev.signalbox.server.auth.AuthStore;
 import dev.signalbox.server.auth.ClusterAuthenticator;
@@ -91,6 +92,10 @@ final class SecurityParts {
               local && !config.listen().trusted() && config.listen().grpc().isLoopback(),
               config.listen().tls().required());
       return new ClusterAuthenticator(nodes, rules, key, cluster::deniedTo);
+    }
+
+    SqlFlowJobIds sqlFlowJobIds() {
+      return new SqlFlowJobIds(key);
     }
 
     void register(OperationTable table) {

@@ -1,25 +1,34 @@
 package dev.signalbox.server.armada;
 
+import com.google.common.base.Suppliers;
+import dev.signalbox.api.jobservice.JobServiceGrpc;
 import dev.signalbox.api.v1.ArmadaFigures;
 import dev.signalbox.api.v1.ArmadaGrpc;
+import dev.signalbox.api.v1.ListArmadaJobSetsResponse;
 import dev.signalbox.api.v1.OperationRule;
 import dev.signalbox.api.v1.Permission;
+import dev.signalbox.armada.ArmadaCaller;
 import dev.signalbox.armada.ArmadaConfig;
 import dev.signalbox.armada.ArmadaConfig.Login;
 import dev.signalbox.armada.ArmadaJobs;
+import dev.signalbox.armada.ArmadaMethods;
 import dev.signalbox.armada.Peers;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.config.ArmadaKeys;
 import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.secret.PasswordReference;
-import io.grpc.MethodDescriptor;
+import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * What is served for Armada, if it is configured. Nothing else in the server knows of it, and
@@ -82,20 +91,61 @@ public final class ArmadaServices implements AutoCloseable {
 
   private static void register(OperationTable table, ArmadaJobs jobs) {
     table.blocking(
-        ArmadaGrpc.getGetJobsMethod(), (caller, request) -> checked(() -> jobs.getJobs(request)));
-    table.blocking(ArmadaGrpc.getListJobSetsMethod(), (caller, request) -> jobs.listJobSets());
+        ArmadaGrpc.getGetJobsMethod(),
+        (caller, request) -> {
+          request.getQueriesList().forEach(query -> viewer(caller).require(query.getQueue()));
+          return checked(() -> jobs.getJobs(request));
+        });
+    table.blocking(
+        ArmadaGrpc.getListJobSetsMethod(),
+        (caller, _) -> visible(jobs.listJobSets(), viewer(caller)));
     table.blocking(
         ArmadaGrpc.getForgetJobSetMethod(),
-        (caller, request) -> checked(() -> jobs.forgetJobSet(request)));
-    table.raw(jobs.jobService());
+        (caller, request) -> {
+          new QueueAccess(caller, Role.ADMIN).require(request.getQueue());
+          return checked(() -> jobs.forgetJobSet(request));
+        });
+    table.add(
+        JobServiceGrpc.getGetJobStatusMethod(),
+        new Handler.Raw<>(
+            caller -> ServerCalls.asyncUnaryCall(jobs.jobService(viewer(caller))::getJobStatus)));
+    table.add(
+        JobServiceGrpc.getHealthMethod(),
+        new Handler.Raw<>(
+            caller -> ServerCalls.asyncUnaryCall(jobs.jobService(viewer(caller))::health)));
     table.raw(jobs.follow());
-    table.raw(jobs.polled(), ArmadaServices::relayed);
-    table.fallback(jobs.armadaMethods(), ArmadaServices::relayed);
+    ArmadaMethods.POLLED.forEach(name -> table.add(relay(jobs, name).orElseThrow()));
+    table.fallback(name -> relay(jobs, name));
+  }
+
+  private static QueueAccess viewer(Caller caller) {
+    return new QueueAccess(caller, Role.VIEWER);
+  }
+
+  /** The totals cover all queues, so they need the role in all of them. */
+  private static ListArmadaJobSetsResponse visible(
+      ListArmadaJobSetsResponse all, QueueAccess access) {
+    return access.allowedIn(ArmadaCaller.EVERY_QUEUE)
+        ? all
+        : ListArmadaJobSetsResponse.newBuilder()
+            .addAllSets(
+                all.getSetsList().stream().filter(set -> access.allowedIn(set.getQueue())).toList())
+            .build();
+  }
+
+  private static Optional<OperationTable.Entry<?, ?>> relay(ArmadaJobs jobs, String name) {
+    Supplier<Operation> operation = Suppliers.memoize(() -> relayed(name));
+    Handler.Raw<byte[], byte[]> handler =
+        new Handler.Raw<>(
+            caller ->
+                jobs.armadaMethods()
+                    .handler(new QueueAccess(caller, operation.get().role().orElse(Role.VIEWER))));
+    return ArmadaMethods.named(name)
+        .map(method -> new OperationTable.Entry<>(method, operation, handler));
   }
 
   /** Armada's API has more methods than our .proto file. The others may do anything. */
-  private static Operation relayed(MethodDescriptor<?, ?> method) {
-    String name = method.getFullMethodName();
+  private static Operation relayed(String name) {
     return dev.signalbox.api.armada.Api.getDescriptor().getServices().stream()
         .flatMap(service -> service.getMethods().stream())
         .map(Operation::of)

@@ -9,6 +9,7 @@ import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.operation.Arrival;
 import dev.signalbox.server.operation.Authenticator;
@@ -19,7 +20,6 @@ import java.util.function.Supplier;
 
 /** Decides which credentials a call needs, and checks them. */
 public final class ClusterAuthenticator implements Authenticator {
-  private static final String BEARER = "Bearer ";
 
   /**
    * This server's settings.
@@ -34,6 +34,7 @@ public final class ClusterAuthenticator implements Authenticator {
   private final Rules rules;
   private final Consumer<String> denied;
   private final TokenCodec runTokens;
+  private final SqlFlowJobIds jobIds;
 
   // A single server never sets up the cryptography for these.
   private final Supplier<MemberKey> ofServers;
@@ -52,6 +53,7 @@ public final class ClusterAuthenticator implements Authenticator {
     this.tokens = new TokenCheck(nodes.store(), nodes.node());
     this.rules = rules;
     this.denied = denied;
+    this.jobIds = new SqlFlowJobIds(key);
     this.runTokens = new TokenCodec(key);
     this.ofServers = Suppliers.memoize(() -> new MemberKey(key));
     this.ofWorkers = Suppliers.memoize(() -> MemberKey.ofWorkers(key));
@@ -69,18 +71,29 @@ public final class ClusterAuthenticator implements Authenticator {
     return switch (operation.rule().getPermission()) {
       case PERMISSION_SERVER -> node(Caller.SERVER, operation, arrival, mayBlock);
       case PERMISSION_WORKER -> node(Caller.WORKER, operation, arrival, mayBlock);
-      case PERMISSION_JOIN -> joiner(arrival, mayBlock);
+      case PERMISSION_JOIN -> joiner(operation, arrival, mayBlock);
       case PERMISSION_PUBLIC -> {
-        requireTls(arrival);
+        requireTls(operation, arrival);
         yield Optional.of(Caller.NOBODY);
       }
-      default -> user(arrival, mayBlock);
+      default -> user(operation, arrival, mayBlock);
     };
   }
 
-  private Optional<Caller> user(Arrival arrival, boolean mayBlock) {
-    requireTls(arrival);
-    Optional<String> token = token(arrival);
+  private Optional<Caller> user(Operation operation, Arrival arrival, boolean mayBlock) {
+    requireTls(operation, arrival);
+    Optional<String> jobId = PresentedToken.jobId(operation, arrival);
+    if (jobId.isPresent()) {
+      String tokenId =
+          jobIds
+              .tokenId(jobId.get())
+              .orElseThrow(
+                  () ->
+                      AuthErrors.unauthenticated(
+                          "the job id is forged, or is from another cluster"));
+      return tokens.holderOf(tokenId, arrival.connection(), mayBlock);
+    }
+    Optional<String> token = PresentedToken.of(operation, arrival);
     if (token.isEmpty() && arrival.connection().certificate().isPresent()) {
       // Workers transfer blobs with the public API.
       return nodes.identify(arrival.connection(), mayBlock);
@@ -92,7 +105,7 @@ public final class ClusterAuthenticator implements Authenticator {
     }
     Optional<Caller> caller =
         tokens.identify(
-            token.orElseThrow(ClusterAuthenticator::noToken), arrival.connection(), mayBlock);
+            token.orElseThrow(() -> noToken(operation)), arrival.connection(), mayBlock);
     if (caller.filter(each -> each.kind() != Caller.Kind.USER).isPresent()) {
       throw AuthErrors.unauthenticated(
           "this is a join token, which only servers and workers can use");
@@ -100,12 +113,12 @@ public final class ClusterAuthenticator implements Authenticator {
     return caller;
   }
 
-  private Optional<Caller> joiner(Arrival arrival, boolean mayBlock) {
+  private Optional<Caller> joiner(Operation operation, Arrival arrival, boolean mayBlock) {
     if (!enforced()) {
       return Optional.of(Caller.ANONYMOUS);
     }
     String token =
-        token(arrival)
+        PresentedToken.of(operation, arrival)
             .filter(_ -> arrival.connection().encrypted())
             .orElseThrow(ClusterAuthenticator::noJoinToken);
     return tokens.identify(token, arrival.connection(), mayBlock);
@@ -134,19 +147,19 @@ public final class ClusterAuthenticator implements Authenticator {
     return Optional.of(shared);
   }
 
-  private void requireTls(Arrival arrival) {
+  private void requireTls(Operation operation, Arrival arrival) {
     if (rules.tlsRequired() && !arrival.connection().encrypted() && enforced()) {
       throw AuthErrors.unauthenticated(
-          "this cluster requires TLS and a token; run signalbox login, or connect with TLS (https://)");
+          "this cluster requires TLS and a token; "
+              + PresentedToken.advice(operation)
+                  .orElse("run signalbox login, or connect with TLS (https://)"));
     }
   }
 
-  private static Optional<String> token(Arrival arrival) {
-    return arrival
-        .header()
-        .apply("authorization")
-        .filter(value -> value.regionMatches(true, 0, BEARER, 0, BEARER.length()))
-        .map(value -> value.substring(BEARER.length()).strip());
+  private static ServiceException noToken(Operation operation) {
+    return PresentedToken.advice(operation)
+        .map(advice -> AuthErrors.unauthenticated("this call needs a token; " + advice))
+        .orElseGet(ClusterAuthenticator::noToken);
   }
 
   private static ServiceException noToken() {
@@ -177,6 +190,6 @@ public final class ClusterAuthenticator implements Authenticator {
 
   @Override
   public Optional<RunId> runOf(String token) {
-    return runTokens.decode(token).map(Token::run);
+    return runTokens.decode(SqlFlowJobIds.runToken(token)).map(Token::run);
   }
 }

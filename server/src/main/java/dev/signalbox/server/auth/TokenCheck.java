@@ -34,17 +34,31 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
       throw rejected("the token was issued by another cluster");
     }
     if (given.id().equals(NodeSecurity.OWNER_ID)) {
-      return Optional.of(asOwner(given, owner, connection));
+      Caller caller = asOwner(connection);
+      requireSecret(given, owner.orElseThrow().hash());
+      return Optional.of(caller);
     }
-    Optional<ApiToken> stored = store.now().get(ApiToken.KIND, given.id());
-    if (stored.isEmpty() && !mayBlock) {
-      return Optional.empty();
-    }
-    ApiToken token =
-        stored
-            .or(() -> store.current().get(ApiToken.KIND, given.id()))
-            .orElseThrow(() -> unknown().withToken(given.id(), ""));
-    requireSecret(given, token.hash());
+    Optional<ApiToken> token = find(given.id(), mayBlock);
+    token.ifPresent(found -> requireSecret(given, found.hash()));
+    return token.map(this::holder);
+  }
+
+  /** The same for a caller that has proved in another way that it held the token. */
+  Optional<Caller> holderOf(String id, PeerConnection connection, boolean mayBlock) {
+    return id.equals(NodeSecurity.OWNER_ID)
+        ? Optional.of(asOwner(connection))
+        : find(id, mayBlock).map(this::holder);
+  }
+
+  private Optional<ApiToken> find(String id, boolean mayBlock) {
+    Optional<ApiToken> stored = store.now().get(ApiToken.KIND, id);
+    return stored.isPresent() || !mayBlock
+        ? stored
+        : Optional.of(
+            store.current().get(ApiToken.KIND, id).orElseThrow(() -> unknown().withToken(id, "")));
+  }
+
+  private Caller holder(ApiToken token) {
     Optional<ServiceException> ended = ended(token);
     if (ended.isPresent()) {
       throw ended.get().withToken(token.id(), token.holder().name());
@@ -55,18 +69,17 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
           case JOIN_SERVER -> Caller.Kind.NEW_SERVER;
           case JOIN_WORKER -> Caller.Kind.NEW_WORKER;
         };
-    return Optional.of(
-        new Caller(kind, token.holder().name(), token.id(), token.grants(store.now())));
+    return new Caller(kind, token.holder().name(), token.id(), token.grants(store.now()));
   }
 
-  private Caller asOwner(Credential given, Optional<Credential> owner, PeerConnection connection) {
+  private Caller asOwner(PeerConnection connection) {
     InetAddress from = connection.remote().getAddress();
-    if (owner.isEmpty()
+    if (node.certified().isEmpty()
         || !(from.isLoopbackAddress() || from.equals(connection.local().getAddress()))) {
       throw rejected("the token of a data directory works only on its server's own machine");
     }
-    requireSecret(given, owner.get().hash());
-    return new Caller(Caller.Kind.USER, "owner:" + node.self().id(), given.id(), Grants.ALL);
+    return new Caller(
+        Caller.Kind.USER, "owner:" + node.self().id(), NodeSecurity.OWNER_ID, Grants.ALL);
   }
 
   private static void requireSecret(Credential given, String hash) {

@@ -10,6 +10,7 @@ import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.operation.OperationTable.Entry;
+import dev.signalbox.server.operation.RequestTokens;
 import io.grpc.Context;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
@@ -92,12 +93,20 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
 
   private <A, B> ServerCall.Listener<A> start(
       Entry<A, B> entry, ServerCall<A, B> grpc, Metadata headers) {
+    return RequestTokens.usedBy(entry.operation().get())
+        ? new RequestFirst<>(
+            grpc, request -> start(entry, grpc, headers, request.flatMap(RequestTokens::of)))
+        : start(entry, grpc, headers, Optional.empty());
+  }
+
+  private <A, B> ServerCall.Listener<A> start(
+      Entry<A, B> entry, ServerCall<A, B> grpc, Metadata headers, Optional<String> requestToken) {
     Operation operation = entry.operation().get();
     Arrival arrival =
         new Arrival(
             "grpc",
             Objects.requireNonNull(grpc.getAttributes().get(PeerFilter.CONNECTION)),
-            name -> header(headers, name));
+            name -> name.equals(RequestTokens.HEADER) ? requestToken : header(headers, name));
     Dispatcher.Call call = dispatcher.begin(operation, arrival);
     boolean readsState = operation.isForUsers() && !(entry.handler() instanceof Handler.Raw);
     var dispatched = new DispatchedCall<>(grpc, call, readsState ? stale : () -> false);

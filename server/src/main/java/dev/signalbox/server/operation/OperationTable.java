@@ -2,7 +2,6 @@ package dev.signalbox.server.operation;
 
 import com.google.common.base.Suppliers;
 import dev.signalbox.server.access.Caller;
-import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -62,6 +61,11 @@ public final class OperationTable {
     entries.add(new Entry<>(method, Suppliers.memoize(() -> declared(method)), handler));
   }
 
+  /** Adds a method that does not carry a declaration. */
+  public void add(Entry<?, ?> entry) {
+    entries.add(entry);
+  }
+
   /** Adds a generated gRPC service that handles its calls itself. */
   public void raw(ServerServiceDefinition service) {
     raw(service, OperationTable::declared);
@@ -74,10 +78,8 @@ public final class OperationTable {
   }
 
   /** Sets where methods are looked up that the table lacks. */
-  public void fallback(
-      HandlerRegistry methods, Function<MethodDescriptor<?, ?>, Operation> declare) {
-    fallback =
-        name -> Optional.ofNullable(methods.lookupMethod(name)).map(found -> entry(found, declare));
+  public void fallback(Function<String, Optional<Entry<?, ?>>> byFullName) {
+    fallback = byFullName;
   }
 
   private static <A, B> Entry<A, B> entry(

@@ -1,13 +1,14 @@
 package dev.signalbox.server.sqlflow;
 
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.access.Caller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
  * What is known of clients between their fetches. One that hung up while it waited will hardly come
@@ -19,8 +20,8 @@ final class ClientActivity {
   private static final long ROWS_PER_SECOND = 1_000;
 
   private final SqlFlowLimits limits;
-  private final Consumer<RunId> renew;
-  private final Consumer<RunId> cancel;
+  private final BiConsumer<Caller, RunId> renew;
+  private final BiConsumer<Caller, RunId> cancel;
   private final Executor blocking;
 
   /** The latest absence of each run's client, by its number. */
@@ -34,7 +35,10 @@ final class ClientActivity {
    * @param blocking runs what may block
    */
   ClientActivity(
-      SqlFlowLimits limits, Consumer<RunId> renew, Consumer<RunId> cancel, Executor blocking) {
+      SqlFlowLimits limits,
+      BiConsumer<Caller, RunId> renew,
+      BiConsumer<Caller, RunId> cancel,
+      Executor blocking) {
     this.limits = limits;
     this.renew = renew;
     this.cancel = cancel;
@@ -47,21 +51,21 @@ final class ClientActivity {
   }
 
   /** The client has left its fetch. */
-  void hungUp(RunId run) {
+  void hungUp(Caller client, RunId run) {
     Long absence = begin(run);
     later(
         limits.hangUpGrace(),
         () -> {
           if (absent.remove(run, absence)) {
-            cancel.accept(run);
+            cancel.accept(client, run);
           }
         });
   }
 
   /** The client has to read so many rows before it fetches again. */
-  void busy(RunId run, long rows) {
+  void busy(Caller client, RunId run, long rows) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(rows / ROWS_PER_SECOND);
-    keep(run, begin(run), until);
+    keep(client, run, begin(run), until);
   }
 
   private Long begin(RunId run) {
@@ -70,12 +74,12 @@ final class ClientActivity {
     return absence;
   }
 
-  private void keep(RunId run, Long absence, long untilNs) {
+  private void keep(Caller client, RunId run, Long absence, long untilNs) {
     if (untilNs - System.nanoTime() <= 0) {
       absent.remove(run, absence);
     } else if (absence.equals(absent.get(run))) {
-      renew.accept(run);
-      later(limits.lease().dividedBy(4), () -> keep(run, absence, untilNs));
+      renew.accept(client, run);
+      later(limits.lease().dividedBy(4), () -> keep(client, run, absence, untilNs));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.signalbox.server.sqlflow;
 import dev.signalbox.api.sqlflow.FetchRequest;
 import dev.signalbox.core.token.Cursor.Count;
 import dev.signalbox.server.access.Refusals;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.BitSet;
@@ -23,7 +24,8 @@ record FetchState(String token, long rows, BitSet unsigned, String report, Count
   /** With the job alone, a client begins. */
   static FetchState of(FetchRequest request) {
     if (request.getStepId().isEmpty()) {
-      return new FetchState(request.getJob().getId(), 0, new BitSet(), "", Count.ZERO);
+      return new FetchState(
+          SqlFlowJobIds.runToken(request.getJob().getId()), 0, new BitSet(), "", Count.ZERO);
     }
     // An older server has not written the last two.
     String[] parts = (request.getStepPhase() + ".0.0").split("\\.", -1);

@@ -12,18 +12,25 @@ import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SqlProgram;
 import dev.signalbox.api.v1.TaskSpec;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import dev.signalbox.server.fetch.Presence;
 import dev.signalbox.server.fetch.Reading;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.service.Services;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -37,18 +44,21 @@ public final class SqlFlowService {
   private final SqlFlowLimits limits;
   private final ClientActivity absences;
   private final Semaphore large;
+  private final SqlFlowJobIds jobIds;
 
   /**
    * @param blocking runs what may block, e.g. one virtual thread for each task
    */
-  public SqlFlowService(Services service, SqlFlowLimits limits, Executor blocking) {
+  public SqlFlowService(
+      Services service, SqlFlowLimits limits, SqlFlowJobIds jobIds, Executor blocking) {
+    this.jobIds = jobIds;
     this.service = service;
     this.limits = limits;
     this.large = new Semaphore(limits.largeAnswersMax());
     this.absences =
         new ClientActivity(
             limits,
-            run -> service.fetches().present(Caller.SYSTEM, run),
+            (caller, run) -> service.fetches().present(caller, run),
             this::cancelForgotten,
             blocking);
   }
@@ -61,8 +71,8 @@ public final class SqlFlowService {
   }
 
   /**
-   * Submits a program. Of the session only the data source means something here: what else it
-   * holds, passwords of other systems among it, goes nowhere.
+   * Submits a program. Of the session only the token, the data source and the namespace are used:
+   * what else it holds, passwords of other systems among it, goes nowhere.
    */
   public CompletionStage<Response> run(Caller caller, Request request) {
     SqlProgram program =
@@ -74,13 +84,53 @@ public final class SqlFlowService {
         RunRequest.newBuilder().setFetchTimeout(Durations.fromMillis(limits.lease().toMillis()));
     run.setSpec(
         JobSpec.newBuilder()
-            .setName(JOB)
+            .setName(FullName.in(namespace(caller, request.getSession().getWfNamespace()), JOB))
             .addTasks(TaskSpec.newBuilder().setName(TASK).setSql(program)));
     return service
         .submits()
         .run(caller, run.build())
         .thenApply(
-            job -> Response.newBuilder().setJob(Job.newBuilder().setId(job.getToken())).build());
+            job ->
+                Response.newBuilder()
+                    .setJob(Job.newBuilder().setId(jobIds.issue(job.getToken(), caller)))
+                    .build());
+  }
+
+  /**
+   * The requested namespace, else the default one, else the only one that the caller can run in.
+   */
+  private static String namespace(Caller caller, String requested) {
+    if (caller.kind() != Caller.Kind.USER) {
+      // To SQLFlow it is a Kubernetes namespace, so existing clients may have it set.
+      return FullName.DEFAULT;
+    }
+    if (!requested.isEmpty()) {
+      if (!Bounds.isName(requested)) {
+        throw invalid(
+            "SQLFLOW_WF_NAMESPACE is "
+                + Quoting.quote(requested)
+                + ", which is not a valid namespace");
+      }
+      caller.require(Role.RUNNER, requested);
+      return requested;
+    }
+    Grants grants = caller.grants();
+    if (grants.allows(Role.RUNNER, FullName.DEFAULT)) {
+      return FullName.DEFAULT;
+    }
+    List<String> possible =
+        grants.roles().keySet().stream().filter(each -> grants.allows(Role.RUNNER, each)).toList();
+    if (possible.size() != 1) {
+      throw invalid(
+          "the token can run programs in several namespaces ("
+              + String.join(", ", possible)
+              + "); set SQLFLOW_WF_NAMESPACE, or use a token for one namespace");
+    }
+    return possible.getFirst();
+  }
+
+  private static ServiceException invalid(String problem) {
+    return new ServiceException(ServiceException.Kind.INVALID, "SB-SQLFLOW-400", problem);
   }
 
   /**
@@ -102,6 +152,7 @@ public final class SqlFlowService {
     FetchState state = FetchState.of(request);
     try (Reading reading = service.fetches().read(caller, state.token(), client);
         Answer answer = new Answer(limits.answerBytesMax(), large, state)) {
+      requireRunOfJob(caller, request.getJob().getId(), reading.id(), client);
       absences.end(reading.id());
       reading.resume(state.results());
       boolean end = fill(answer, reading);
@@ -111,13 +162,24 @@ public final class SqlFlowService {
         throw ended(run, answer.report());
       }
       if (!end) {
-        leave(run, answer, client);
+        leave(caller, run, answer, client);
       }
       return FetchResponse.newBuilder()
           .setResponses(answer.finish(end, succeeded))
           .setEof(succeeded)
           .setUpdatedFetchSince(answer.state(reading).next(request))
           .build();
+    }
+  }
+
+  /** A signed job id is a credential for its own run only, whatever run the step names. */
+  private void requireRunOfJob(Caller caller, String jobId, RunId run, Presence client) {
+    if (SqlFlowJobIds.isSigned(jobId)) {
+      try (Reading own = service.fetches().read(caller, SqlFlowJobIds.runToken(jobId), client)) {
+        if (!own.id().equals(run)) {
+          throw Refusals.otherRun(own.id());
+        }
+      }
     }
   }
 
@@ -147,20 +209,21 @@ public final class SqlFlowService {
   private static void requireProgram(Run run) {
     if (run.spec().tasks().size() != 1
         || !(run.spec().tasks().getFirst().action() instanceof Action.Sql)) {
-      throw new ServiceException(
-          ServiceException.Kind.INVALID,
-          "SB-SQLFLOW-400",
+      throw invalid(
           run.id()
               + " is not a SQL program, so SQLFlow clients cannot fetch it; use `signalbox fetch`");
     }
   }
 
-  private void leave(Run run, Answer answer, Presence client) {
+  private void leave(Caller caller, Run run, Answer answer, Presence client) {
     boolean leased = run.submission().fetchTimeoutMs() > 0 && !run.state().terminal();
     if (leased && client.left()) {
-      absences.hungUp(run.id());
+      // A viewer that disconnects must not cancel someone else's run.
+      if (caller.grants().allows(Role.RUNNER, FullName.namespace(run.spec().name()))) {
+        absences.hungUp(caller, run.id());
+      }
     } else if (leased) {
-      absences.busy(run.id(), answer.rowsToDecode());
+      absences.busy(caller, run.id(), answer.rowsToDecode());
     }
     if (!answer.hasContent() && !run.state().terminal()) {
       answer.runStatus(run.id() + " " + run.state());
@@ -176,11 +239,11 @@ public final class SqlFlowService {
         false, report.isEmpty() ? "SB-SQLFLOW-422: " + state : report + "\n" + state);
   }
 
-  private void cancelForgotten(RunId run) {
+  private void cancelForgotten(Caller caller, RunId run) {
     service
         .control()
         .cancel(
-            Caller.SYSTEM,
+            caller,
             CancelRequest.newBuilder()
                 .setRun(run.toString())
                 .setReason("its SQLFlow client disconnected")

@@ -26,7 +26,6 @@ import dev.signalbox.server.operation.OperationTable;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
-import io.grpc.util.MutableHandlerRegistry;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -42,10 +41,8 @@ final class DispatchTest extends GrpcFixture {
     table.blocking(
         ArmadaGrpc.getListJobSetsMethod(),
         (caller, request) -> ListArmadaJobSetsResponse.getDefaultInstance());
-    MutableHandlerRegistry undeclared = new MutableHandlerRegistry();
-    undeclared.addService(new JobsGrpc.JobsImplBase() {});
-    table.fallback(
-        undeclared,
+    table.raw(
+        new JobsGrpc.JobsImplBase() {}.bindService(),
         method -> Operation.of(method.getFullMethodName(), Permission.PERMISSION_UNSPECIFIED));
   }
 
@@ -106,7 +103,7 @@ final class DispatchTest extends GrpcFixture {
     gate.open();
     var program = dev.signalbox.api.sqlflow.Request.newBuilder().setSql("select 1").build();
     SQLFlowGrpc.newBlockingStub(channel).run(program).forEachRemaining(response -> {});
-    assertThat(calls.next()).isEqualTo("proto.SQLFlow/Run grpc anonymous namespace[default] OK");
+    assertThat(calls.next()).isEqualTo("proto.SQLFlow/Run grpc anonymous namespace[] OK");
   }
 
   @Test

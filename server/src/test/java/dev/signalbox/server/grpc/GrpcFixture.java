@@ -3,6 +3,7 @@ package dev.signalbox.server.grpc;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceLimits;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.operation.RecordedCalls;
 import dev.signalbox.server.service.Api;
@@ -47,7 +48,8 @@ abstract class GrpcFixture {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     Services service = engine.service(ServiceLimits.DEFAULT, threads);
     OperationTable table = service.operations();
-    new SqlFlowService(service, SqlFlowLimits.DEFAULT, threads).register(table);
+    new SqlFlowService(service, SqlFlowLimits.DEFAULT, new SqlFlowJobIds(new byte[32]), threads)
+        .register(table);
     registerMore(table);
     try {
       return GrpcServer.start(

@@ -19,6 +19,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceLimits;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import dev.signalbox.server.fetch.Presence;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.service.Services;
@@ -46,7 +47,7 @@ abstract class SqlFlowFixture {
 
   SqlFlowService service(SqlFlowLimits limits) {
     Services runs = engine.service(ServiceLimits.DEFAULT, threads);
-    return new SqlFlowService(runs, limits, threads);
+    return new SqlFlowService(runs, limits, new SqlFlowJobIds(new byte[32]), threads);
   }
 
   @AfterEach

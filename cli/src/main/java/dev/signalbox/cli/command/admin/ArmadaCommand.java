@@ -268,6 +268,9 @@ public final class ArmadaCommand extends ClientCommand {
     }
     terminal.printOut(
         response.getSetsCount() == 0 ? "no job sets\n" : table.text(context.terminal()));
+    if (!response.hasFigures()) {
+      return;
+    }
     ArmadaFigures figures = response.getFigures();
     terminal.printOut(
         "%,d jobs, %,d streams; since start-up: %,d events, %,d queries answered, %,d forwarded to Armada%n"

@@ -1,0 +1,32 @@
+package dev.signalbox.armada;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Finds the queues of jobs, because several of Armada's calls name only job ids. */
+record JobQueues(JobSets sets, JobFinder finder) {
+  /** By job id, for those that are in the cache. */
+  Map<String, String> cached(List<String> jobs) {
+    Map<String, String> queues = new HashMap<>();
+    for (String job : jobs) {
+      sets.home(JobId.of(job)).ifPresent(set -> queues.put(job, set.key().queue()));
+    }
+    return queues;
+  }
+
+  /**
+   * By job id, for those that Armada knows. Blocks.
+   *
+   * @throws io.grpc.StatusRuntimeException if Armada does not answer
+   */
+  Map<String, String> ask(List<String> jobs) {
+    Map<String, String> queues = new HashMap<>();
+    for (int from = 0; from < jobs.size(); from += JobFinder.JOBS_MAX) {
+      finder
+          .details(jobs.subList(from, Math.min(jobs.size(), from + JobFinder.JOBS_MAX)))
+          .forEach((job, details) -> queues.put(job, details.getQueue()));
+    }
+    return queues;
+  }
+}
