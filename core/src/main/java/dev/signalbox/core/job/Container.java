@@ -66,6 +66,10 @@ public record Container(
     return new Container(image, Pull.MISSING, List.of(), "", "", List.of(), 0, 0);
   }
 
+  public Container withUser(String other) {
+    return new Container(image, pull, entrypoint, other, network, mounts, memoryBytes, cpuMillis);
+  }
+
   public boolean isNone() {
     return image.isEmpty();
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.server.replica;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.run.AttemptKey;
@@ -119,8 +120,9 @@ public final class AttachedWorker {
             : FirstRelease.withLiteralReferences(run);
     FilePlan files =
         state.levels().of(run.id()).has(Feature.FILES) ? FilePlan.of(run, task) : FilePlan.NONE;
+    var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
     return new WorkerPort.Held(
-        key, given, task, TaskSecrets.of(given, task, state.values()), files);
+        key, given, task, TaskSecrets.of(given, task, state.values()), files, policy);
   }
 
   /**

@@ -90,7 +90,13 @@ final class ConnectedWorker implements WorkerPort {
 
   private dev.signalbox.api.members.v1.Held told(Held held) {
     return SessionMessages.held(
-        new Held(held.key(), held.run(), held.task(), opening.apply(held.secrets()), held.files()));
+        new Held(
+            held.key(),
+            held.run(),
+            held.task(),
+            opening.apply(held.secrets()),
+            held.files(),
+            held.policy()));
   }
 
   @Override

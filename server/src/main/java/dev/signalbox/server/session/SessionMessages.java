@@ -6,6 +6,9 @@ import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.api.members.v1.Input;
 import dev.signalbox.api.members.v1.Stop;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.InputPart;
@@ -37,7 +40,10 @@ final class SessionMessages {
 
   static Held held(WorkerPort.Held held) {
     byte[] run = RunCodec.encode(held.run().only(held.task()));
+    ByteWriter policy = new ByteWriter(64);
+    held.policy().write(policy);
     return Held.newBuilder()
+        .setPolicy(UnsafeByteOperations.unsafeWrap(policy.toByteArray()))
         .setRun(UnsafeByteOperations.unsafeWrap(run))
         .setNamespace(held.secrets().namespace())
         .setFiles(UnsafeByteOperations.unsafeWrap(held.files().toBytes()))
@@ -52,7 +58,10 @@ final class SessionMessages {
         run,
         0,
         new TaskSecrets(held.getNamespace(), held.getSecretsMap()),
-        FilePlan.fromBytes(held.getFiles().toByteArray()));
+        FilePlan.fromBytes(held.getFiles().toByteArray()),
+        held.getPolicy().isEmpty()
+            ? NamespacePolicy.OPEN
+            : NamespacePolicy.read(new ByteReader(held.getPolicy().toByteArray())));
   }
 
   static Input input(AttemptKey key, InputPart part) {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  *     directory exists.
  * @param files that it finds, by their paths in a directory of their own
  * @param secretFiles the variables that name those of them which hold secrets
+ * @param policy of the task's namespace
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -31,7 +33,8 @@ public record AttemptOrder(
     Map<String, String> params,
     Path output,
     Map<String, byte[]> files,
-    Set<String> secretFiles) {
+    Set<String> secretFiles,
+    NamespacePolicy policy) {
   /** The variable that names the directory of its files; programs of SQL have it, too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
@@ -48,7 +51,7 @@ public record AttemptOrder(
   /** Of an attempt that finds no files. */
   public AttemptOrder(
       AttemptKey key, String job, TaskSpec task, Map<String, String> params, Path output) {
-    this(key, job, task, params, output, Map.of(), Set.of());
+    this(key, job, task, params, output, Map.of(), Set.of(), NamespacePolicy.OPEN);
   }
 
   /**
@@ -58,7 +61,7 @@ public record AttemptOrder(
    * @param secrets by the variables that are to name their files
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
-    AttemptOrder order = new AttemptOrder(key, job, task, params, output, assets, Set.of());
+    AttemptOrder order = new AttemptOrder(key, job, task, params, output, assets, Set.of(), policy);
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
       order =
           order.withSecretFile(secret.getKey(), secret.getValue().getBytes(StandardCharsets.UTF_8));
@@ -66,8 +69,12 @@ public record AttemptOrder(
     return order;
   }
 
+  public AttemptOrder withPolicy(NamespacePolicy other) {
+    return new AttemptOrder(key, job, task, params, output, files, secretFiles, other);
+  }
+
   public AttemptOrder withTask(TaskSpec other) {
-    return new AttemptOrder(key, job, other, params, output, files, secretFiles);
+    return new AttemptOrder(key, job, other, params, output, files, secretFiles, policy);
   }
 
   /** The same with one more variable. */
@@ -85,7 +92,7 @@ public record AttemptOrder(
     all.put(SECRETS_PART + "/" + variable, content);
     Set<String> variables = new TreeSet<>(secretFiles);
     variables.add(variable);
-    return new AttemptOrder(key, job, task, params, output, all, variables);
+    return new AttemptOrder(key, job, task, params, output, all, variables, policy);
   }
 
   /** Its files without the secrets, by their paths in the job. */
@@ -109,7 +116,7 @@ public record AttemptOrder(
     more.put(ASSETS, directory);
     Map<String, byte[]> secrets = new TreeMap<>(files);
     secrets.keySet().removeIf(path -> secretFiles.isEmpty() || path.startsWith(ASSETS_PART + "/"));
-    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles);
+    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles, policy);
   }
 
   /** The same once its files are in this directory. */
@@ -121,7 +128,7 @@ public record AttemptOrder(
     Map<String, String> env = new TreeMap<>(task.env());
     secretFiles.forEach(
         variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));
-    return new AttemptOrder(key, job, task.withEnv(env), more, output, files, secretFiles);
+    return new AttemptOrder(key, job, task.withEnv(env), more, output, files, secretFiles, policy);
   }
 
   /** What the attempt's environment has of its order; the task's own variables win. */

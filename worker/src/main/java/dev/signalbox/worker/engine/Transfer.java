@@ -11,8 +11,14 @@ import java.util.Optional;
  *
  * @param task with its references replaced
  * @param largeAssets the archive of its job's assets
+ * @param restricted whether a policy restricts the task, so that the worker must not use its mounts
  */
-public record Transfer(TaskSpec task, Optional<Blob> largeAssets, FilePlan plan) {
+public record Transfer(
+    TaskSpec task, Optional<Blob> largeAssets, FilePlan plan, boolean restricted) {
+  public Transfer(TaskSpec task, Optional<Blob> largeAssets, FilePlan plan) {
+    this(task, largeAssets, plan, false);
+  }
+
   /** Whether nothing needs to be moved. */
   public boolean isNone() {
     return !usesWorkdir() && largeAssets.isEmpty();

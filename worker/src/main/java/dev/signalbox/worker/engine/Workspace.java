@@ -57,6 +57,9 @@ public final class Workspace {
   private final TaskSpec task;
   private final BlobPort blobs;
 
+  /** The directory of a process that runs as another OS user; empty for all other attempts. */
+  private volatile String userHome = "";
+
   /**
    * @param home the attempt's own directory; made when it is needed
    * @param blobs must wait for servers that are unavailable
@@ -72,6 +75,16 @@ public final class Workspace {
     return Engines.isInContainer(task);
   }
 
+  /** The task sees its files in this directory, to which the caller copies them. */
+  public void placeIn(String directory) {
+    userHome = directory;
+  }
+
+  /** Whether the task works on copies of the files. */
+  private boolean isCopied() {
+    return isInContainer() || !userHome.isEmpty();
+  }
+
   private boolean hasAssetsInWorkdir() {
     return !task.files().workspace().isEmpty();
   }
@@ -83,7 +96,7 @@ public final class Workspace {
 
   /** On this machine. */
   private Path workdir() {
-    boolean given = !task.workdir().isEmpty() && !isInContainer();
+    boolean given = !task.workdir().isEmpty() && !isCopied();
     return given
         ? Path.of(task.workdir())
         : mountedWorkdir().orElseGet(() -> home.resolve(WORK + subdirectory()));
@@ -91,7 +104,7 @@ public final class Workspace {
 
   /** Other tasks may be reading there, and Docker does not replace files atomically. */
   private Optional<Path> mountedWorkdir() {
-    if (task.workdir().isEmpty() || Engines.isInPod(task)) {
+    if (task.workdir().isEmpty() || Engines.isInPod(task) || transfer.restricted()) {
       return Optional.empty();
     }
     Path inside = Path.of(task.workdir());
@@ -104,7 +117,10 @@ public final class Workspace {
   }
 
   private String homeAsSeen() {
-    return isInContainer() ? CONTAINER_HOME : home.toString();
+    if (isInContainer()) {
+      return CONTAINER_HOME;
+    }
+    return userHome.isEmpty() ? home.toString() : userHome;
   }
 
   /** As the task sees it; empty for the engine's default. */
@@ -168,11 +184,11 @@ public final class Workspace {
     boolean own = task.workdir().isEmpty();
     boolean receives = !transfer.plan().inputs().isEmpty() && mountedWorkdir().isEmpty();
     if (own ? transfer.usesWorkdir() : receives) {
-      String target = own ? CONTAINER_HOME + "/" + WORK : task.workdir();
+      String target = own ? homeAsSeen() + "/" + WORK : task.workdir();
       uploads.add(new Upload(home.resolve(WORK), target, own));
     }
     if (transfer.largeAssets().isPresent() && !hasAssetsInWorkdir()) {
-      uploads.add(new Upload(home.resolve(ASSETS), CONTAINER_HOME + "/" + ASSETS, true));
+      uploads.add(new Upload(home.resolve(ASSETS), homeAsSeen() + "/" + ASSETS, true));
     }
     return uploads;
   }
@@ -220,13 +236,34 @@ public final class Workspace {
         Archives.Check.NONE);
   }
 
+  /** The files that may be passed on without a pattern: received ones, and those outputs name. */
+  public Set<String> undeclaredFiles(Map<String, String> outputs) throws IOException {
+    Set<String> names = new TreeSet<>(received().fates().keySet());
+    names.addAll(namedPaths(outputs));
+    names.removeIf(this::isDeclared);
+    return names;
+  }
+
+  private boolean isDeclared(String name) {
+    return patterns().stream().anyMatch(pattern -> pattern.matches(name));
+  }
+
+  /** Takes the artifacts and these files out of an archive of the working directory. */
+  public void receive(InputStream archive, Set<String> undeclared) throws IOException {
+    Archives.extract(
+        archive,
+        collectedFrom(),
+        name -> undeclared.contains(name) || isDeclared(name),
+        Archives.Check.NONE);
+  }
+
   /** For an archive on its way out of a container. */
   public Path downloadFile() throws IOException {
     return Files.createDirectories(home).resolve("download.tar");
   }
 
   private Path collectedFrom() {
-    return isInContainer() ? home.resolve("collected") : workdir();
+    return isCopied() ? home.resolve("collected") : workdir();
   }
 
   /** Whether {@link #collect} may find anything. Cheap. */
@@ -237,17 +274,24 @@ public final class Workspace {
   }
 
   private List<String> namedFiles(Map<String, String> outputs) {
+    return namedPaths(outputs).stream().filter(this::isSmallFile).toList();
+  }
+
+  private Path namedFile(String name) {
+    return (userHome.isEmpty() ? workdir() : collectedFrom()).resolve(name);
+  }
+
+  private List<String> namedPaths(Map<String, String> outputs) {
     return transfer.plan().outputNames().stream()
         .map(name -> outputs.getOrDefault(name, ""))
         .filter(PathPattern::isValid)
         .map(value -> PathPattern.of(value).toString())
-        .filter(this::isSmallFile)
         .toList();
   }
 
   private boolean isSmallFile(String name) {
     try {
-      Path file = workdir().resolve(name);
+      Path file = namedFile(name);
       return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
           && file.toFile().length() <= NAMED_FILE_BYTES_MAX;
     } catch (InvalidPathException e) {
@@ -262,7 +306,7 @@ public final class Workspace {
     for (Map.Entry<String, Fate> each : received().fates().entrySet()) {
       String name = each.getKey();
       Path file = collectedFrom().resolve(name);
-      Fate fate = isInContainer() ? fateInContainer(name, each.getValue()) : each.getValue();
+      Fate fate = isCopied() ? fateOfCopy(name, each.getValue()) : each.getValue();
       if (fate == Fate.DELETED) {
         deleted.add(name);
       } else if (fate == Fate.CHANGED && withUndeclared) {
@@ -275,9 +319,9 @@ public final class Workspace {
   }
 
   /** Only what the task declares comes out of a container. */
-  private Fate fateInContainer(String name, Fate here) throws IOException {
+  private Fate fateOfCopy(String name, Fate here) throws IOException {
     Path file = collectedFrom().resolve(name);
-    if (patterns().stream().noneMatch(pattern -> pattern.matches(name))) {
+    if (isInContainer() && !isDeclared(name)) {
       return Fate.UNCHANGED;
     }
     if (!Files.isRegularFile(file)) {
@@ -308,7 +352,7 @@ public final class Workspace {
         }
       }
       for (String name : namedFiles(outputs)) {
-        Path file = workdir().resolve(name);
+        Path file = namedFile(name);
         files.add(name, file, Files.isExecutable(file));
       }
       Changes changes = addChanged(files, withUndeclared);

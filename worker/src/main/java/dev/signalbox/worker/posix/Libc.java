@@ -76,6 +76,7 @@ final class Libc {
       handle("lseek", JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_INT);
   private static final MethodHandle FTRUNCATE = handle("ftruncate", JAVA_INT, JAVA_INT, JAVA_LONG);
   private static final MethodHandle FDATASYNC = ints("fdatasync", JAVA_INT);
+  private static final MethodHandle FCHMOD = ints("fchmod", JAVA_INT, JAVA_INT);
   private static final MethodHandle FLOCK = ints("flock", JAVA_INT, JAVA_INT);
   private static final MethodHandle FCNTL =
       variadic("fcntl", 2, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
@@ -202,6 +203,10 @@ final class Libc {
 
   public int ftruncate(int fd, long length) {
     return call(() -> (int) FTRUNCATE.invokeExact(state, fd, length));
+  }
+
+  public int fchmod(int fd, int mode) {
+    return call(() -> (int) FCHMOD.invokeExact(state, fd, mode));
   }
 
   public int fdatasync(int fd) {

@@ -18,6 +18,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.core.validation.PolicyCheck;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -186,14 +187,20 @@ public final class Worker implements WorkerPort, AttemptListener {
   private static Transfer transfer(Held attempt) {
     Run run = attempt.run();
     TaskSpec task = run.taskSpec(attempt.task());
-    Transfer written = new Transfer(task, run.assets(attempt.task()).archive(), attempt.files());
+    Transfer written =
+        new Transfer(
+            task,
+            run.assets(attempt.task()).archive(),
+            attempt.files(),
+            !attempt.policy().isUnrestricted());
     try {
       return written.isNone()
           ? written
           : new Transfer(
               Parameters.resolve(task, run.inputs(attempt.task())),
               written.largeAssets(),
-              written.plan());
+              written.plan(),
+              written.restricted());
     } catch (Parameters.UnknownParameterException e) {
       // Such an attempt fails before it starts.
       return written;
@@ -215,6 +222,15 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void startNow(Held attempt) {
+    Optional<String> forbidden =
+        PolicyCheck.problem(attempt.policy(), attempt.run().taskSpec(attempt.task()));
+    if (forbidden.isPresent()) {
+      // A repeated order must not end an attempt that started under an earlier policy.
+      if (!startedMs.containsKey(attempt.key())) {
+        ended(attempt.key(), Outcome.failed(forbidden.get()), 0, 0);
+      }
+      return;
+    }
     if (attempt.run().assets(attempt.task()).isNone()) {
       startNow(attempt, TaskFiles.NONE);
       return;
@@ -265,6 +281,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       deadlines.begin(key, timeoutMs(attempt));
       place.start(
           new AttemptOrder(key, run.spec().name(), task, params, output)
+              .withPolicy(attempt.policy())
               .withFiles(files.files(), secrets.files(spec)));
     } catch (IOException e) {
       // A full disk, most likely: nothing has started, and it can when there is room again.

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.InputPart;
@@ -13,7 +14,13 @@ import java.util.concurrent.CompletionStage;
 /** What the leader tells a worker. Each call returns at once; each may be repeated. */
 public interface WorkerPort {
   /** An attempt that the state says the worker holds, with the secrets that its task names. */
-  record Held(AttemptKey key, Run run, int task, TaskSecrets secrets, FilePlan files) {}
+  record Held(
+      AttemptKey key,
+      Run run,
+      int task,
+      TaskSecrets secrets,
+      FilePlan files,
+      NamespacePolicy policy) {}
 
   /**
    * The worker begins: it finds what it had started before, and reports. Called once before others.

@@ -137,6 +137,13 @@ final class Spawner {
       close(err);
       return new Spawned.Failed(SpawnProblems.after(libc, -failed, order));
     }
+    // A task that changes its user must still be able to open /dev/stdout and the like. Only
+    // who may trace a process can reach its pipes by name.
+    libc.fchmod(out[1], 0622);
+    libc.fchmod(err[1], 0622);
+    if (order.open()) {
+      libc.fchmod(line[1], 0644);
+    }
     try (Arena arena = Arena.ofConfined()) {
       Spawned spawned = spawn(arena, order, marker, new int[] {line[1], out[1], err[1]});
       if (spawned instanceof Spawned.Running running) {

@@ -49,6 +49,9 @@ final class ContainerConfig {
         .put("dev.signalbox.attempt", order.key().toString())
         .put("dev.signalbox.job", order.job());
     host(config.putObject("HostConfig"), container, order.task().limits());
+    if (!order.policy().runsAsServer()) {
+      config.withObject("/HostConfig").putArray("SecurityOpt").add("no-new-privileges");
+    }
     log(config.withObject("/HostConfig/LogConfig"), podman);
     return config;
   }

@@ -118,7 +118,11 @@ record ContainerMaker(
             + " registry");
   }
 
-  private static Optional<ObjectNode> storedLogin(String image, List<String> problems) {
+  private Optional<ObjectNode> storedLogin(String image, List<String> problems) {
+    if (!order.policy().runsAsServer()) {
+      // Those logins belong to the worker's user.
+      return Optional.empty();
+    }
     try {
       return new DockerCliConfig(System.getenv()).login(image);
     } catch (IOException e) {

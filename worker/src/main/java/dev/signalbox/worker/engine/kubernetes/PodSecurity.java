@@ -50,6 +50,24 @@ public final class PodSecurity {
     return pod;
   }
 
+  /**
+   * For a namespace with its own OS user: no setuid programs and no service account token, unless
+   * the template asks for them.
+   *
+   * @param needsToken whether Argo's executor runs in the pod
+   */
+  static Pod confine(Pod pod, boolean needsToken) {
+    PodSpec spec = pod.getSpec();
+    if (!needsToken && spec.getAutomountServiceAccountToken() == null) {
+      spec.setAutomountServiceAccountToken(false);
+    }
+    SecurityContext main = spec.getContainers().getLast().getSecurityContext();
+    if (main.getAllowPrivilegeEscalation() == null && !Boolean.TRUE.equals(main.getPrivileged())) {
+      main.setAllowPrivilegeEscalation(false);
+    }
+    return pod;
+  }
+
   /** The same for one container. */
   public static Container restrict(Container container) {
     SecurityContext own =

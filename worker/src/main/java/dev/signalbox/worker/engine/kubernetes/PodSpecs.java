@@ -140,7 +140,10 @@ public record PodSpecs(
   public PodSpecs withDefaultImage(String image) {
     return order.task().container().isNone()
         ? new PodSpecs(
-            order.withTask(order.task().withContainer(Container.of(image))),
+            order.withTask(
+                order
+                    .task()
+                    .withContainer(Container.of(image).withUser(order.task().container().user()))),
             name,
             owner,
             template,
@@ -189,7 +192,9 @@ public record PodSpecs(
     network(pod, asked.network());
     Pod built = pod.build();
     NO_EVICTION.forEach(built.getMetadata().getAnnotations()::putIfAbsent);
-    return built;
+    return order.policy().runsAsServer()
+        ? built
+        : PodSecurity.confine(built, Engines.isInWorkflow(order.task()));
   }
 
   private void workdir(ContainerBuilder main, List<Volume> volumes) {

@@ -8,12 +8,15 @@ import java.util.Map;
 
 /** Looks whether there is a file, or a directory. */
 record FileLook(Path file) implements Look {
+  static Seen found(Path file, String size) {
+    return Seen.there(
+        file + " exists, with " + size + " bytes", Map.of("path", file.toString(), "size", size));
+  }
+
   @Override
   public Seen look() {
     try {
-      String size = Long.toString(Files.size(file));
-      return Seen.there(
-          file + " exists, with " + size + " bytes", Map.of("path", file.toString(), "size", size));
+      return found(file, Long.toString(Files.size(file)));
     } catch (NoSuchFileException e) {
       return Seen.notYet(file + " does not exist");
     } catch (IOException e) {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.probe;
 
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
@@ -7,6 +8,7 @@ import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.Map;
@@ -46,6 +48,8 @@ public final class ProbeEngine implements Engine {
   /** Made when it is needed: it reads all certificates that the machine trusts. */
   private @Nullable HttpClient http;
 
+  private @Nullable HttpClient restrictedHttp;
+
   public ProbeEngine(AttemptListener listener) {
     this.listener = listener;
     looks.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
@@ -68,7 +72,7 @@ public final class ProbeEngine implements Engine {
     }
     try {
       ProbeLog log = new ProbeLog(order.output());
-      Probe probe = new Probe(order.key(), lookFor(wait), log, listener);
+      Probe probe = new Probe(order.key(), lookFor(wait, order.policy()), log, listener);
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
         looks.execute(() -> round(probe, wait.everyMs()));
@@ -99,15 +103,26 @@ public final class ProbeEngine implements Engine {
     return http;
   }
 
-  private Look lookFor(WaitFor wait) {
+  /** Follows no redirects, because they could lead to an address that is not allowed. */
+  private synchronized HttpClient restrictedHttp() {
+    if (restrictedHttp == null) {
+      restrictedHttp = HttpClient.newHttpClient();
+    }
+    return restrictedHttp;
+  }
+
+  private Look lookFor(WaitFor wait, NamespacePolicy policy) {
     try {
       if (!wait.url().isEmpty()) {
-        return new UrlLook(http(), wait);
+        return policy.runsAsServer()
+            ? new UrlLook(http(), wait)
+            : new RemoteUrlLook(URI.create(wait.url()), new UrlLook(restrictedHttp(), wait));
       }
       Path file = Path.of(wait.file());
-      return file.isAbsolute()
-          ? new FileLook(file)
-          : () -> Look.Seen.never(file + " is not an absolute path");
+      if (!file.isAbsolute()) {
+        return () -> Look.Seen.never(file + " is not an absolute path");
+      }
+      return policy.runsAsServer() ? new FileLook(file) : new UserFileLook(file, policy.user());
     } catch (IllegalArgumentException e) {
       // Its own words would have the whole URL, with what is secret in it.
       return () -> Look.Seen.never(wait.what() + " is neither a path nor a URL");
@@ -160,6 +175,9 @@ public final class ProbeEngine implements Engine {
     looks.shutdownNow();
     if (http != null) {
       http.shutdownNow();
+    }
+    if (restrictedHttp != null) {
+      restrictedHttp.shutdownNow();
     }
   }
 }

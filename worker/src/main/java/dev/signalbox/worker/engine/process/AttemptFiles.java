@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The files and directories that are made for attempts and go with them, all of one kind. */
-public final class AttemptFiles {
+public final class AttemptFiles implements AttemptPlace {
   private static final Logger LOG = LoggerFactory.getLogger(AttemptFiles.class);
   private static final Set<PosixFilePermission> OWNERS =
       PosixFilePermissions.fromString("rwx------");
@@ -51,6 +51,7 @@ public final class AttemptFiles {
   }
 
   /** Writes a file that only this user can read, and run. */
+  @Override
   public Path write(AttemptKey key, byte[] bytes) throws IOException {
     Path file = path(key);
     if (!isWritten(file, bytes)) {

@@ -18,7 +18,7 @@ public final class ProcessEngine extends SupervisedEngine {
   }
 
   @Override
-  protected Launch launch(AttemptOrder order, AttemptFiles made, String workdir)
+  protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException {
     ResourceLimits limits = order.task().limits();
     return switch (order.task().action()) {

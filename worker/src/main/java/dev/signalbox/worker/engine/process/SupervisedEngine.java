@@ -5,6 +5,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -12,6 +13,8 @@ import dev.signalbox.worker.supervisor.SupervisorDirectory;
 import dev.signalbox.worker.supervisor.protocol.Message;
 import dev.signalbox.worker.supervisor.protocol.Message.Mode;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
+import dev.signalbox.worker.user.UserDirectories;
+import dev.signalbox.worker.user.UserDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -53,6 +56,7 @@ public abstract class SupervisedEngine implements Engine {
   private final AttemptFiles workdirs;
   private final AttemptFiles values;
   private final AttemptFiles assets;
+  private final UserDirectories users;
 
   /** Orders whose files the full disk has refused. */
   private final Set<AttemptKey> waiting = ConcurrentHashMap.newKeySet();
@@ -74,6 +78,7 @@ public abstract class SupervisedEngine implements Engine {
     workdirs = new AttemptFiles(config.directory().resolve(kind + "-work"));
     values = new AttemptFiles(config.directory().resolve(kind + "-values"));
     assets = new AttemptFiles(config.directory().resolve(kind + "-assets"));
+    users = new UserDirectories(config.directory(), kind);
     supervisors.register();
   }
 
@@ -122,7 +127,7 @@ public abstract class SupervisedEngine implements Engine {
    * @throws IOException if something for it is not to be had; a message with a code of its own is
    *     told as it is
    */
-  protected abstract Launch launch(AttemptOrder order, AttemptFiles made, String workdir)
+  protected abstract Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException;
 
   @Override
@@ -206,6 +211,10 @@ public abstract class SupervisedEngine implements Engine {
 
   private void begin(AttemptOrder asked) throws IOException {
     AttemptKey key = asked.key();
+    if (!asked.policy().runsAsServer()) {
+      beginAsUser(asked);
+      return;
+    }
     if (!asked.secretFiles().isEmpty()) {
       assets.placeInMemory(key);
     }
@@ -222,11 +231,36 @@ public abstract class SupervisedEngine implements Engine {
       env.putAll(order.variables());
     }
     env.putAll(launch.env());
+    send(order, launch, new UserDirectory.Invocation(launch.argv(), env), workdir);
+  }
+
+  private void beginAsUser(AttemptOrder asked) throws IOException {
+    UserDirectory directory =
+        users.find(asked.key()).orElseThrow(() -> new IOException("its user has no directory"));
+    Path place =
+        asked.secretFiles().isEmpty() ? directory.path().resolve("files") : directory.inMemory();
+    AttemptOrder order =
+        asked.files().isEmpty()
+            ? asked
+            : asked.withFilesIn(directory.write(place, asked.files()).toString());
+    String given = order.task().workdir();
+    String workdir = given.isEmpty() ? directory.workdir().toString() : given;
+    Launch launch = launch(order, new AttemptPlace.OfUser(directory), workdir);
+    Map<String, String> env = directory.baseEnv(config.baseEnv());
+    env.put("SIGNALBOX_VALUES", directory.valuesFile().toString());
+    env.putAll(order.variables());
+    env.putAll(launch.env());
+    send(order, launch, directory.invocation(launch.argv(), env, workdir), "/");
+  }
+
+  private void send(
+      AttemptOrder order, Launch launch, UserDirectory.Invocation program, String workdir) {
+    AttemptKey key = order.key();
     Order wanted =
         new Order(
             launch.mode(),
-            launch.argv(),
-            env,
+            program.argv(),
+            program.env(),
             workdir,
             output(order).toString(),
             config.outputBytesMax(),
@@ -252,6 +286,10 @@ public abstract class SupervisedEngine implements Engine {
    */
   private boolean isFull(IOException e) {
     String text = String.valueOf(e.getMessage());
+    if (e instanceof FileProblem) {
+      // Another user's disk.
+      return false;
+    }
     // The system may say it in another language.
     return text.contains("No space left")
         || text.contains("quota exceeded")

@@ -1,23 +1,27 @@
 package dev.signalbox.worker.engine.sql;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
-import dev.signalbox.worker.engine.process.AttemptFiles;
+import dev.signalbox.worker.engine.process.AttemptPlace;
 import dev.signalbox.worker.engine.process.SupervisedEngine;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.supervisor.protocol.Message.Mode;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
+import dev.signalbox.worker.user.UserDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -29,6 +33,9 @@ import java.util.TreeMap;
  */
 public final class SqlEngine extends SupervisedEngine {
   private static final long MEBIBYTE = 1024 * 1024;
+  private static final String DRIVERS = "SIGNALBOX_SQL_DRIVERS";
+  private static final Set<String> BUILT_IN =
+      Set.of(Datasource.DEFAULT, "duckdb", "sqlite", "postgresql", "postgres", "mysql", "mariadb");
   private static final long HEAP_MIB = 1024;
 
   /** The child holds a program about three times, with up to two bytes for each character. */
@@ -95,7 +102,7 @@ public final class SqlEngine extends SupervisedEngine {
   }
 
   @Override
-  protected Launch launch(AttemptOrder order, AttemptFiles made, String workdir)
+  protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException {
     if (!(order.task().action() instanceof Action.Sql sql)) {
       throw new IllegalArgumentException("not a SQL task: " + order.task().action().kind());
@@ -106,8 +113,10 @@ public final class SqlEngine extends SupervisedEngine {
     String asset = order.task().files().sqlFile();
     String programFile =
         asset.isEmpty() ? "" : order.params().get(AttemptOrder.ASSETS) + "/" + asset;
+    Optional<UserDirectory> ofUser = made.userDirectory();
     boolean serial =
-        limits.equals(ResourceLimits.NONE)
+        ofUser.isEmpty()
+            && limits.equals(ResourceLimits.NONE)
             && Set.of(FanOut.VARIABLE).containsAll(order.task().env().keySet())
             // After an upgrade, an idle child may be too old for these two.
             && !sql.retryStatement()
@@ -117,8 +126,8 @@ public final class SqlEngine extends SupervisedEngine {
         new SqlOrder(
             sql,
             order.params(),
-            child.defaultDatabase().toString(),
-            valuesFile(order.key()).toString(),
+            database(order, sql, made).toString(),
+            ofUser.map(UserDirectory::valuesFile).orElse(valuesFile(order.key())).toString(),
             retry,
             programFile);
     String file = made.write(order.key(), wanted.toBytes()).toString();
@@ -127,13 +136,56 @@ public final class SqlEngine extends SupervisedEngine {
     if (handover.length > Order.INPUT_BYTES_MAX) {
       throw new IOException("SB-SQL-413: the data source's settings are too long");
     }
+    Map<String, String> env =
+        child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
+    if (!order.policy().namespace().isEmpty()) {
+      // The supervisor reuses a child only for orders with the same variables.
+      env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
+    }
+    if (ofUser.isPresent()) {
+      copyDrivers(ofUser.get(), connection, env);
+    }
     return new Launch(
         Mode.FRAMES,
         child.command(),
-        child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length()),
+        env,
         handover,
         // Its engine keeps to what it may take. The address space of a JVM is many times that.
         limits.withoutMemory(),
         serial);
+  }
+
+  /** Another user cannot open the server's default database, so its namespace has its own. */
+  private Path database(AttemptOrder order, Action.Sql sql, AttemptPlace made) throws IOException {
+    if (made.userDirectory().isEmpty()) {
+      return child.defaultDatabase();
+    }
+    UserDirectory directory = made.userDirectory().get();
+    if (!sql.datasource().equals(Datasource.DEFAULT)) {
+      // Databases in memory spill beside it.
+      return directory.path().resolve("default.duckdb");
+    }
+    if (directory.user().home().isEmpty()) {
+      throw new FileProblem(
+          "SB-POLICY-500: the default database is in the home directory of the OS user, and "
+              + directory.user().name()
+              + " has no account on this machine");
+    }
+    Path parent =
+        Path.of(directory.user().home(), ".signalbox", "databases", order.policy().namespace());
+    return directory.makePrivate(parent).resolve("default.duckdb");
+  }
+
+  /** The operator's JDBC drivers are in the data directory, which another user cannot read. */
+  private static void copyDrivers(
+      UserDirectory directory, Map<String, String> connection, Map<String, String> env)
+      throws IOException {
+    String drivers = env.get(DRIVERS);
+    String url = connection.getOrDefault("SIGNALBOX_SQL_URL", Datasource.DEFAULT);
+    if (drivers != null && !BUILT_IN.contains(Datasource.kind(url))) {
+      Path copy = directory.path().resolve("drivers");
+      directory.copy(Path.of(drivers), copy);
+      env.put(DRIVERS, copy.toString());
+    }
   }
 }

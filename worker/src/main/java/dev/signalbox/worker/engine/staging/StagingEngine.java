@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.staging;
 
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
@@ -14,11 +15,17 @@ import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;
+import dev.signalbox.worker.engine.container.ContainerPolicy;
 import dev.signalbox.worker.engine.process.AttemptFiles;
+import dev.signalbox.worker.user.OsUser;
+import dev.signalbox.worker.user.UserDirectories;
+import dev.signalbox.worker.user.UserDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +44,12 @@ public final class StagingEngine implements Engine {
     public Function<AttemptListener, Engine> around(
         String kind, Function<AttemptListener, Engine> engine) {
       return listener ->
-          new StagingEngine(directory.resolve(kind + "-workspaces"), blobs, engine, listener);
+          new StagingEngine(
+              directory.resolve(kind + "-workspaces"),
+              new UserDirectories(directory, kind),
+              blobs,
+              engine,
+              listener);
     }
   }
 
@@ -50,6 +62,8 @@ public final class StagingEngine implements Engine {
   }
 
   private final AttemptFiles homes;
+  private final UserDirectories users;
+  private final Map<AttemptKey, List<String>> secrets = new ConcurrentHashMap<>();
   private final BlobPort blobs;
   private final AttemptListener listener;
   private final Map<AttemptKey, Attempt> attempts = new ConcurrentHashMap<>();
@@ -58,10 +72,12 @@ public final class StagingEngine implements Engine {
 
   private StagingEngine(
       Path directory,
+      UserDirectories users,
       BlobPort blobs,
       Function<AttemptListener, Engine> engine,
       AttemptListener listener) {
     this.homes = new AttemptFiles(directory);
+    this.users = users;
     this.blobs = blobs;
     this.listener = listener;
     this.engine = engine.apply(new Events());
@@ -71,6 +87,9 @@ public final class StagingEngine implements Engine {
   public void expect(AttemptKey key, Transfer transfer) {
     if (!transfer.isNone()) {
       engine.attach(key, attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer)).workspace);
+    } else if (transfer.restricted() || users.find(key).isPresent()) {
+      // Applying a policy may block, so it needs the background thread too.
+      attempts.computeIfAbsent(key, _ -> new Attempt(key, transfer));
     }
   }
 
@@ -78,6 +97,9 @@ public final class StagingEngine implements Engine {
   public void start(AttemptOrder order) {
     Attempt attempt = attempts.get(order.key());
     if (attempt == null) {
+      if (!order.policy().isUnrestricted()) {
+        throw new IllegalStateException("a restricted attempt was not expected: " + order.key());
+      }
       engine.start(order);
     } else {
       attempt.start(order);
@@ -87,6 +109,7 @@ public final class StagingEngine implements Engine {
   @Override
   public Set<AttemptKey> recover(Set<AttemptKey> expected) {
     homes.retain(expected);
+    users.retain(expected);
     Set<AttemptKey> never = engine.recover(expected);
     attempts.values().stream().filter(each -> !never.contains(each.key)).forEach(Attempt::found);
     return never;
@@ -122,6 +145,7 @@ public final class StagingEngine implements Engine {
   }
 
   private void discard(AttemptKey key) {
+    secrets.remove(key);
     Attempt attempt = attempts.remove(key);
     if (attempt != null) {
       attempt.abandon();
@@ -131,6 +155,7 @@ public final class StagingEngine implements Engine {
               () -> {
                 attempt.awaitThread();
                 homes.remove(key);
+                users.remove(key);
               });
     }
   }
@@ -144,8 +169,11 @@ public final class StagingEngine implements Engine {
   }
 
   @Override
-  public void hide(AttemptKey key, Collection<String> secrets) {
-    engine.hide(key, secrets);
+  public void hide(AttemptKey key, Collection<String> hidden) {
+    if (!hidden.isEmpty()) {
+      secrets.put(key, List.copyOf(hidden));
+    }
+    engine.hide(key, hidden);
   }
 
   @Override
@@ -172,6 +200,7 @@ public final class StagingEngine implements Engine {
     private Phase phase = Phase.EXPECTED;
     private long outputBytes;
     private volatile @Nullable Thread thread;
+    private volatile @Nullable UserStaging ofUser;
     private volatile boolean leaseLapsed;
     private volatile boolean wanted = true;
 
@@ -179,6 +208,12 @@ public final class StagingEngine implements Engine {
       this.key = key;
       BlobPort retrying = new RetryingBlobs(blobs, () -> wanted, why -> listener.waiting(key, why));
       this.workspace = new Workspace(homes.path(key), transfer, retrying);
+      placeIn(users.find(key));
+    }
+
+    private void placeIn(Optional<UserDirectory> directory) {
+      workspace.placeIn(directory.map(own -> own.path().toString()).orElse(""));
+      ofUser = directory.map(own -> new UserStaging(workspace, own)).orElse(null);
     }
 
     synchronized void found() {
@@ -215,7 +250,21 @@ public final class StagingEngine implements Engine {
         listener.waiting(key, "SB-DISK-507: the worker's disk is full");
         Thread.sleep(DISK_RETRY_MS);
       }
-      return workspace.stage(order);
+      NamespacePolicy policy = order.policy();
+      if (workspace.isInContainer()) {
+        return workspace.stage(ContainerPolicy.apply(order));
+      }
+      // What an interrupted start has left may belong to another user.
+      users.remove(key);
+      if (policy.runsAsServer()) {
+        placeIn(Optional.empty());
+        return workspace.stage(order);
+      }
+      UserDirectory directory = users.create(key, OsUser.resolve(policy.user()).requireSwitch());
+      placeIn(Optional.of(directory));
+      AttemptOrder staged = workspace.stage(order);
+      new UserStaging(workspace, directory).copyIn();
+      return staged;
     }
 
     private synchronized void startStaged(AttemptOrder order) {
@@ -257,7 +306,7 @@ public final class StagingEngine implements Engine {
       // Container engines collect by themselves, while they still have the container.
       if (workspace.isInContainer()
           || !Collected.appliesTo(outcome)
-          || !workspace.hasArtifacts(outcome.values())) {
+          || (ofUser == null && !workspace.hasArtifacts(outcome.values()))) {
         listener.ended(key, outcome, outputBytes, endedMs);
       } else {
         Thread.ofVirtual().start(() -> beginCollecting(outcome, outputBytes, endedMs));
@@ -274,7 +323,12 @@ public final class StagingEngine implements Engine {
 
     private void collect(Outcome outcome, long endedMs) {
       try {
-        endCollecting(workspace.collect(outcome.values()).addTo(outcome), endedMs);
+        UserStaging user = ofUser;
+        endCollecting(
+            user == null
+                ? workspace.collect(outcome.values()).addTo(outcome)
+                : user.collect(outcome, secrets.getOrDefault(key, List.of())),
+            endedMs);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

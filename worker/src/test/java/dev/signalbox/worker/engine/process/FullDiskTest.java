@@ -48,7 +48,7 @@ final class FullDiskTest {
     }
 
     @Override
-    protected Launch launch(AttemptOrder order, AttemptFiles made, String workdir)
+    protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
         throws IOException {
       throw new IOException(problems.remove());
     }

@@ -1,0 +1,36 @@
+package dev.signalbox.worker.engine.probe;
+
+import dev.signalbox.core.run.Outcome;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a restricted namespace from the services that trust this machine: those on its loopback and
+ * link-local addresses.
+ */
+record RemoteUrlLook(URI url, Look probe) implements Look {
+  @Override
+  public Seen look() throws InterruptedException {
+    try {
+      if (Stream.of(InetAddress.getAllByName(url.getHost())).anyMatch(RemoteUrlLook::isLocal)) {
+        String message =
+            "SB-POLICY-403: the namespace's policy does not let wait-for reach "
+                + url.getHost()
+                + ", which is a loopback or link-local address";
+        return new Seen(message, Optional.of(Outcome.failed(message)));
+      }
+    } catch (UnknownHostException e) {
+      return Seen.notYet(url.getHost() + " cannot be resolved");
+    }
+    return probe.look();
+  }
+
+  private static boolean isLocal(InetAddress address) {
+    return address.isLoopbackAddress()
+        || address.isLinkLocalAddress()
+        || address.isAnyLocalAddress();
+  }
+}

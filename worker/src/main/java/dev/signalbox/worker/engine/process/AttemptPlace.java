@@ -1,0 +1,32 @@
+package dev.signalbox.worker.engine.process;
+
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.worker.user.UserDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/** Where an attempt's process finds its files. */
+public interface AttemptPlace {
+  /** Writes the attempt's script or request, for its user alone. */
+  Path write(AttemptKey key, byte[] bytes) throws IOException;
+
+  /** Empty if the attempt runs as the worker's user. */
+  default Optional<UserDirectory> userDirectory() {
+    return Optional.empty();
+  }
+
+  /** The place of an attempt that runs as another OS user. */
+  record OfUser(UserDirectory directory) implements AttemptPlace {
+    @Override
+    public Path write(AttemptKey key, byte[] bytes) throws IOException {
+      return directory.write(directory.path(), Map.of("program", bytes)).resolve("program");
+    }
+
+    @Override
+    public Optional<UserDirectory> userDirectory() {
+      return Optional.of(directory);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.signalbox.worker.engine.staging;
+
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.worker.engine.Collected;
+import dev.signalbox.worker.engine.Workspace;
+import dev.signalbox.worker.engine.process.ValuesReader;
+import dev.signalbox.worker.user.UserDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** Copies an attempt's files between its workspace and the directory of its OS user. */
+record UserStaging(Workspace workspace, UserDirectory directory) {
+  void copyIn() throws IOException {
+    for (Workspace.Upload upload : workspace.uploads()) {
+      directory.copy(upload.source(), Path.of(upload.target()));
+    }
+  }
+
+  /** Adds the task's outputs and artifacts to its outcome. */
+  Outcome collect(Outcome ended, List<String> secrets) throws InterruptedException {
+    Outcome outcome = ended.state() == AttemptState.SUCCEEDED ? withValues(ended, secrets) : ended;
+    try {
+      List<String> trees = workspace.artifactRoots();
+      Set<String> files = workspace.undeclaredFiles(outcome.values());
+      if (!Collected.appliesTo(outcome) || (trees.isEmpty() && files.isEmpty())) {
+        return outcome;
+      }
+      directory.pack(
+          workspace.workdirAsSeen(),
+          trees,
+          List.copyOf(files),
+          archive -> workspace.receive(archive, files));
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      return Collected.failed(FileProblem.describe("read the artifacts", e)).addTo(outcome);
+    }
+    return workspace.collect(outcome.values()).addTo(outcome);
+  }
+
+  private Outcome withValues(Outcome outcome, List<String> secrets) {
+    try {
+      byte[] file = directory.readValues(Outcome.VALUES_BYTES_MAX + 1);
+      return ValuesReader.withValues(outcome, file, secrets);
+    } catch (IOException e) {
+      return ValuesReader.refused(String.valueOf(e.getMessage()));
+    }
+  }
+}
