@@ -21,6 +21,7 @@ import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.runtime.Closing;
 import dev.signalbox.server.runtime.Ticker;
+import dev.signalbox.server.sso.SsoService;
 import dev.signalbox.server.tls.CertificateFiles;
 import dev.signalbox.server.tls.ServerTls;
 import java.io.IOException;
@@ -101,6 +102,7 @@ final class SecurityParts {
     void register(OperationTable table) {
       new AuthService(nodes.store(), node).register(table);
       new TokenService(new Tokens(nodes.store())).register(table);
+      new SsoService(nodes.store(), key).register(table);
       new JoinCalls(cluster, nodes.store(), node, key).register(table);
     }
 

@@ -26,12 +26,14 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a client verifies a server and identifies itself. With either part it uses TLS, so a token is
@@ -41,8 +43,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * @param caCertificates PEM text; empty to trust the system's CAs. The token's cluster is always
  *     trusted
  * @param ofDataDir whether to ask for the cluster's certificate, whatever else the server has
+ * @param loginTo null except in a login, which uses TLS before it has a token: the {@link
+ *     Credential#cluster} of an earlier token, or empty text
  */
-public record Credentials(String token, String caCertificates, boolean ofDataDir) {
+public record Credentials(
+    String token, String caCertificates, boolean ofDataDir, @Nullable String loginTo) {
   public static final Credentials NONE = new Credentials("", "", false);
 
   private static final int FILE_BYTES_MAX = 4 * 1024 * 1024;
@@ -50,6 +55,10 @@ public record Credentials(String token, String caCertificates, boolean ofDataDir
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  public Credentials(String token, String caCertificates, boolean ofDataDir) {
+    this(token, caCertificates, ofDataDir, null);
+  }
 
   /** Those of a data directory's owner; none if its cluster is not secured. */
   public static Credentials ofDataDir(Path dataDir) {
@@ -108,7 +117,7 @@ public record Credentials(String token, String caCertificates, boolean ofDataDir
   }
 
   boolean usesTls() {
-    return !token.isEmpty() || !caCertificates.isEmpty();
+    return !token.isEmpty() || !caCertificates.isEmpty() || loginTo != null;
   }
 
   NettyChannelBuilder apply(NettyChannelBuilder channel) {
@@ -123,7 +132,10 @@ public record Credentials(String token, String caCertificates, boolean ofDataDir
     if (ofDataDir) {
       channel.overrideAuthority(ClusterTrust.SERVER_NAME);
     }
-    String cluster = Credential.parse(token).map(Credential::cluster).orElse("");
+    String cluster =
+        Credential.parse(token)
+            .map(Credential::cluster)
+            .orElse(Objects.requireNonNullElse(loginTo, ""));
     try {
       return channel.sslContext(
           GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)

@@ -41,8 +41,21 @@ public record Contexts(String current, SortedMap<String, Context> all) {
    * A cluster and the credentials for it.
    *
    * @param token empty after a logout
+   * @param cluster see {@link Credential#cluster}; lets a login after a logout verify the servers
    */
-  public record Context(String server, String token, String caCertificates) {
+  public record Context(String server, String token, String caCertificates, String cluster) {
+    public Context {
+      cluster = Credential.parse(token).map(Credential::cluster).orElse(cluster);
+    }
+
+    public Context(String server, String token, String caCertificates) {
+      this(server, token, caCertificates, "");
+    }
+
+    public Context withoutToken() {
+      return new Context(server, "", caCertificates, cluster);
+    }
+
     public RemoteEndpoint endpoint() {
       return RemoteEndpoint.parse(server).with(new Credentials(token, caCertificates, false));
     }
@@ -148,7 +161,10 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       throw new IOException("a token is incomplete");
     }
     return new Context(
-        fields.getOrDefault("server", ""), token, fields.getOrDefault("caCertificates", ""));
+        fields.getOrDefault("server", ""),
+        token,
+        fields.getOrDefault("caCertificates", ""),
+        fields.getOrDefault("cluster", ""));
   }
 
   private static void expectObject(JsonParser json) throws IOException {
@@ -204,6 +220,7 @@ public record Contexts(String current, SortedMap<String, Context> all) {
         json.writeStringField("server", each.getValue().server());
         json.writeStringField("token", each.getValue().token());
         json.writeStringField("caCertificates", each.getValue().caCertificates());
+        json.writeStringField("cluster", each.getValue().cluster());
         json.writeEndObject();
       }
       json.writeEndObject();

@@ -9,7 +9,7 @@ import java.util.Locale;
  * What the cluster stores of a token.
  *
  * @param hash see {@link Credential#hash}
- * @param createdBy the name of the caller that created it
+ * @param createdBy the name of the caller that created it; of a session, {@link SsoProvider#id}
  * @param expiresMs wall time; 0 for never
  * @param revokedMs wall time; 0 if it is not revoked
  */
@@ -61,7 +61,15 @@ public record ApiToken(
 
   /** The roles that the token has in this state. */
   public Grants grants(AuthState state) {
-    return holder.grants();
+    return holder.use() == Use.SESSION && !lostProvider(state)
+        ? GroupBinding.grantsOf(holder.groups(), state)
+        : holder.grants();
+  }
+
+  /** Whether it is a session whose identity provider has been removed or replaced. */
+  public boolean lostProvider(AuthState state) {
+    return holder.use() == Use.SESSION
+        && state.get(SsoProvider.KIND, "").filter(now -> now.id().equals(createdBy)).isEmpty();
   }
 
   @Override

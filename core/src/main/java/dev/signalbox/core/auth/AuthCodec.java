@@ -10,7 +10,13 @@ import java.util.List;
 /** The stored form of the auth records: the kind's tag, and then the record's own bytes. */
 public final class AuthCodec {
   private static final List<AuthRecord.Kind<?>> KINDS =
-      List.of(Authority.KIND, ApiToken.KIND, NodeIdentity.KIND, NamespacePolicy.KIND);
+      List.of(
+          Authority.KIND,
+          ApiToken.KIND,
+          NodeIdentity.KIND,
+          SsoProvider.KIND,
+          GroupBinding.KIND,
+          NamespacePolicy.KIND);
 
   private AuthCodec() {}
 

@@ -108,14 +108,20 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     if (token.isEmpty()) {
       return Optional.of(unknown());
     }
-    return token.get().grants(state).includes(caller.grants())
+    return token.get().grants(state).includes(caller.grants()) || token.get().lostProvider(state)
         ? ended(token.get())
         : Optional.of(
             AuthErrors.forbidden(
                 "the roles of " + Quoting.quote(caller.name()) + " were reduced; call again"));
   }
 
-  private static Optional<ServiceException> ended(ApiToken token) {
+  private Optional<ServiceException> ended(ApiToken token) {
+    if (token.lostProvider(store.now())) {
+      return Optional.of(
+          rejected(
+              "session %s has ended, because its identity provider was removed or replaced; run: signalbox login"
+                  .formatted(token.id())));
+    }
     if (token.revokedMs() > 0) {
       return Optional.of(ended(token, "was revoked", token.revokedMs()));
     }

@@ -88,7 +88,7 @@ public record Tokens(AuthStore store) {
             .setCreatedBy(token.createdBy())
             .setCreateTime(RunMessages.time(token.createdMs()))
             .setState(
-                token.revokedMs() > 0
+                token.revokedMs() > 0 || token.lostProvider(store.now())
                     ? "revoked"
                     : token.expiredAt(System.currentTimeMillis()) ? "expired" : "active");
     if (token.expiresMs() > 0) {

@@ -149,6 +149,10 @@ final class Exchange {
     response.getHeaders().put(name, value);
   }
 
+  void addHeader(String name, String value) {
+    response.getHeaders().add(name, value);
+  }
+
   /** Whether the status and headers have been sent. */
   boolean committed() {
     return response.isCommitted();

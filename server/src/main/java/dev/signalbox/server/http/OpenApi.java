@@ -97,8 +97,8 @@ final class OpenApi {
     }
     Map<String, Object> responses =
         ordered(
-            "200",
-            done(route.answer()),
+            route.isBrowserLogin() ? "303" : "200",
+            route.isBrowserLogin() ? ordered("description", "A redirect.") : done(route.answer()),
             "default",
             ordered(
                 "description",

@@ -29,6 +29,34 @@ final class OriginCheck {
     hostNames.forEach(name -> names.add(name.toLowerCase(Locale.ROOT)));
   }
 
+  /**
+   * Checks a request. Another site may only make the browser open a page: a step of a login, or any
+   * page once the user is logged in. A GET changes nothing, and that site cannot read the response.
+   *
+   * @param login whether the route is a step of a login
+   */
+  void check(Exchange request, boolean login) {
+    Optional<String> host = request.header("Host");
+    Optional<String> origin = request.header("Origin");
+    Optional<String> fetchSite = request.header("Sec-Fetch-Site");
+    boolean cookie = BrowserLogins.usesCookie(request);
+    boolean reads = request.method().equals("GET") || request.method().equals("HEAD");
+    boolean opensPage =
+        request.header("Sec-Fetch-Mode").equals(Optional.of("navigate"))
+            && request.header("Sec-Fetch-Dest").equals(Optional.of("document"));
+    if (reads && opensPage && (login || cookie)) {
+      check(host, Optional.empty(), Optional.empty());
+      return;
+    }
+    check(host, origin, fetchSite);
+    if (cookie && !reads && origin.isEmpty() && fetchSite.isEmpty()) {
+      throw new ServiceException(
+          Kind.FORBIDDEN,
+          "SB-HTTP-403",
+          "a change with a session cookie needs the header Origin; scripts should send a token instead");
+    }
+  }
+
   /** Only HTTP/1.0 clients, such as health checks, can omit the host. Browsers never do. */
   void check(Optional<String> host, Optional<String> origin, Optional<String> fetchSite) {
     if (host.isPresent() && !isOurs(host.get())) {

@@ -70,6 +70,9 @@ record RequestReader(Bodies bodies) {
     for (Fields.Field parameter : query) {
       String name = parameter.getName();
       if (!route.query().contains(name)) {
+        if (route.isBrowserLogin()) {
+          continue; // Identity providers add parameters of their own.
+        }
         throw bad(
             "unknown parameter " + Quoting.quote(name) + "." + Nearest.hint(name, route.query()));
       }

@@ -44,6 +44,7 @@ final class RestBinding {
   private final Answers answers;
   private final EventStream events;
   private final ArrowPages arrow;
+  private final BrowserLogins logins;
 
   RestBinding(Services services, Answers answers) {
     this.fetches = services.fetches();
@@ -51,6 +52,7 @@ final class RestBinding {
     this.answers = answers;
     this.events = new EventStream(answers);
     this.arrow = new ArrowPages(answers);
+    this.logins = new BrowserLogins(answers);
   }
 
   List<Route> routes(OperationTable table) {
@@ -80,6 +82,9 @@ final class RestBinding {
           case "events" -> this::events;
           case "logs" -> this::logs;
           case "downloadArtifact" -> this::download;
+          case BrowserLogins.START -> logins.start(rpc(entry));
+          case BrowserLogins.FINISH -> logins.finish(rpc(entry));
+          case "logout" -> logins.logout(rpc(entry));
           default -> json(entry);
         };
     var marshaller =
@@ -88,7 +93,13 @@ final class RestBinding {
     return new Route(operation, rule, prototype, answer, work);
   }
 
-  private <A, B> Work json(OperationTable.Entry<A, B> entry) {
+  private Work json(OperationTable.Entry<?, ?> entry) {
+    Route.Rpc rpc = rpc(entry);
+    return (exchange, call, request) ->
+        page(call).send(exchange, rpc.call(exchange, call, request));
+  }
+
+  private static <A, B> Route.Rpc rpc(OperationTable.Entry<A, B> entry) {
     if (!(entry.handler() instanceof Handler.Unary<A, B> handler)) {
       throw new IllegalStateException(
           entry.method().getFullMethodName() + " needs an encoding for REST");
@@ -100,7 +111,7 @@ final class RestBinding {
           handler.handle(call, marshaller.getMessageClass().cast(request));
       Message result = (Message) await(response);
       exchange.result(result);
-      page(call).send(exchange, result);
+      return result;
     };
   }
 

@@ -34,6 +34,16 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
     void handle(Exchange exchange, CallContext call, Message request) throws Exception;
   }
 
+  /** Calls the handler of a unary RPC, and waits for its response. */
+  interface Rpc {
+    Message call(Exchange exchange, CallContext call, Message request) throws Exception;
+  }
+
+  /** Whether it is a step of a login in a browser, which responds with a redirect. */
+  boolean isBrowserLogin() {
+    return rule.getId().equals(BrowserLogins.START) || rule.getId().equals(BrowserLogins.FINISH);
+  }
+
   String method() {
     return rule.getMethodCase().name();
   }

@@ -56,14 +56,13 @@ final class Router {
     Dispatcher.Call call =
         dispatcher.begin(
             route.map(Route::operation).orElseGet(() -> Operation.forAnyViewer(UNROUTED)),
-            new Arrival("http", exchange.peer(), exchange::header));
+            new Arrival("http", exchange.peer(), name -> BrowserLogins.header(exchange, name)));
     try {
       exchange.checkTransferEncoding();
       if (!exchange.hasBody()) {
         exchange.received();
       }
-      origins.check(
-          exchange.header("Host"), exchange.header("Origin"), exchange.header("Sec-Fetch-Site"));
+      origins.check(exchange, route.filter(Route::isBrowserLogin).isPresent());
       if (!routed) {
         throw Gate.starting();
       }

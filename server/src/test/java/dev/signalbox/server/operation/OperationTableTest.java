@@ -81,7 +81,8 @@ final class OperationTableTest {
             ProtoFiles.rpcs().stream()
                 .map(rpc -> Operation.of(rpc).name())
                 .filter(name -> name.startsWith("signalbox.v1."))
-                .filter(name -> !name.matches(".*\\.(Armada|Auth)/.*") && !name.endsWith("/Backup"))
+                .filter(
+                    name -> !name.matches(".*\\.(Armada|Auth|Sso)/.*") && !name.endsWith("/Backup"))
                 .toList());
   }
 }

@@ -36,6 +36,8 @@ public final class AuthCommand extends CommandGroup {
     return new CommandLine(new AuthCommand(context))
         .addSubcommand(new InitCommand(context))
         .addSubcommand(new TokenCommand(context))
+        .addSubcommand(new SsoCommand(context))
+        .addSubcommand(new GroupCommand(context))
         .addSubcommand(new NodeCommand(context));
   }
 

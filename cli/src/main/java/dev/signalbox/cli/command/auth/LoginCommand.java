@@ -1,6 +1,10 @@
 package dev.signalbox.cli.command.auth;
 
 import dev.signalbox.api.v1.AuthGrpc;
+import dev.signalbox.api.v1.DeviceLogin;
+import dev.signalbox.api.v1.PollDeviceLoginRequest;
+import dev.signalbox.api.v1.SsoGrpc;
+import dev.signalbox.api.v1.StartDeviceLoginRequest;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.api.v1.WhoAmIRequest;
 import dev.signalbox.cli.connect.Credentials;
@@ -14,10 +18,12 @@ import dev.signalbox.cli.session.Target;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.cli.terminal.Pause;
 import dev.signalbox.cli.terminal.TtyCheck;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.wire.ClusterTrust;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,11 +45,13 @@ import picocli.CommandLine.Option;
     description = {
       "Log in to a secured cluster.",
       "",
+      "With single sign-on, it prints an address to open in any browser. Otherwise it asks for a token.",
       "The login is saved as a context, which becomes the default for other commands."
     },
     footer = {
       "",
       "Examples:",
+      "  signalbox login --server m1:7070,m2:7070 --ca-cert ca.pem",
       "  signalbox login --server m1:7070,m2:7070 --context prod --token-file token.txt",
       "  pass show signalbox | signalbox login --token-file -"
     })
@@ -69,7 +77,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
       names = "--token-file",
       paramLabel = "FILE",
       description =
-          "Read the token from this file, or from standard input with \"-\". Default: prompt.")
+          "Read the token from this file, or from standard input with \"-\". Default: single sign-on, or else a prompt.")
   @Nullable Path tokenFile;
 
   @Option(
@@ -91,7 +99,11 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
         caFile == null
             ? target.endpoint().credentials().caCertificates()
             : Credentials.readCertificates(process.directory().resolve(caFile));
-    var context = new Contexts.Context(target.endpoint().describe(), token(), ca);
+    String token =
+        tokenFile == null
+            ? singleSignOn(target, saved, ca).orElseGet(LoginCommand::prompt)
+            : read(tokenFile);
+    var context = new Contexts.Context(target.endpoint().describe(), token, ca);
     TokenInfo self;
     try (Session session = Session.open(process, context.endpoint())) {
       self = session.call(AuthGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
@@ -149,17 +161,54 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
         .orElseThrow();
   }
 
-  private String token() {
-    if (tokenFile == null) {
-      Console console =
-          Optional.ofNullable(TtyCheck.isTerminal(0) ? System.console() : null)
-              .orElseThrow(
-                  () ->
-                      CliException.usage(
-                          "SB-CLI-402: cannot prompt for a token without a terminal; use --token-file"));
-      char[] typed = console.readPassword("Token (not shown): ");
-      return Credentials.checkToken(typed == null ? "" : new String(typed), "the input");
+  /** Returns a session's token, or nothing if only a token can log in here. */
+  private Optional<String> singleSignOn(Target target, Contexts saved, String ca) {
+    String cluster =
+        saved.all().containsKey(target.context()) ? saved.named(target.context()).cluster() : "";
+    RemoteEndpoint endpoint = target.endpoint().with(new Credentials("", ca, false, cluster));
+    try (Session session = Session.open(process, endpoint)) {
+      return startDeviceLogin(session).map(login -> await(session, login));
     }
+  }
+
+  private Optional<DeviceLogin> startDeviceLogin(Session session) {
+    try {
+      return Optional.of(
+          session.call(
+              SsoGrpc.getStartDeviceLoginMethod(), StartDeviceLoginRequest.getDefaultInstance()));
+    } catch (CliException e) {
+      if (e.getCause() != null && ClusterTrust.rejection(e.getCause()).isPresent()) {
+        // A token identifies its cluster's CA, so it may still work.
+        Session.say(process, "cannot check for single sign-on: " + e.line());
+      } else if (!e.line().startsWith("SB-SSO-404")) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private String await(Session session, DeviceLogin login) {
+    var request = PollDeviceLoginRequest.newBuilder().setHandle(login.getHandle()).build();
+    var flow =
+        new DeviceFlow(
+            () -> session.call(SsoGrpc.getPollDeviceLoginMethod(), request),
+            Pause::millis,
+            text -> Session.say(process, text));
+    return Credentials.checkToken(flow.await(login), "the server's response");
+  }
+
+  private static String prompt() {
+    Console console =
+        Optional.ofNullable(TtyCheck.isTerminal(0) ? System.console() : null)
+            .orElseThrow(
+                () ->
+                    CliException.usage(
+                        "SB-CLI-402: cannot prompt for a token without a terminal; use --token-file"));
+    char[] typed = console.readPassword("Token (not shown): ");
+    return Credentials.checkToken(typed == null ? "" : new String(typed), "the input");
+  }
+
+  private String read(Path tokenFile) {
     if (Credential.looksLike(tokenFile.toString())) {
       throw CliException.usage(
           "SB-CLI-402: --token-file takes the name of a file, not a token; to pipe a token in, use --token-file -");

@@ -37,9 +37,7 @@ public final class LogoutCommand extends ClientCommand {
                     CliException.usage(
                         "SB-CONTEXT-404: there is no saved login for this server; see: signalbox context list"));
     Contexts.Context saved = Contexts.read(context).named(name);
-    Contexts.change(
-        context,
-        all -> all.with(name, new Contexts.Context(saved.server(), "", saved.caCertificates())));
+    Contexts.change(context, all -> all.with(name, saved.withoutToken()));
     if (!saved.token().isEmpty()) {
       try (Session session = Session.open(context, saved.endpoint())) {
         var _ = session.call(AuthGrpc.getLogoutMethod(), LogoutRequest.getDefaultInstance());

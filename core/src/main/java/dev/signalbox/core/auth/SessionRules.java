@@ -1,0 +1,64 @@
+package dev.signalbox.core.auth;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Limits what the cluster stores of single sign-on sessions. */
+public final class SessionRules {
+  /** Token names have no colon, so a person cannot pass for a token or for a server's owner. */
+  public static final String NAME_PREFIX = "sso:";
+
+  /** For each user. */
+  public static final int ACTIVE_MAX = 20;
+
+  /** For each user. An ended session is stored only so that a rejection can name the cause. */
+  public static final int ENDED_MAX = 3;
+
+  static final int UNBOUND_GROUPS_MAX = 32;
+
+  private SessionRules() {}
+
+  /**
+   * The groups to store in a session: all that have a role, and some others, which may get one
+   * during the session.
+   */
+  public static List<String> groupsToStore(List<String> groups, AuthState state) {
+    List<String> valid = groups.stream().filter(GroupBinding::isName).distinct().sorted().toList();
+    return Stream.concat(
+            valid.stream().filter(group -> state.get(GroupBinding.KIND, group).isPresent()),
+            valid.stream()
+                .filter(group -> state.get(GroupBinding.KIND, group).isEmpty())
+                .limit(UNBOUND_GROUPS_MAX))
+        .toList();
+  }
+
+  /** A user's oldest active sessions, which must be revoked to make room for one more. */
+  public static List<ApiToken> toRevoke(String name, AuthState state, long nowMs) {
+    return sessions(name, state)
+        .filter(token -> isActive(token, state, nowMs))
+        .skip(ACTIVE_MAX - 1)
+        .toList();
+  }
+
+  /** A user's oldest ended sessions, which are to be deleted. */
+  public static List<ApiToken> toDelete(String name, AuthState state, long nowMs) {
+    return sessions(name, state)
+        .filter(token -> !isActive(token, state, nowMs))
+        .skip(ENDED_MAX)
+        .toList();
+  }
+
+  private static boolean isActive(ApiToken token, AuthState state, long nowMs) {
+    return token.revokedMs() == 0 && !token.expiredAt(nowMs) && !token.lostProvider(state);
+  }
+
+  /** The newest first. */
+  private static Stream<ApiToken> sessions(String name, AuthState state) {
+    return state
+        .all(ApiToken.KIND)
+        .filter(token -> token.holder().use() == ApiToken.Use.SESSION)
+        .filter(token -> token.holder().name().equals(name))
+        .sorted(Comparator.comparingLong(ApiToken::createdMs).reversed());
+  }
+}
