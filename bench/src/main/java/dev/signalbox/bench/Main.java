@@ -69,6 +69,7 @@ public final class Main {
     all.put("submit_to_start", Runs::submitToStart);
     all.put("first_runs", Runs::first);
     all.put("status_polls", Polls::polls);
+    all.put("status_polls_tls", SecuredPolls::ratio);
     all.put("ready", Starts::ready);
     all.put("memory_idle", Memory::idle);
     all.put("memory_queued", Memory::queued);
