@@ -106,11 +106,8 @@ final class SecurityParts {
       new JoinCalls(cluster, nodes.store(), node, key).register(table);
     }
 
-    /** Called once the log is replayed, before users are let in. */
-    void start(Dispatcher dispatcher, Closing closing, Consumer<Throwable> stop)
-        throws IOException {
-      rounds.follow();
-      warnIfOpen();
+    /** Runs during the replay too, because the cluster may have been secured in the meantime. */
+    void start(Dispatcher dispatcher, Closing closing, Consumer<Throwable> stop) {
       // Ending lapsed calls must not wait for another server, so there are two threads.
       Ticker own = new Ticker("signalbox-security");
       Ticker registration = new Ticker("signalbox-registration");
@@ -123,7 +120,9 @@ final class SecurityParts {
           ROUND_MS, () -> rounds.register().map(IllegalStateException::new).ifPresent(stop));
     }
 
-    private void warnIfOpen() {
+    /** Called once the log is replayed, before users are let in. */
+    void replayed() throws IOException {
+      rounds.follow();
       if (!local && !node.enforced()) {
         LOG.warn(
             "event=no-authentication risk=\"{} can run commands as this server's user\" fix=\"signalbox auth init\"",

@@ -155,8 +155,10 @@ final class Server implements AutoCloseable {
     Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
     background.watch(cluster, node, loop, listeners);
-    replay(parts, loop, log, states, listeners);
+    log.start();
     security.start(listeners.dispatcher(), closing, this::broken);
+    replay(parts, loop, log, states, listeners);
+    security.replayed();
     serve(listeners, gate);
     background.timers(node, archive, outputs);
     background.sendAlerts(rules.alerts(), node, listeners, blocking);
@@ -173,7 +175,6 @@ final class Server implements AutoCloseable {
       StateCheck states,
       Listeners listeners)
       throws IOException {
-    log.start();
     parts.node().begin();
     background.membership(parts.cluster(), parts.outputs(), states, this::broken);
     awaitReplay(loop, parts.cluster(), listeners);

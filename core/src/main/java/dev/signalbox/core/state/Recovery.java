@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.run.Run;
@@ -26,8 +27,14 @@ public final class Recovery {
 
   private Recovery() {}
 
-  /** Marks all live attempts as lost, and returns the runs that end because of that. */
+  /**
+   * Marks all live attempts as lost, and returns the runs that end because of that. The lost
+   * cluster's nodes lose their identities.
+   */
   public static List<Run> restart(State state, Recorded recorded) {
+    state.evolve(
+        new Event.AuthChanged(
+            List.copyOf(state.auth().all(NodeIdentity.KIND).toList()), List.of()));
     return restart(state, recorded, List.of());
   }
 

@@ -89,14 +89,14 @@ public final class SecurityRounds {
     String key = Pem.base64(node.certified().get().identity().certificate().getPublicKey());
     Optional<NodeIdentity> known = state.get(NodeIdentity.KIND, self.id());
     boolean alone = group.members().all().map(Member::id).toList().equals(List.of(self.id()));
-    if (known.filter(NodeIdentity::revoked).isPresent() && !alone) {
+    if (known.filter(NodeIdentity::revoked).isPresent()) {
       return Optional.of("SB-AUTH-401: " + NodeCheck.revoked(self));
     }
-    boolean registered =
-        known.filter(each -> each.publicKey().equals(key) && !each.revoked()).isPresent();
-    if (!registered && group.leader().isPresent() && (alone || !state.enforced())) {
+    if (known.isEmpty() && group.leader().isPresent() && (alone || !node.enforced())) {
       var own = new NodeIdentity(self.id(), true, key, System.currentTimeMillis(), false);
-      nodes.store().update(NodeIdentity.KIND, self.id(), _ -> Optional.of(own));
+      nodes
+          .store()
+          .update(NodeIdentity.KIND, self.id(), before -> before.or(() -> Optional.of(own)));
     }
     return Optional.empty();
   }

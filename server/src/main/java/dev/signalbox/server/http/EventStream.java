@@ -53,7 +53,9 @@ final class EventStream {
     while (!end) {
       try {
         page = following.next(client);
+        response.checkInterrupted();
       } catch (RuntimeException e) {
+        response.interrupt(null);
         write(out, Refusals.from(e));
         break;
       }
