@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -164,6 +165,12 @@ final class JobPlan {
         .limit(PROBLEMS_TOLD)
         .forEach(name -> answer.addWarnings(Variables.missing(name)));
     wanted.values().forEach(this::warnOfMove);
+    return this;
+  }
+
+  /** Throws if a namespace's policy forbids a task of the given jobs. */
+  JobPlan allowedBy(AuthState auth) {
+    wanted.values().forEach(job -> PolicyRules.require(auth, job.spec()));
     return this;
   }
 

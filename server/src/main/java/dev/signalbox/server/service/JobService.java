@@ -92,6 +92,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
       throw Refusals.badRequest("the request has no documents; to delete a job, delete it by name");
     }
     return JobPlan.of(documents, request.getPrune(), current(), submitter(caller), role)
+        .allowedBy(replica.state().auth())
         .warn(replica.values());
   }
 

@@ -1,0 +1,30 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.PolicyCheck;
+import dev.signalbox.server.access.ServiceException;
+import java.util.Optional;
+
+/** Rejects a job early if its namespace's policy forbids a task. Workers check again. */
+final class PolicyRules {
+  private PolicyRules() {}
+
+  static void require(AuthState auth, JobSpec job) {
+    NamespacePolicy policy = NamespacePolicy.effective(auth, FullName.namespace(job.name()));
+    if (policy.isUnrestricted()) {
+      return;
+    }
+    for (TaskSpec task : job.tasks()) {
+      // The tasks of a sub-job may belong to another namespace.
+      Optional<String> problem =
+          task.parent().isEmpty() ? PolicyCheck.problem(policy, task) : Optional.empty();
+      if (problem.isPresent()) {
+        throw ServiceException.of(ServiceException.Kind.FORBIDDEN, problem.get());
+      }
+    }
+  }
+}

@@ -1,0 +1,117 @@
+package dev.signalbox.worker.engine.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.Transfer;
+import dev.signalbox.worker.engine.Workspace;
+import dev.signalbox.worker.engine.container.CannotRunException;
+import dev.signalbox.worker.engine.container.ContainerPolicy;
+import dev.signalbox.worker.engine.kubernetes.PodSpecs;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ContainerPolicyTest {
+  @TempDir Path temp;
+
+  private AttemptOrder order(TaskSpec task) throws IOException {
+    List<String> none = List.of();
+    var policy =
+        new NamespacePolicy(
+            "etl", "61001:61002", List.of("*"), List.of(temp.toString()), none, none, none);
+    var key = new AttemptKey(new RunId(1), "a", 1, 1);
+    return ContainerPolicy.apply(
+        new AttemptOrder(key, "etl/job", task, Map.of(), temp).withPolicy(policy));
+  }
+
+  private static TaskSpec command() {
+    return TaskSpec.of("a", new Action.Command(List.of("true")));
+  }
+
+  private static TaskSpec mounting(Path source) {
+    List<String> mounts = List.of(source + ":/data");
+    return command()
+        .withContainer(
+            new Container("image", Container.Pull.MISSING, List.of(), "", "", mounts, 0, 0));
+  }
+
+  private static PodSpec pod(AttemptOrder order) throws CannotRunException {
+    var owner = new PodSpecs.Owner("cluster", "worker");
+    return new PodSpecs(order, "pod", owner, Pod::new, List.of(), Optional.empty())
+        .withDefaultImage("image")
+        .pod()
+        .getSpec();
+  }
+
+  @Test
+  void dockerRunsAsThePolicysUser() throws Exception {
+    JsonNode config =
+        ContainerConfig.of(order(mounting(temp)), new DockerEngine.Owner("c", "w"), false);
+    assertThat(config.path("User").asText()).isEqualTo("61001:61002");
+    assertThat(config.at("/HostConfig/SecurityOpt/0").asText()).isEqualTo("no-new-privileges");
+  }
+
+  @Test
+  void aPodRunsAsThePolicysUserWithoutAServiceAccountToken() throws Exception {
+    PodSpec pod = pod(order(mounting(temp).withRunsOn("kubernetes")));
+    SecurityContext main = pod.getContainers().getLast().getSecurityContext();
+    assertThat(main.getRunAsUser()).isEqualTo(61_001);
+    assertThat(main.getAllowPrivilegeEscalation()).isFalse();
+    assertThat(pod.getAutomountServiceAccountToken()).isFalse();
+  }
+
+  @Test
+  void anArgoStepWithTheDefaultImageKeepsTheUser() throws Exception {
+    PodSpec pod = pod(order(command().withRunsOn("argo")));
+    assertThat(pod.getContainers().getLast().getSecurityContext().getRunAsUser()).isEqualTo(61_001);
+  }
+
+  @Test
+  void aSubdirectoryIsMountedOnlyIfNoLinkCanLeadElsewhere() throws Exception {
+    Path plain = Files.createDirectories(temp.resolve("plain/below")).getParent();
+    Path link = Files.createSymbolicLink(temp.resolve("link"), plain);
+    assertThat(order(mounting(plain)).task().container().mounts())
+        .containsExactly(plain + ":/data");
+    assertThatThrownBy(() -> order(mounting(link.resolve("below"))))
+        .hasMessageContaining(link + " is missing or is a symbolic link");
+    Files.setPosixFilePermissions(plain, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThatThrownBy(() -> order(mounting(plain.resolve("below"))))
+        .hasMessageContaining("a task could replace");
+  }
+
+  @Test
+  void theWorkerReadsNothingThroughARestrictedTasksMount() throws Exception {
+    Files.writeString(temp.resolve("report"), "text");
+    assertThat(readsMount(false)).isTrue();
+    assertThat(readsMount(true)).isFalse();
+  }
+
+  /** Whether a file that a task output names is taken from the host. */
+  @SuppressWarnings("NullAway") // Nothing is transferred.
+  private boolean readsMount(boolean restricted) {
+    var plan = new FilePlan(List.of(), false, List.of(), List.of("file"));
+    var transfer =
+        new Transfer(mounting(temp).withWorkdir("/data"), Optional.empty(), plan, restricted);
+    return new Workspace(temp.resolve("home"), transfer, null)
+        .hasArtifacts(Map.of("file", "report"));
+  }
+}
