@@ -37,7 +37,8 @@ class OsUserTest {
         .isEqualTo("root");
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
     var process =
-        ServerProcess.start(temp.resolve("data"), "--listen", ServerProcess.freeAddress());
+        ServerProcess.startRelease(
+            withAccount(), temp.resolve("data"), "--listen", ServerProcess.freeAddress());
     server = SecuredServer.secureWithoutPolicy(process);
     runs = new PolicyRuns(server.channel(server.admin));
     key = process.dataDir().resolve("server.key");
@@ -60,6 +61,23 @@ class OsUserTest {
     return Files.setAttribute(directory, "unix:uid", Integer.valueOf(uid));
   }
 
+  /** A launcher whose server sees one more account, in a mount namespace of its own. */
+  private static Path withAccount() throws Exception {
+    String account = "etl-user:x:61010:61010::" + directoryOf("61010", "home") + ":/bin/sh\n";
+    Files.writeString(temp.resolve("passwd"), Files.readString(Path.of("/etc/passwd")) + account);
+    Files.writeString(temp.resolve("group"), "etl-user:x:61010:\nanalysts:x:61011:etl-user\n");
+    return launcher(
+        "server",
+        "unshare -m sh -c 'mount --bind $0/passwd /etc/passwd && mount --bind $0/group /etc/group && exec \"$@\"' "
+            + temp);
+  }
+
+  private static Path launcher(String name, String prefix) throws Exception {
+    Path file = temp.resolve(name + ".sh");
+    Files.writeString(file, "#!/bin/sh\nexec %s %s \"$@\"\n".formatted(prefix, Launcher.path()));
+    return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
   private static String firstLine(String id) throws Exception {
     Await.until(
         "the task has printed",
@@ -69,7 +87,7 @@ class OsUserTest {
 
   @Test
   void aTaskHasItsAccountsIdentityAndNoPrivileges() throws Exception {
-    server.setPolicy(policy("account", "daemon"));
+    server.setPolicy(policy("account", "etl-user"));
     Run run =
         runs.run(
             "account",
@@ -84,7 +102,9 @@ class OsUserTest {
             """);
     assertThat(runs.result(run, "a"))
         .startsWith("SUCCEEDED")
-        .contains("daemon daemon daemon /usr/sbin 100", "two  words $HOME ' *")
+        .contains(
+            "etl-user etl-user analysts etl-user " + temp.resolve("home") + " 100",
+            "two  words $HOME ' *")
         .contains("CapInh:0CapPrm:0CapEff:0CapAmb:0NoNewPrivs:1");
   }
 
@@ -159,6 +179,38 @@ class OsUserTest {
     for (String file : List.of("one.csv", "lite.db")) {
       assertThat(Files.getAttribute(own.resolve(file), "unix:uid")).hasToString(ETL);
     }
+  }
+
+  @Test
+  void aNamespaceHasItsOwnDefaultDatabase() throws Exception {
+    server.setPolicy(policy("tables", "etl-user").addDataSources("default"));
+    Run run =
+        runs.run(
+            "tables",
+            """
+            a: {sql: create table t as select 5 n}
+            b: {needs: [a], sql: 'select n as "values.n" from t'}
+            """);
+    assertThat(PolicyRuns.task(run, "b").getValuesMap()).containsEntry("n", "5");
+    assertThat(temp.resolve("home/.signalbox/databases/tables/default.duckdb")).exists();
+    assertThat(key.resolveSibling("duckdb")).isEmptyDirectory();
+  }
+
+  @Test
+  void assetsAndTemplatesReachTheUser() throws Exception {
+    Path job = Files.createDirectory(temp.resolve("job"));
+    Files.writeString(job.resolve("name.txt.j2"), "{{ run.namespace }}");
+    Files.write(job.resolve("large"), new byte[3_000_000]);
+    Files.writeString(
+        job.resolve("job.yaml"),
+        """
+        namespace: etl
+        assets: [name.txt.j2, large]
+        workdir: /
+        script: cd "$SIGNALBOX_ASSETS"; echo $(cat name.txt) $(wc -c < large) $(stat -c %u large)
+        """);
+    Launcher.Result result = server.cli(server.admin, "run", job.resolve("job.yaml").toString());
+    assertThat(result.out()).as(result.err()).contains("etl 3000000 " + ETL);
   }
 
   @Test
@@ -250,12 +302,10 @@ class OsUserTest {
 
   /** A worker that is not root, with capabilities as systemd's AmbientCapabilities gives them. */
   private static WorkerProcess worker(String label, String capabilities) throws Exception {
-    Path launcher = temp.resolve(label + ".sh");
-    Files.writeString(
-        launcher,
-        "#!/bin/sh\nexec setpriv --reuid=%1$d --regid=%1$d --clear-groups --inh-caps=%2$s --ambient-caps=%2$s %3$s \"$@\"\n"
-            .formatted(WORKER, capabilities, Launcher.path()));
-    Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    String prefix =
+        "setpriv --reuid=%1$d --regid=%1$d --clear-groups --inh-caps=%2$s --ambient-caps=%2$s"
+            .formatted(WORKER, capabilities);
+    Path launcher = launcher(label, prefix);
     return WorkerProcess.startRelease(
         launcher,
         directoryOf(Integer.toString(WORKER), label),

@@ -87,7 +87,8 @@ class ContainerPolicyTest {
 
   @Test
   void aSubdirectoryIsMountedOnlyIfNoLinkCanLeadElsewhere() throws Exception {
-    Path plain = Files.createDirectories(temp.resolve("plain/below")).getParent();
+    Path plain = temp.resolve("plain");
+    Files.createDirectories(plain.resolve("below"));
     Path link = Files.createSymbolicLink(temp.resolve("link"), plain);
     assertThat(order(mounting(plain)).task().container().mounts())
         .containsExactly(plain + ":/data");
