@@ -15,6 +15,7 @@ enum Suite {
   MACHINES("needs root, to make separate machines of namespaces"),
   PROXY("needs HAProxy and nginx"),
   DATABASES("needs MySQL 8 and PgBouncer"),
+  KEYCLOAK("downloads and starts Keycloak"),
   ROOT("needs root, to mount disks and trace processes"),
   LONG("takes long"),
   DEFAULT("needs only a JDK");
