@@ -10,6 +10,7 @@ import dev.signalbox.server.logging.Logging;
 import dev.signalbox.server.metrics.Metric;
 import dev.signalbox.server.operation.AccessLog;
 import dev.signalbox.server.operation.Dispatcher;
+import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.runtime.CannotListenException;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.tls.Binding;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -33,12 +35,13 @@ final class Listeners implements AutoCloseable {
   private final CompletableFuture<HttpServer> http;
   private final CompletableFuture<GrpcServer> grpc;
   private final List<Supplier<List<Metric>>> metrics = new CopyOnWriteArrayList<>();
+  private final List<Consumer<OperationTable>> handlers = new CopyOnWriteArrayList<>();
   private final Dispatcher dispatcher;
   private boolean closed;
 
   Listeners(ServerConfig.Listen config, ServerTls tls, Gate gate, Executor blocking) {
     this.config = config;
-    Supplier<Api> api = Suppliers.memoize(() -> parts.join().api());
+    Supplier<Api> api = Suppliers.memoize(this::api);
     dispatcher =
         new Dispatcher(
             gate,
@@ -72,6 +75,17 @@ final class Listeners implements AutoCloseable {
   void serve(ApiParts served) {
     addMetrics(served.armada()::metrics);
     parts.complete(served);
+  }
+
+  /** Adds handlers to those of the parts. Must precede {@link #serve}. */
+  void addHandlers(Consumer<OperationTable> registration) {
+    handlers.add(registration);
+  }
+
+  private Api api() {
+    Api api = parts.join().api();
+    handlers.forEach(registration -> registration.accept(api.operations()));
+    return api;
   }
 
   Dispatcher dispatcher() {

@@ -8,6 +8,7 @@ import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceLimits;
 import dev.signalbox.server.armada.ArmadaPeers;
 import dev.signalbox.server.armada.ArmadaServices;
+import dev.signalbox.server.audit.AuditLog;
 import dev.signalbox.server.backup.BackupSource;
 import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.Cluster;
@@ -151,6 +152,7 @@ final class Server implements AutoCloseable {
     var source =
         new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase(), files);
     Backups backups = new Backups(member, log.group(), channels, source);
+    audit(listeners, node, AuditParts.member(member, log.group(), channels));
     var apis = new Apis(armada, backups, security);
     Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
@@ -179,6 +181,10 @@ final class Server implements AutoCloseable {
     background.membership(parts.cluster(), parts.outputs(), states, this::broken);
     awaitReplay(loop, parts.cluster(), listeners);
     followLevel(loop, parts.node(), log);
+  }
+
+  private void audit(Listeners listeners, Node node, AuditLog.Member self) {
+    new AuditParts(config, self, node, blocking).attach(listeners, ticker, closing);
   }
 
   private MemberChannels channels() throws IOException {

@@ -13,6 +13,7 @@ import dev.signalbox.cli.command.admin.VariableCommand;
 import dev.signalbox.cli.command.admin.VersionCommand;
 import dev.signalbox.cli.command.admin.WorkerCommand;
 import dev.signalbox.cli.command.admin.WorkersCommand;
+import dev.signalbox.cli.command.auth.AuditCommand;
 import dev.signalbox.cli.command.auth.AuthCommand;
 import dev.signalbox.cli.command.auth.ContextCommand;
 import dev.signalbox.cli.command.auth.LoginCommand;
@@ -123,6 +124,7 @@ final class CommandTree {
     commands.put("whoami", WhoAmICommand::new);
     commands.put("context", ContextCommand::new);
     commands.put("auth", AuthCommand::tree);
+    commands.put("audit", AuditCommand::new);
     commands.put("backup", BackupCommand::new);
     commands.put("restore", _ -> new RestoreCommand());
     commands.put("armada", ArmadaCommand::new);

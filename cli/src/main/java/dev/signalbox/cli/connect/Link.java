@@ -35,6 +35,7 @@ public final class Link implements AutoCloseable {
   private final Channels channels = new Channels();
   private final Consumer<String> notices;
   private final StaleNotice stale;
+  private final RateLimitWait rateLimit;
   private final LongSupplier nanoTime;
   private @Nullable ManagedChannel channel;
   private boolean answered;
@@ -55,6 +56,7 @@ public final class Link implements AutoCloseable {
     this.endpoint = endpoint;
     this.notices = notices;
     this.stale = new StaleNotice(notices);
+    this.rateLimit = new RateLimitWait(notices);
     this.nanoTime = nanoTime;
     this.nextSearchNs = nanoTime.getAsLong();
   }
@@ -82,6 +84,9 @@ public final class Link implements AutoCloseable {
         }
         return answer;
       } catch (StatusRuntimeException e) {
+        if (rateLimit.waited(e)) {
+          continue;
+        }
         if (progressed) {
           // A stream that has worked for hours gets the whole retry period.
           progressed = false;

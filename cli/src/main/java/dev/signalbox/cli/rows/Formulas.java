@@ -3,7 +3,7 @@ package dev.signalbox.cli.rows;
 import java.util.regex.Pattern;
 
 /** Keeps a spreadsheet from taking text for a formula. */
-final class Formulas {
+public final class Formulas {
   /** With their full-width forms, which spreadsheets in East Asian locales accept too. */
   private static final String STARTS = "=+-@＝＋－＠";
 
@@ -22,7 +22,7 @@ final class Formulas {
   }
 
   /** The text with an apostrophe wherever a cell could begin with a formula. */
-  static String disarm(String text) {
+  public static String disarm(String text) {
     StringBuilder safe = new StringBuilder(text.length() + 1);
     // Where in the result a cell may begin that has had only blanks and quotes so far, or -1.
     int cell = 0;

@@ -13,6 +13,8 @@ public final class AuthCodec {
       List.of(
           Authority.KIND,
           ApiToken.KIND,
+          AuditSettings.KIND,
+          RateLimit.KIND,
           NodeIdentity.KIND,
           SsoProvider.KIND,
           GroupBinding.KIND,

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
-  static final String OWNER_ID = "0".repeat(2 * Credential.ID_BYTES);
+  public static final String OWNER_ID = "0".repeat(2 * Credential.ID_BYTES);
 
   /**
    * What a server has once the cluster has a CA.

@@ -70,12 +70,19 @@ public record ServerConfig(
    * Where the two APIs listen.
    *
    * @param httpHosts names, besides its addresses and localhost, that HTTP clients may use
+   * @param trustedProxies the peers whose X-Forwarded-For header is believed
    * @param trusted whether other machines may call without credentials
    */
   public record Listen(
-      Address grpc, Address http, List<String> httpHosts, TlsConfig tls, boolean trusted) {
+      Address grpc,
+      Address http,
+      List<String> httpHosts,
+      List<Network> trustedProxies,
+      TlsConfig tls,
+      boolean trusted) {
     public Listen {
       httpHosts = List.copyOf(httpHosts);
+      trustedProxies = List.copyOf(trustedProxies);
     }
   }
 
@@ -164,6 +171,7 @@ public record ServerConfig(
             settings.one("listen", "127.0.0.1:7070", listen),
             settings.one("http", "127.0.0.1:7080", listen),
             settings.many("http-hosts", ServerConfig::hostName),
+            settings.many("trusted-proxies", Network::parse),
             tls,
             trusted),
         settings.one("log.level", "INFO", ServerConfig::logLevel),

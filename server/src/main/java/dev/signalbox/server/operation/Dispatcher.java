@@ -11,6 +11,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.access.SqlFlowJobIds;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
@@ -246,7 +247,11 @@ public final class Dispatcher {
         return Credential.parse(name).map(Credential::id).orElse("(invalid token)");
       }
       return TokenCodec.looksLikeToken(name)
-          ? authenticator.get().runOf(name).map(RunId::toString).orElse("(invalid token)")
+          ? authenticator
+              .get()
+              .runOf(SqlFlowJobIds.runToken(name))
+              .map(RunId::toString)
+              .orElse("(invalid token)")
           : name;
     }
 

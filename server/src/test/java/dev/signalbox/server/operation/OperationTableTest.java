@@ -82,7 +82,9 @@ final class OperationTableTest {
                 .map(rpc -> Operation.of(rpc).name())
                 .filter(name -> name.startsWith("signalbox.v1."))
                 .filter(
-                    name -> !name.matches(".*\\.(Armada|Auth|Sso)/.*") && !name.endsWith("/Backup"))
+                    name ->
+                        !name.matches(".*\\.(Armada|Audit|Auth|RateLimits|Sso)/.*")
+                            && !name.endsWith("/Backup"))
                 .toList());
   }
 }

@@ -38,7 +38,8 @@ public final class AuthCommand extends CommandGroup {
         .addSubcommand(new TokenCommand(context))
         .addSubcommand(new SsoCommand(context))
         .addSubcommand(new GroupCommand(context))
-        .addSubcommand(new NodeCommand(context));
+        .addSubcommand(new NodeCommand(context))
+        .addSubcommand(new RateLimitCommand(context));
   }
 
   @Command(

@@ -1,0 +1,40 @@
+package dev.signalbox.cli.connect;
+
+import dev.signalbox.cli.terminal.Pause;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Waits out a rate limit. The server has not carried the call out, so it is safe to repeat. */
+final class RateLimitWait {
+  private static final Metadata.Key<String> PUSHBACK =
+      Metadata.Key.of("grpc-retry-pushback-ms", Metadata.ASCII_STRING_MARSHALLER);
+  private static final long WAIT_MS_MIN = 10;
+
+  /** An admin may lift the limit in the meantime. */
+  private static final long WAIT_MS_MAX = 5_000;
+
+  private final Consumer<String> notices;
+  private final AtomicBoolean told = new AtomicBoolean();
+
+  RateLimitWait(Consumer<String> notices) {
+    this.notices = notices;
+  }
+
+  /** Returns false at once if the failure has another cause. */
+  boolean waited(StatusRuntimeException failure) {
+    String description = String.valueOf(failure.getStatus().getDescription());
+    if (!description.startsWith("SB-RATE-429")) {
+      return false;
+    }
+    if (told.compareAndSet(false, true)) {
+      notices.accept(description.replaceFirst("; retry in .*", "") + "; waiting");
+    }
+    Metadata trailers = failure.getTrailers();
+    String given = trailers == null ? null : trailers.get(PUSHBACK);
+    long ms = given != null && given.matches("[0-9]{1,18}") ? Long.parseLong(given) : 1_000;
+    Pause.millis(Math.clamp(ms, WAIT_MS_MIN, WAIT_MS_MAX));
+    return true;
+  }
+}
