@@ -78,7 +78,7 @@ final class AuditTest {
   private static ApplyJobsRequest jobs(String... names) {
     var request = ApplyJobsRequest.newBuilder();
     for (String name : names) {
-      request.addDocumentsBuilder().setName(name).setText("tasks: {a: {run: echo job-text}}");
+      request.addDocumentsBuilder().setName(name).setText("tasks: {a: {script: echo job-text}}");
     }
     return request.build();
   }

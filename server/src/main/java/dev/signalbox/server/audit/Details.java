@@ -7,7 +7,6 @@ import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.Grant;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobSpec;
-import dev.signalbox.core.text.Spans;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +27,7 @@ final class Details {
   static final int CHARS_MAX = 8_192;
 
   private static final int DEPTH_MAX = 3;
+  private static final long DAY_SECONDS = 86_400;
   private static final Pattern DATABASE_URL = Pattern.compile("(?<!http|https)://");
   private static final Pattern TOKEN = Pattern.compile("sb[t1]_[\\w-]{24}");
 
@@ -117,7 +117,7 @@ final class Details {
   }
 
   private static String duration(long seconds) {
-    return seconds > 0 && seconds < 1L << 40 ? Spans.text(seconds * 1_000) : seconds + "s";
+    return seconds > 0 && seconds % DAY_SECONDS == 0 ? seconds / DAY_SECONDS + "d" : seconds + "s";
   }
 
   private static boolean isRequestDetail(FieldDescriptor field) {

@@ -221,7 +221,11 @@ public final class AuditCommand extends CommandGroup {
       var request = AuditRetention.newBuilder().setRetention(Times.duration(Duration.ofMillis(ms)));
       result = target.call(context, AuditGrpc.getSetRetentionMethod(), request.build());
     }
-    String text = Spans.text(Times.duration(result.getRetention()).toMillis());
+    Duration retention = Times.duration(result.getRetention());
+    String text =
+        retention.equals(Duration.ofDays(retention.toDays()))
+            ? retention.toDays() + "d"
+            : Spans.text(retention.toMillis());
     target.printer(context).line(result, "audit entries are retained for " + text);
   }
 }
