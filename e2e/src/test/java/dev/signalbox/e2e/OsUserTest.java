@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +77,11 @@ class OsUserTest {
     Path file = temp.resolve(name + ".sh");
     Files.writeString(file, "#!/bin/sh\nexec %s %s \"$@\"\n".formatted(prefix, Launcher.path()));
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /** An orphan stays in the process table until init collects it. */
+  private static boolean isDead(long pid) {
+    return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isEmpty();
   }
 
   private static String firstLine(String id) throws Exception {
@@ -197,6 +203,16 @@ class OsUserTest {
   }
 
   @Test
+  void sqlFindsTheOperatorsDrivers() throws Exception {
+    try (Stream<Path> jars = Files.list(Path.of(System.getProperty("signalbox.test.drivers")))) {
+      Files.copy(jars.findFirst().orElseThrow(), key.resolveSibling("drivers").resolve("h2.jar"));
+    }
+    server.setPolicy(policy("drivers", ETL).addDataSources("h2:"));
+    Run run = runs.run("drivers", "a: {datasource: 'jdbc:h2:mem:', sql: select 1}");
+    assertThat(runs.result(run, "a")).startsWith("SUCCEEDED");
+  }
+
+  @Test
   void assetsAndTemplatesReachTheUser() throws Exception {
     Path job = Files.createDirectory(temp.resolve("job"));
     Files.writeString(job.resolve("name.txt.j2"), "{{ run.namespace }}");
@@ -288,6 +304,13 @@ class OsUserTest {
       var _ = runs.api().cancel(CancelRequest.newBuilder().setRun(id).build());
       assertThat(runs.ended(id).getState()).isEqualTo("CANCELLED");
       Await.until("the child is gone", () -> ProcessHandle.of(pid).isEmpty());
+
+      String lost =
+          runs.submit("etl", "a: {runs-on: [capable], script: 'setsid sleep 600 & echo $!; wait'}");
+      long orphan = Long.parseLong(firstLine(lost));
+      ProcessHandle task = ProcessHandle.of(orphan).flatMap(ProcessHandle::parent).orElseThrow();
+      task.parent().orElseThrow().destroyForcibly();
+      Await.until("the next supervisor has killed the task", () -> isDead(orphan));
     }
   }
 

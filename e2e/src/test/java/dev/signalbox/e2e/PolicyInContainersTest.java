@@ -1,0 +1,60 @@
+package dev.signalbox.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.worker.engine.docker.DockerDaemon;
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.kubernetes.KubernetesNamespace;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+@Tag("kubernetes")
+class PolicyInContainersTest {
+  @TempDir Path temp;
+  @RegisterExtension final KubernetesNamespace namespace = new KubernetesNamespace();
+
+  @Test
+  void containersAndPodsRunAsThePolicysUserAndPassFilesOn() throws Exception {
+    Path shared = Files.createDirectory(temp.resolve("shared"));
+    Files.writeString(shared.resolve("input"), "mounted");
+    try (SecuredServer server =
+        SecuredServer.start(
+            temp.resolve("data"),
+            "--docker.host=" + DockerDaemon.shared().host(),
+            "--kubernetes.namespace=" + namespace.name(),
+            "--kubernetes.config=" + namespace.cluster().serversKubeconfig())) {
+      server.setPolicy(
+          PolicyRuns.policy("etl", "61001")
+              .addAllEngines(List.of("docker", "kubernetes"))
+              .addMounts(shared + ":ro"));
+      PolicyRuns runs = new PolicyRuns(server.channel(server.admin));
+      Run run =
+          runs.run(
+              "etl",
+              """
+              docker:
+                container: {image: %1$s, mounts: ["%3$s:/in:ro"]}
+                script: echo $(cat /in/input) $(id -u) $(grep NoNewPrivs /proc/self/status) > trail
+                artifacts: [trail]
+              pod:
+                needs: [docker]
+                container: %2$s
+                runs-on: [kubernetes]
+                script: echo $(cat trail) $(id -u) $(grep NoNewPrivs /proc/self/status)
+              plain: {container: %2$s, runs-on: [kubernetes], command: [id, -u]}
+              """
+                  .formatted(DockerDaemon.IMAGE, KubernetesCluster.IMAGE, shared));
+      assertThat(runs.result(run, "docker")).startsWith("SUCCEEDED");
+      assertThat(runs.result(run, "pod"))
+          .contains("mounted 61001 NoNewPrivs: 1 61001 NoNewPrivs: 1");
+      assertThat(runs.result(run, "plain")).contains("61001");
+    }
+  }
+}
