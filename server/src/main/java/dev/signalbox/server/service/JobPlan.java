@@ -22,6 +22,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
+import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Variables;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
@@ -169,8 +170,8 @@ final class JobPlan {
   }
 
   /** Throws if a namespace's policy forbids a task of the given jobs. */
-  JobPlan allowedBy(AuthState auth) {
-    wanted.values().forEach(job -> PolicyRules.require(auth, job.spec()));
+  JobPlan allowedBy(AuthState auth, DefaultEngines engines) {
+    wanted.values().forEach(job -> PolicyRules.require(auth, engines, job.spec()));
     return this;
   }
 

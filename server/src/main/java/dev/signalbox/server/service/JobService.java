@@ -92,7 +92,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
       throw Refusals.badRequest("the request has no documents; to delete a job, delete it by name");
     }
     return JobPlan.of(documents, request.getPrune(), current(), submitter(caller), role)
-        .allowedBy(replica.state().auth())
+        .allowedBy(replica.state().auth(), rules.pinning().engines())
         .warn(replica.values());
   }
 

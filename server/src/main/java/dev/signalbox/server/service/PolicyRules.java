@@ -5,6 +5,7 @@ import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.PolicyCheck;
 import dev.signalbox.server.access.ServiceException;
 import java.util.Optional;
@@ -13,12 +14,12 @@ import java.util.Optional;
 final class PolicyRules {
   private PolicyRules() {}
 
-  static void require(AuthState auth, JobSpec job) {
+  static void require(AuthState auth, DefaultEngines engines, JobSpec job) {
     NamespacePolicy policy = NamespacePolicy.effective(auth, FullName.namespace(job.name()));
     if (policy.isUnrestricted()) {
       return;
     }
-    for (TaskSpec task : job.tasks()) {
+    for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
       // The tasks of a sub-job may belong to another namespace.
       Optional<String> problem =
           task.parent().isEmpty() ? PolicyCheck.problem(policy, task) : Optional.empty();

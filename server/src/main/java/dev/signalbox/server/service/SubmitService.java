@@ -134,7 +134,7 @@ public final class SubmitService {
       Roles.requireQueue(caller, Role.RUNNER, job.queue());
     }
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
-    PolicyRules.require(replica.state().auth(), job);
+    PolicyRules.require(replica.state().auth(), rules.pinning().engines(), job);
     return submission.withStartedBy(Roles.author(caller, ""));
   }
 
