@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.api.v1.DeleteProviderRequest;
 import dev.signalbox.api.v1.DeviceLogin;
+import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.Grant;
 import dev.signalbox.api.v1.GroupRoles;
+import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.ListGroupsRequest;
 import dev.signalbox.api.v1.PollDeviceLoginRequest;
 import dev.signalbox.api.v1.SetProviderRequest;
+import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.SsoGrpc;
 import dev.signalbox.api.v1.StartDeviceLoginRequest;
 import dev.signalbox.api.v1.TokenInfo;
@@ -33,6 +36,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,26 +46,28 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Tag("keycloak")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SingleSignOnTest {
   private static final String PUBLIC_URL = "https://signalbox.test";
   private static final String SECRET = "the-client-secret";
   private static final String SESSION = "__Host-signalbox-session";
   private static final Pattern DEVICE_URL = Pattern.compile("open (https://\\S+) and");
 
-  @TempDir private static Path dir;
-  private static Keycloak keycloak;
-  private static SecuredServer first;
-  private static ServerProcess second;
-  private static HttpClient toKeycloak;
-  private static HttpClient toCluster;
-  private static SsoGrpc.SsoBlockingStub admin;
+  private Path dir;
+  private Keycloak keycloak;
+  private SecuredServer first;
+  private ServerProcess second;
+  private HttpClient toKeycloak;
+  private HttpClient toCluster;
+  private SsoGrpc.SsoBlockingStub admin;
 
   @TempDir private Path home;
   private int requests;
 
   @BeforeAll
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  static void start() throws Exception {
+  void start(@TempDir Path shared) throws Exception {
+    dir = shared;
     keycloak = new Keycloak(dir.resolve("keycloak"));
     first = SecuredServer.start(dir.resolve("first"), "--http-hosts", "signalbox.test");
     second =
@@ -73,7 +79,7 @@ final class SingleSignOnTest {
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     try (Keycloak _ = keycloak;
         SecuredServer _ = first;
         ServerProcess _ = second;
@@ -95,7 +101,7 @@ final class SingleSignOnTest {
         .doesNotContain("sbt_", "eyJ", "sealed:", SECRET, " ERROR ");
   }
 
-  private static SetProviderRequest.Builder provider() throws IOException {
+  private SetProviderRequest.Builder provider() throws IOException {
     var request = SetProviderRequest.newBuilder().setClientSecret(SECRET);
     request
         .getSettingsBuilder()
@@ -106,7 +112,7 @@ final class SingleSignOnTest {
     return request;
   }
 
-  private static void bind(String role) {
+  private void bind(String role) {
     var request = GroupRoles.newBuilder().setGroup("etl");
     request.addGrantsBuilder().setRole(role).setNamespace("etl");
     var _ = admin.setGroup(request.build());
@@ -151,7 +157,7 @@ final class SingleSignOnTest {
         .getToken();
   }
 
-  private static TokenInfo whoAmI(String token) throws IOException {
+  private TokenInfo whoAmI(String token) throws IOException {
     var _ =
         admin.listGroups(
             ListGroupsRequest.getDefaultInstance()); // Makes the first server catch up.
@@ -241,13 +247,25 @@ final class SingleSignOnTest {
   void aSessionFollowsItsGroupsAndEndsWithItsProvider() throws Exception {
     String token = deviceLogin("etl-user", "accept");
     assertThat(whoAmI(token).getGroupsList()).containsExactly("etl");
+    first.allowTasks("etl");
+    var runs = SignalboxGrpc.newBlockingStub(first.channel(token));
+    Job job = runs.run(Client.script("etl/sleeper", "exec sleep 600"));
+    FetchRequest watch = FetchRequest.newBuilder().setToken(job.getToken()).build();
+    var asRunner = runs.watch(watch);
+    asRunner.next();
     bind("viewer");
+    assertThatThrownBy(() -> asRunner.forEachRemaining(_ -> {}))
+        .hasMessageContaining("were reduced");
     assertThat(whoAmI(token).getGrantsList()).map(Grant::getRole).containsExactly("viewer");
     assertThat(first.http(token, "GET", "/v1/runs?namespace=etl", "").statusCode()).isEqualTo(200);
     assertThat(first.http(token, "GET", "/v1/runs?namespace=other", "").statusCode())
         .isEqualTo(403);
 
+    var asViewer = runs.watch(watch);
+    asViewer.next();
     var _ = admin.deleteProvider(DeleteProviderRequest.getDefaultInstance());
+    assertThatThrownBy(() -> asViewer.forEachRemaining(_ -> {}))
+        .hasMessageContaining("provider was removed");
     assertThatThrownBy(() -> whoAmI(token))
         .hasMessageContainingAll("SB-AUTH-401", "provider was removed");
   }

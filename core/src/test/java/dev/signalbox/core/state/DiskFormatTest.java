@@ -6,8 +6,10 @@ import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.auth.SsoProvider;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -467,6 +469,12 @@ class DiskFormatTest {
             List.of(
                 new ApiToken("id", "hash", holder, "by", 1, 2, 3),
                 new NodeIdentity("n1", true, "key", 4, false))));
+    var client = new SsoProvider.Client("issuer", "client", "sealed", List.of("openid"), "pem");
+    all.put(
+        "ChangeSso",
+        new Command.ChangeAuth(
+            List.of(new GroupBinding("g", Grants.of(Role.RUNNER, "etl"))),
+            List.of(new SsoProvider("id", client, new SsoProvider.Claims("u", "g"), "url", 5))));
     all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
     all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
     all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));
