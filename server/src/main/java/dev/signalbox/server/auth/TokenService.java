@@ -121,7 +121,7 @@ public record TokenService(Tokens tokens) {
 
   private ListTokensResponse list(Caller caller, ListTokensRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    String namespace = ListQueries.namespace(request.getNamespace());
+    String namespace = ListQueries.namespace(request.getNamespace()).replace("/", "");
     if (!namespace.isEmpty()) {
       caller.require(Role.ADMIN, namespace);
     }

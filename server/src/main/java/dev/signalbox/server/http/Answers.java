@@ -42,6 +42,12 @@ final class Answers {
 
   void refuse(Exchange response, ServiceException e) {
     response.setStatus(status(e));
+    if (e.kind() == ServiceException.Kind.UNAUTHENTICATED
+        || e.kind() == ServiceException.Kind.FORBIDDEN
+        || e.retryAfterMs() > 0) {
+      // These are decided before the body is read.
+      response.skipBody();
+    }
     if (e.kind() == ServiceException.Kind.UNAUTHENTICATED) {
       response.setHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"");
     }

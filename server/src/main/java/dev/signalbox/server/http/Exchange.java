@@ -125,6 +125,13 @@ final class Exchange {
     connection.received();
   }
 
+  /** Announces that the connection will close if an unread body is still arriving. */
+  void skipBody() {
+    if (hasBody() && !request.consumeAvailable()) {
+      setHeader("Connection", "close");
+    }
+  }
+
   /** Tells a waiting call when the client disconnects. */
   Presence client() {
     return new Presence(connection::watch);

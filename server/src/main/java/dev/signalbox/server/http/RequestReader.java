@@ -29,6 +29,8 @@ record RequestReader(Bodies bodies) {
       ((ApplyJobsRequest.Builder) request).addDocumentsBuilder().setText(bodies.document(exchange));
     } else if (route.takesJson() || (takesNothing && exchange.hasBody())) {
       bodies.read(exchange, request);
+    } else {
+      exchange.skipBody();
     }
     route
         .pathField()

@@ -245,10 +245,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
 
   private Backfill find(Caller caller, String id) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return Backfill.parse(id)
-        .flatMap(number -> replica.backfills().get(number))
-        .filter(backfill -> Roles.sees(caller, backfill.job()))
-        .orElseThrow(() -> Refusals.noSuchBackfill(id));
+    Backfill found =
+        Backfill.parse(id)
+            .flatMap(number -> replica.backfills().get(number))
+            .orElseThrow(() -> Refusals.noSuchBackfill(id));
+    if (!Roles.sees(caller, found.job())) {
+      throw Refusals.noSuchBackfill(id).asDenial();
+    }
+    return found;
   }
 
   public ListBackfillsResponse list(Caller caller, ListBackfillsRequest request) {

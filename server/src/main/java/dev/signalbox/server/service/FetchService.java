@@ -171,7 +171,7 @@ public final class FetchService {
       throws InterruptedException {
     Run run = runs.found(caller, Role.RUNNER, request.getRun());
     String owner = run.submission().origin().startedBy();
-    if (!owner.isEmpty() && !owner.equals(Roles.author(caller, ""))) {
+    if (run.taskSpec(0).input() && !owner.isEmpty() && !owner.equals(Roles.author(caller, ""))) {
       // A SQL session may be connected with its owner's own password.
       Roles.require(caller, Role.ADMIN, run.spec().name(), run.id() + " was started by " + owner);
     }

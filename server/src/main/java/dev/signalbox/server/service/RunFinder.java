@@ -39,7 +39,16 @@ record RunFinder(ReplicatedState replica, TokenCodec tokens) {
 
   Optional<Run> find(Caller caller, RunReference reference) {
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return RunLookup.find(replica, reference.token()).filter(run -> Roles.sees(caller, run));
+    return visible(caller, reference.token());
+  }
+
+  /** A hidden run is an error here, so that the audit log can record the denial. */
+  private Optional<Run> visible(Caller caller, Token token) {
+    Optional<Run> run = RunLookup.find(replica, token);
+    if (run.isPresent() && !Roles.sees(caller, run.get())) {
+      throw noSuchRun(caller, token.run()).asDenial();
+    }
+    return run;
   }
 
   /** From memory; never blocks. */
@@ -53,7 +62,7 @@ record RunFinder(ReplicatedState replica, TokenCodec tokens) {
   void checkToken(Caller caller, String text) {
     if (!Roles.seesAll(caller)) {
       Token token = tokens.decode(text).orElseThrow(Refusals::badToken);
-      if (RunLookup.find(replica, token).filter(run -> Roles.sees(caller, run)).isEmpty()) {
+      if (visible(caller, token).isEmpty()) {
         throw noSuchRun(caller, token.run());
       }
     }

@@ -66,14 +66,24 @@ final class HistoryTiming {
         new RunQuery(Set.of(RunState.FAILED), "", "", 0, Long.MAX_VALUE, Long.MAX_VALUE, 50);
     at = lap("50 of a rare state: " + history.list(rare).size(), at);
     RunQuery none = new RunQuery(Set.of(), "none", "", 0, Long.MAX_VALUE, Long.MAX_VALUE, 50);
-    lap("a name that is not there: " + history.list(none).size(), at);
+    at = lap("a name that is not there: " + history.list(none).size(), at);
+    for (String namespace : List.of("team7", "rare", "absent", "default")) {
+      at =
+          lap(
+              "50 of namespace "
+                  + namespace
+                  + ": "
+                  + history.list(RunQuery.newest(50).in(namespace)).size(),
+              at);
+    }
   }
 
   private static FinishedRun run(long id) {
     byte[] body = new byte[400];
     new Random(id).nextBytes(body);
     int state = id % 50_000 == 7 ? 3 : 2;
-    return new FinishedRun(id, "job" + id % 20, "default", state, id, id + 5, body);
+    String namespace = id % 20_000 == 3 ? "rare" : "team" + id % 100;
+    return new FinishedRun(id, namespace + "/job" + id % 20, "default", state, id, id + 5, body);
   }
 
   private static long lap(String what, long since) {
