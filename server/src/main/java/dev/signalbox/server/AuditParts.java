@@ -48,7 +48,7 @@ final class AuditParts {
               .members()
               .except(id)
               .filter(peer -> !peer.address().isEmpty())
-              .forEach(peer -> peers.put(peer.id(), channels.channel(peer.address())));
+              .forEach(peer -> peers.put(peer.id(), channels.awake(peer.address())));
           return peers;
         });
   }

@@ -116,9 +116,10 @@ public final class AuditLog implements AutoCloseable {
   }
 
   private boolean expire(long doubtAgoMs) throws IOException {
+    store.open(); // Creates the directory for the clock's file.
     // A server that is behind may not know that the retention has been raised.
     if (!settings.replica().catchUp(RunLookup.CATCH_UP_MAX) || settings.replica().stale()) {
-      return store.expire(0);
+      return false;
     }
     long nowMs = doubtAgoMs + CLOCK_DOUBT.toMillis();
     return store.expire((nowMs - AuditSettings.of(settings.now()).retentionMs()) * 1_000);

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.AuditEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -195,7 +196,7 @@ final class AuditStore implements AutoCloseable {
         "jdbc:sqlite:" + file.toAbsolutePath().toUri().toASCIIString().replace("?", "%3f"));
   }
 
-  private void open() throws IOException {
+  void open() throws IOException {
     if (writer == null) {
       write(_ -> true);
     }
@@ -219,7 +220,9 @@ final class AuditStore implements AutoCloseable {
   }
 
   private Connection openWriter() throws IOException, SQLException {
-    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    Files.createDirectories(
+        Objects.requireNonNull(file.getParent()),
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     SQLiteConfig config = new SQLiteConfig();
     config.setJournalMode(SQLiteConfig.JournalMode.WAL);
     config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);

@@ -125,7 +125,8 @@ final class Details {
       case STRING -> REQUEST_TEXT.contains(field.getName());
       case BYTE_STRING -> false;
       case MESSAGE ->
-          !field.isMapField()
+          // The items of a batch have entries of their own.
+          (!field.isRepeated() || field.getMessageType().equals(Grant.getDescriptor()))
               && !field.getMessageType().equals(JobSpec.getDescriptor())
               && !field.getMessageType().equals(JobDocument.getDescriptor());
       default -> true;

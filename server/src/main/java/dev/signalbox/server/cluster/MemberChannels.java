@@ -106,7 +106,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   /** The same connection, for another service. */
-  ManagedChannel awake(String address) {
+  public ManagedChannel awake(String address) {
     if (address.isEmpty()) {
       throw Status.UNAVAILABLE.withDescription("its address is not known yet").asRuntimeException();
     }
