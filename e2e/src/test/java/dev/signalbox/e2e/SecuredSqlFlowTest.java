@@ -69,6 +69,10 @@ class SecuredSqlFlowTest {
     return jobId.substring(0, jobId.indexOf('.'));
   }
 
+  private static String audit() throws Exception {
+    return server.http(server.admin, "GET", "/v1/audit", "").body();
+  }
+
   private static String jobOf(String jobId) throws IOException {
     return SignalboxGrpc.newBlockingStub(server.channel(server.admin))
         .get(GetRequest.newBuilder().setRun(runToken(jobId)).build())
@@ -114,6 +118,10 @@ class SecuredSqlFlowTest {
     assertThat(server.log())
         .contains("operation=proto.SQLFlow/Fetch protocol=grpc caller=etl-runner")
         .doesNotContain(runner, signature);
+    Await.until(
+        "the audit log has the run and the denial",
+        () -> audit().contains("SQLFlow/Run") && audit().contains("SQLFlow/Fetch"));
+    assertThat(audit()).contains("etl-runner").doesNotContain(runner, signature);
   }
 
   @Test

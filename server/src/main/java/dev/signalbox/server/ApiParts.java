@@ -1,5 +1,6 @@
 package dev.signalbox.server;
 
+import dev.signalbox.api.members.v1.MemberBackupsGrpc;
 import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
@@ -37,6 +38,7 @@ record ApiParts(
   Api api() {
     OperationTable table = services.operations();
     table.streaming(MaintenanceGrpc.getBackupMethod(), this::backup);
+    table.streaming(MemberBackupsGrpc.getBackupMethod(), this::backup);
     new SqlFlowService(services, SqlFlowLimits.DEFAULT, security.sqlFlowJobIds(), blocking)
         .register(table);
     armada.register(table);

@@ -15,6 +15,7 @@ import dev.signalbox.server.datadir.NewLog;
 import dev.signalbox.server.datadir.StartException;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.HistoryConfig;
+import dev.signalbox.server.keys.SecretKeys;
 import dev.signalbox.server.log.ratis.OfflineLog;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
@@ -107,11 +108,7 @@ final class RecoveryProgram {
                   new BlobStore(dataDir.dir(DataDir.BLOBS), 0),
                   dataDir.defaultDatabase())
               .unpack(backup);
-      dataDir.writeKey(unpacked.key());
-      Optional<Authority> authority = unpacked.state().auth().authority();
-      if (authority.isPresent()) {
-        NodeSecurity.store(authority.get(), dataDir.root(), unpacked.key());
-      }
+      writeKeys(unpacked, dataDir);
       syncAll(dataDir.root());
       String summary =
           "Restored %d finished runs.\n".formatted(history.count())
@@ -123,6 +120,15 @@ final class RecoveryProgram {
       new NewLog(dataDir, history).startAt(unpacked.state());
       return summary + NEXT_STEPS.formatted(path);
     }
+  }
+
+  private static void writeKeys(Unpacking.Unpacked unpacked, DataDir dataDir) throws IOException {
+    dataDir.writeKey(unpacked.key());
+    Optional<Authority> authority = unpacked.state().auth().authority();
+    if (authority.isPresent()) {
+      NodeSecurity.store(authority.get(), dataDir.root(), unpacked.key());
+    }
+    SecretKeys.restore(unpacked.secretKeys(), unpacked.state(), dataDir.root());
   }
 
   private static String recover(Path path, boolean confirmed)

@@ -14,6 +14,8 @@ import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.datadir.DataDir;
+import dev.signalbox.server.keys.KeyRotation;
+import dev.signalbox.server.keys.SecretKeys;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.operation.Authenticator;
 import dev.signalbox.server.operation.Dispatcher;
@@ -40,6 +42,8 @@ final class SecurityParts {
   private final boolean local;
   private final byte[] key;
   private final NodeSecurity node;
+  private final SecretKeys secretKeys;
+  private final String member;
   private final Optional<CertificateFiles> files;
 
   /** Loads the certificates, which the ports need before there is any state. */
@@ -48,6 +52,8 @@ final class SecurityParts {
     this.local = local;
     this.key = dataDir.key();
     this.node = new NodeSecurity(config, dataDir.root(), dataDir.member(), key);
+    this.secretKeys = new SecretKeys(key, dataDir.root());
+    this.member = dataDir.member();
     this.files =
         config
             .listen()
@@ -57,6 +63,10 @@ final class SecurityParts {
     if (files.isPresent()) {
       files.get().load();
     }
+  }
+
+  SecretKeys secretKeys() {
+    return secretKeys;
   }
 
   ServerTls tls() {
@@ -72,7 +82,9 @@ final class SecurityParts {
     if (node.enforced()) {
       rounds.follow();
     }
-    return new Connected(cluster, nodes, rounds);
+    secretKeys.follow(nodes.store()::now);
+    var rotation = new KeyRotation(secretKeys, nodes.store(), group, member);
+    return new Connected(cluster, nodes, rounds, rotation);
   }
 
   /** The parts that need the replicated state. */
@@ -80,8 +92,11 @@ final class SecurityParts {
     private final Cluster cluster;
     private final NodeCheck nodes;
     private final SecurityRounds rounds;
+    private final KeyRotation rotation;
 
-    private Connected(Cluster cluster, NodeCheck nodes, SecurityRounds rounds) {
+    private Connected(
+        Cluster cluster, NodeCheck nodes, SecurityRounds rounds, KeyRotation rotation) {
+      this.rotation = rotation;
       this.cluster = cluster;
       this.nodes = nodes;
       this.rounds = rounds;
@@ -103,7 +118,8 @@ final class SecurityParts {
       new AuthService(nodes.store(), node).register(table);
       new TokenService(new Tokens(nodes.store())).register(table);
       new SsoService(nodes.store(), key).register(table);
-      new JoinCalls(cluster, nodes.store(), node, key).register(table);
+      new JoinCalls(cluster, nodes.store(), node, key, rotation::share).register(table);
+      rotation.register(table);
     }
 
     /** Runs during the replay too, because the cluster may have been secured in the meantime. */
@@ -116,6 +132,7 @@ final class SecurityParts {
       own.every(ROUND_MS, rounds::follow);
       own.every(ROUND_MS, dispatcher::endLapsed);
       files.ifPresent(watched -> own.every(FILES_ROUND_MS, watched::reload));
+      registration.every(ROUND_MS, rotation::round);
       registration.every(
           ROUND_MS, () -> rounds.register().map(IllegalStateException::new).ifPresent(stop));
     }

@@ -128,9 +128,9 @@ final class Server implements AutoCloseable {
     OutputStore output = new OutputStore(dataDir.dir("output"));
     OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
     closing.add("history", history);
-    DataSources sources = dataSources();
+    LocalWorker.Stores stores = stores(output, new SecretSeal(ownSecurity.secretKeys()));
     HistoryArchive archive = history.await();
-    LocalWorker worker = worker(local, output, sources);
+    LocalWorker worker = worker(local, stores);
     StateApplier.Ports ports =
         new StateApplier.Ports(
             archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
@@ -146,11 +146,12 @@ final class Server implements AutoCloseable {
     ClusterOutput outputs = outputs(cluster, node, channels, output);
     StateCheck states = stateCheck(log, channels, state);
     files.connect(member, log.group(), channels, node, archive);
-    SubmissionRules rules = rules(gate, sources, worker);
+    SubmissionRules rules = rules(gate, stores, worker);
     var parts = new WorkerCalls.Parts(node, cluster, outputs, rules.secrets()::open);
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
     var source =
-        new BackupSource(node, outputs, output, dataDir.key(), dataDir.defaultDatabase(), files);
+        new BackupSource(
+            node, outputs, output, ownSecurity.secretKeys(), dataDir.defaultDatabase(), files);
     Backups backups = new Backups(member, log.group(), channels, source);
     audit(listeners, node, AuditParts.member(member, log.group(), channels));
     var apis = new Apis(armada, backups, security);
@@ -193,16 +194,15 @@ final class Server implements AutoCloseable {
     return channels;
   }
 
-  private SubmissionRules rules(Gate gate, DataSources sources, LocalWorker worker)
-      throws IOException {
+  private SubmissionRules rules(Gate gate, LocalWorker.Stores stores, LocalWorker worker) {
     return new SubmissionRules(
         gate.limits(),
-        sources,
-        new NamespaceSecrets(dataDir.key()),
+        stores.sources(),
+        stores.secrets(),
         new Receivers(config.alerts(), System::getenv),
         worker.suspensions(),
         files,
-        settings().pinning(sources));
+        settings().pinning(stores.sources()));
   }
 
   /** The handlers that are wired apart from the services. */
@@ -254,8 +254,9 @@ final class Server implements AutoCloseable {
     closing.add("format of the data directory", () -> format.follow(node, log));
   }
 
-  private DataSources dataSources() throws IOException {
-    return new DataSources(config.dataSources(), new SecretSeal(dataDir.key()), System::getenv);
+  private LocalWorker.Stores stores(OutputStore output, SecretSeal seal) {
+    var sources = new DataSources(config.dataSources(), seal, System::getenv);
+    return new LocalWorker.Stores(output, files, sources, new NamespaceSecrets(seal));
   }
 
   private StateCheck stateCheck(RatisLog log, MemberChannels channels, HashedState state) {
@@ -287,10 +288,8 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private LocalWorker worker(boolean local, OutputStore output, DataSources sources)
-      throws IOException {
-    LocalWorker worker =
-        new LocalWorker(config, dataDir, new LocalWorker.Stores(output, files, sources), ticker);
+  private LocalWorker worker(boolean local, LocalWorker.Stores stores) throws IOException {
+    LocalWorker worker = new LocalWorker(config, dataDir, stores, ticker);
     closing.add("worker", worker);
     if (local) {
       // Somebody waits for the first run.

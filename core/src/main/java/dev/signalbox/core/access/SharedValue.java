@@ -17,7 +17,7 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
   public enum Kind {
     SECRET,
     VARIABLE,
-    /** Internal, and never part of a command: see {@link RetiredSecrets}. */
+    /** Internal, and never set by a user: see {@link RetiredSecrets}. */
     RETIRED_SECRET
   }
 

@@ -18,7 +18,8 @@ public final class AuthCodec {
           NodeIdentity.KIND,
           SsoProvider.KIND,
           GroupBinding.KIND,
-          NamespacePolicy.KIND);
+          NamespacePolicy.KIND,
+          SecretKeyRing.KIND);
 
   private AuthCodec() {}
 

@@ -173,6 +173,14 @@ public sealed interface Command {
     }
   }
 
+  /**
+   * Replaces the ciphertext of a secret, or of its retired values, after a key rotation.
+   *
+   * @param version of the value that was read. If it has changed since, nothing happens
+   */
+  record ReencryptValue(SharedValue.Kind kind, String name, String version, String text)
+      implements Command {}
+
   /** The configuration has these ways to people. */
   record ConfigureAlerts(List<AlertChannel> channels) implements Command {
     public ConfigureAlerts {

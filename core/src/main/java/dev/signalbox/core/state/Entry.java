@@ -68,6 +68,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int SET_LEASE = 35;
   private static final int REPORT_SERVER = 36;
   private static final int CHANGE_AUTH = 37;
+  private static final int REENCRYPT_VALUE = 38;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -196,6 +197,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.RegisterWorker c -> writeWorker(c, out);
       case Command.LoseWorker c -> writeLoss(c, out);
       case Command.ShareValue c -> writeValue(c, out);
+      case Command.ReencryptValue c -> writeReencryption(c, out);
       case Command.ChangeAuth c -> writeAuth(c, out);
       case Command.ConfigureAlerts c -> AlertCodec.write(c.channels(), out.u8(CONFIGURE_ALERTS));
       case Command.AlertTried c ->
@@ -205,6 +207,11 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeReencryption(Command.ReencryptValue c, ByteWriter out) {
+    out.uses(Feature.AUTH).u8(REENCRYPT_VALUE).u8(c.kind().ordinal());
+    out.string(c.name()).string(c.version()).string(c.text());
   }
 
   private static void writeAuth(Command.ChangeAuth c, ByteWriter out) {
@@ -283,6 +290,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case LOSE, LOSE_AND_HAND_OVER ->
           new Command.LoseWorker(new WorkerId(in.string()), in.f64(), kind != LOSE);
       case SHARE_VALUE, DELETE_VALUE -> readValue(in, kind == DELETE_VALUE);
+      case REENCRYPT_VALUE -> readReencryption(in);
       case CHANGE_AUTH -> new Command.ChangeAuth(AuthCodec.read(in), AuthCodec.read(in));
       case CONFIGURE_ALERTS -> new Command.ConfigureAlerts(AlertCodec.readChannels(in));
       case ALERT_TRIED -> new Command.AlertTried(in.string(), in.varint(), in.string());
@@ -307,6 +315,11 @@ public record Entry(long timeMs, List<Command> commands) {
     long afterMs = in.varint();
     long untilMs = in.varint();
     return new Command.PlanTicks(job, afterMs, ticks.apply(in), untilMs);
+  }
+
+  private static Command readReencryption(ByteReader in) {
+    return new Command.ReencryptValue(
+        in.oneOf(SharedValue.Kind.values()), in.string(), in.string(), in.string());
   }
 
   private static Command readValue(ByteReader in, boolean gone) {

@@ -29,6 +29,7 @@ final class StateMachine {
       case Command.ControlBackfill c -> BackfillCommands.control(step, c.backfill(), c.action());
       case Command.PauseJob c -> JobCommands.pause(step, c.job(), c.paused());
       case Command.ShareValue c -> ValueCommands.share(step, c);
+      case Command.ReencryptValue c -> ValueCommands.reencrypt(step, c);
       case Command.ChangeAuth c -> AuthCommands.change(step, c);
       case Command.ConfigureAlerts c -> AlertCommands.configure(step, c.channels());
       case Command.AlertTried c -> AlertCommands.tried(step, c);

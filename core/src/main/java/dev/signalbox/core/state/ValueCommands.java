@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.Reencryption;
 import dev.signalbox.core.access.RetiredSecrets;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
@@ -31,6 +32,18 @@ final class ValueCommands {
     }
     retire(step, command, text);
     step.emit(new Event.ValueShared(next));
+    return step.accepted();
+  }
+
+  static Decision reencrypt(Step step, Command.ReencryptValue command) {
+    step.state
+        .values()
+        .get(command.kind(), command.name())
+        .filter(now -> Reencryption.version(now).equals(command.version()))
+        .map(
+            now ->
+                new SharedValue(now.kind(), now.name(), command.text(), now.author(), now.timeMs()))
+        .ifPresent(next -> step.emit(new Event.ValueShared(next)));
     return step.accepted();
   }
 

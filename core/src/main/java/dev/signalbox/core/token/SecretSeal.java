@@ -6,13 +6,16 @@ import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Keeps a short secret in a place that others may read, such as the log: {@code sealed:LABEL:} and
- * base64url of nonce and AES-256-GCM. Only the key's owner can open it. Safe from any thread.
+ * base64url of nonce and AES-256-GCM. After a rotation, the key's generation and a dot precede the
+ * base64url. Only the key's owner can open it. Safe from any thread.
  *
  * <p>The same secret gives the same text, so that a submission that is sent twice stays the same
  * submission: the nonce is an HMAC of the secret, not chance. A reader can thus see that two are
@@ -20,21 +23,72 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class SecretSeal {
   private static final String PREFIX = "sealed:";
+  private static final Pattern GENERATION = Pattern.compile("sealed:[^:]*:(\\d{1,9})\\.");
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BITS = 128;
 
-  private final byte[] key;
+  /** The keys of a cluster, by generation. Generation 0 is the cluster's own key. */
+  public interface Keys {
+    /** The generation that encrypts. The others only decrypt. */
+    int newest();
+
+    Optional<byte[]> of(int generation);
+  }
+
+  private record Derived(Keys keys, String use) implements Keys {
+    @Override
+    public int newest() {
+      return keys.newest();
+    }
+
+    @Override
+    public Optional<byte[]> of(int generation) {
+      return keys.of(generation).map(key -> mac(key, use));
+    }
+  }
+
+  private static final class Fixed implements Keys {
+    private final byte[] key;
+
+    private Fixed(byte[] key) {
+      this.key = key.clone();
+    }
+
+    @Override
+    public int newest() {
+      return 0;
+    }
+
+    @Override
+    public Optional<byte[]> of(int generation) {
+      return generation == 0 ? Optional.of(key) : Optional.empty();
+    }
+  }
+
+  private final Keys keys;
+
+  public SecretSeal(Keys keys) {
+    this.keys = keys;
+  }
 
   /**
+   * One that is never rotated.
+   *
    * @param key the cluster's; this use of it is kept apart from any other
    */
   public SecretSeal(byte[] key) {
-    this.key = key.clone();
+    this(new Fixed(key));
   }
 
-  /** One with a key that no other use of the cluster's has. */
-  public static SecretSeal forUse(byte[] key, String use) {
-    return new SecretSeal(mac(key, use));
+  /** One with keys that no other use has. */
+  public SecretSeal forUse(String use) {
+    return new SecretSeal(new Derived(keys, use));
+  }
+
+  /** The generation of the key that has encrypted a text. */
+  public static int generation(String sealed) {
+    Matcher found = GENERATION.matcher(sealed);
+    return found.lookingAt() ? Integer.parseInt(found.group(1)) : 0;
   }
 
   public static boolean isSealed(String text) {
@@ -53,14 +107,16 @@ public final class SecretSeal {
    * @param label without a colon; readable, and protected against change
    */
   public String seal(String label, String secret) {
+    int generation = keys.newest();
+    byte[] key = keys.of(generation).orElseThrow();
     byte[] plain = secret.getBytes(StandardCharsets.UTF_8);
     byte[] nonceKey = mac(key, "signalbox seal nonce\0");
     byte[] nonce = Arrays.copyOf(mac(nonceKey, label + ":" + secret), NONCE_BYTES);
     try {
-      byte[] closed = cipher(Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
+      byte[] closed = cipher(key, Cipher.ENCRYPT_MODE, nonce, label).doFinal(plain);
       byte[] all = Arrays.copyOf(nonce, NONCE_BYTES + closed.length);
       System.arraycopy(closed, 0, all, NONCE_BYTES, closed.length);
-      return PREFIX + label + ":" + Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+      return head(label, generation) + Base64.getUrlEncoder().withoutPadding().encodeToString(all);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has AES/GCM", e);
     }
@@ -69,11 +125,16 @@ public final class SecretSeal {
   /** The secret; empty if the text was not sealed with this key, or was changed. */
   public Optional<String> open(String sealed) {
     String label = label(sealed);
+    int generation = generation(sealed);
+    Optional<byte[]> key = keys.of(generation);
+    if (key.isEmpty()) {
+      return Optional.empty();
+    }
     try {
       byte[] all =
-          Base64.getUrlDecoder().decode(sealed.substring(PREFIX.length() + label.length() + 1));
+          Base64.getUrlDecoder().decode(sealed.substring(head(label, generation).length()));
       byte[] nonce = Arrays.copyOf(all, NONCE_BYTES);
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, nonce, label);
+      Cipher cipher = cipher(key.get(), Cipher.DECRYPT_MODE, nonce, label);
       byte[] plain = cipher.doFinal(all, NONCE_BYTES, all.length - NONCE_BYTES);
       return Optional.of(new String(plain, StandardCharsets.UTF_8));
     } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -81,7 +142,12 @@ public final class SecretSeal {
     }
   }
 
-  private Cipher cipher(int mode, byte[] nonce, String label) throws GeneralSecurityException {
+  private static String head(String label, int generation) {
+    return PREFIX + label + ":" + (generation == 0 ? "" : generation + ".");
+  }
+
+  private static Cipher cipher(byte[] key, int mode, byte[] nonce, String label)
+      throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
     SecretKeySpec own = new SecretKeySpec(mac(key, "signalbox seal\0"), "AES");
     cipher.init(mode, own, new GCMParameterSpec(TAG_BITS, nonce));

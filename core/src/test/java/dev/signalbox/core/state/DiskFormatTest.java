@@ -9,6 +9,7 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.auth.SecretKeyRing;
 import dev.signalbox.core.auth.SsoProvider;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
@@ -54,6 +55,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -212,6 +214,13 @@ class DiskFormatTest {
     all.put("PauseJob", new Command.PauseJob("nightly", true));
     all.put("ShareValue", secret("sealed:a/b:x"));
     all.put("ShareValue, away", secret(null));
+    all.put(
+        "ReencryptValue",
+        new Command.ReencryptValue(SharedValue.Kind.SECRET, "a/b", "7 g0", "sealed:a/b:1.x"));
+    all.put(
+        "ChangeAuth, keys",
+        new Command.ChangeAuth(
+            List.of(), List.of(new SecretKeyRing(1, new TreeMap<>(Map.of("key", "jwe"))))));
     all.put("ConfigureAlerts", AlertsTest.channels(AlertsTest.OPS));
     all.put("AlertTried", new Command.AlertTried("ops", 1_700_000_000_000L, "refused"));
     limits(all);

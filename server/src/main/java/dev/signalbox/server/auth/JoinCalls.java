@@ -23,6 +23,7 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Admits new servers and workers, and issues the workers' certificates. */
 public final class JoinCalls {
@@ -30,8 +31,18 @@ public final class JoinCalls {
   private final AuthStore store;
   private final NodeSecurity node;
   private final byte[] clusterKey;
+  private final Consumer<NodeIdentity> admitted;
 
-  public JoinCalls(Cluster cluster, AuthStore store, NodeSecurity node, byte[] clusterKey) {
+  /**
+   * @param admitted prepares the state for a new server, before that server receives it
+   */
+  public JoinCalls(
+      Cluster cluster,
+      AuthStore store,
+      NodeSecurity node,
+      byte[] clusterKey,
+      Consumer<NodeIdentity> admitted) {
+    this.admitted = admitted;
     this.cluster = cluster;
     this.store = store;
     this.node = node;
@@ -53,7 +64,7 @@ public final class JoinCalls {
             .setKey(ByteString.copyFrom(clusterKey))
             .setFirstFeatureLevel(cluster.firstLevel().number());
     if (caller.kind() == Caller.Kind.NEW_SERVER) {
-      admit(new NodeName(request.getId(), true), request.getPublicKey());
+      admitted.accept(admit(new NodeName(request.getId(), true), request.getPublicKey()));
       response.setCaCertificate(Pem.text(ca().certificate())).setCaKey(Pem.text(ca().own().key()));
     }
     return response.build();

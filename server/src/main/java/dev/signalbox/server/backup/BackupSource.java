@@ -15,6 +15,7 @@ import dev.signalbox.files.Download;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.server.backup.BackupFile.Parts;
 import dev.signalbox.server.cluster.ClusterOutput;
+import dev.signalbox.server.keys.SecretKeys;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.RunQuery;
@@ -44,7 +45,12 @@ import org.slf4j.LoggerFactory;
  * @param database the file of the default data source
  */
 public record BackupSource(
-    Node node, ClusterOutput outputs, OutputStore own, byte[] key, Path database, BlobPort blobs) {
+    Node node,
+    ClusterOutput outputs,
+    OutputStore own,
+    SecretKeys keys,
+    Path database,
+    BlobPort blobs) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
   private static final int RUNS_PER_PAGE = 500;
 
@@ -57,7 +63,10 @@ public record BackupSource(
     BackupFile.write(
         out,
         parts -> {
-          parts.add(BackupPart.newBuilder().setKey(ByteString.copyFrom(key)).build());
+          parts.add(
+              BackupPart.newBuilder()
+                  .setKey(ByteString.copyFrom(keys.of(0).orElseThrow()))
+                  .build());
           Set<Blob> used = new LinkedHashSet<>();
           if (request.getWithoutDatabase()) {
             writeState(parts, used);
@@ -76,6 +85,11 @@ public record BackupSource(
     state.forEachBlob(used::add);
     try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
       state.write(out);
+    }
+    // After the state, so that a concurrent rotation cannot leave it without a key.
+    ByteString rotated = keys.rotated();
+    if (!rotated.isEmpty()) {
+      parts.add(BackupPart.newBuilder().setSecretKeys(rotated).build());
     }
   }
 

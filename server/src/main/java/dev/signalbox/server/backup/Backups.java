@@ -1,5 +1,6 @@
 package dev.signalbox.server.backup;
 
+import dev.signalbox.api.members.v1.MemberBackupsGrpc;
 import dev.signalbox.api.v1.BackupChunk;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
@@ -9,6 +10,7 @@ import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.replica.Node;
+import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -88,8 +90,12 @@ public final class Backups {
     try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
       call.run(
           () -> {
+            Channel channel = channels.channel(holder.address());
+            // Releases without authentication have only the users' call.
             Iterator<BackupChunk> chunks =
-                MaintenanceGrpc.newBlockingStub(channels.channel(holder.address())).backup(request);
+                node.state().auth().authority().isPresent()
+                    ? MemberBackupsGrpc.newBlockingStub(channel).backup(request)
+                    : MaintenanceGrpc.newBlockingStub(channel).backup(request);
             while (chunks.hasNext() && client.test(chunks.next())) {}
           });
     } catch (StatusRuntimeException e) {

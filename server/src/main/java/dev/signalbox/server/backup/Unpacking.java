@@ -30,7 +30,7 @@ public final class Unpacking {
   private static final int BATCH_BYTES_MAX = 4 << 20;
 
   /** The parts of a backup that are not files, and whether it had any output. */
-  public record Unpacked(byte[] key, State state, boolean hasOutputs) {}
+  public record Unpacked(byte[] key, ByteString secretKeys, State state, boolean hasOutputs) {}
 
   private final HistoryArchive history;
   private final OutputStore outputs;
@@ -40,6 +40,7 @@ public final class Unpacking {
   private final List<Run> batch = new ArrayList<>();
   private long batchBytes;
   private byte[] key = new byte[0];
+  private ByteString secretKeys = ByteString.EMPTY;
   private @Nullable State state;
 
   public Unpacking(HistoryArchive history, OutputStore outputs, BlobStore blobs, Path database) {
@@ -57,7 +58,7 @@ public final class Unpacking {
     for (Run run : state().runs().values()) {
       explainRunningAttempts(run);
     }
-    return new Unpacked(key, state(), hasOutputs);
+    return new Unpacked(key, secretKeys, state(), hasOutputs);
   }
 
   /** A backup has no output of running attempts. It must not look as if they printed nothing. */
@@ -78,6 +79,7 @@ public final class Unpacking {
   private void add(BackupPart part) throws IOException {
     switch (part.getContentCase()) {
       case KEY -> key = part.getKey().toByteArray();
+      case SECRET_KEYS -> secretKeys = part.getSecretKeys();
       case STATE -> append(stateFile, part.getState());
       case DATABASE -> append(database, part.getDatabase());
       case DATABASE_LOG -> append(Path.of(database + ".wal"), part.getDatabaseLog());

@@ -18,7 +18,21 @@ public final class NamespaceSecrets {
   private final SecretSeal seal;
 
   public NamespaceSecrets(byte[] clusterKey) {
-    seal = SecretSeal.forUse(clusterKey, "signalbox secrets of namespaces");
+    this(new SecretSeal(clusterKey));
+  }
+
+  public NamespaceSecrets(SecretSeal ofCluster) {
+    seal = ofCluster.forUse("signalbox secrets of namespaces");
+  }
+
+  /** The same secret under the newest key. One that cannot be decrypted stays as it is. */
+  public String reencrypt(String sealed) {
+    String fullName = SecretSeal.label(sealed);
+    Optional<String> value = seal.open(sealed);
+    if (value.isEmpty()) {
+      LOG.error("event=secret-not-opened secret={}", fullName);
+    }
+    return value.map(opened -> seal.seal(fullName, opened)).orElse(sealed);
   }
 
   /** What the state may have of a secret. It opens under this name only. */

@@ -72,6 +72,10 @@ public final class ValueService {
             why -> {
               throw refused("the value of " + Quoting.quote(name) + " " + why);
             });
+    if (kind == Kind.SECRET && replica.state().auth().enforced()) {
+      // A server that has not seen a rotation yet would put the value in the log under the old key.
+      replica.catchUp(RunLookup.CATCH_UP_MAX);
+    }
     change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
     return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
   }

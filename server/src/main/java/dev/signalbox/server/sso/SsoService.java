@@ -18,7 +18,7 @@ public final class SsoService {
     var providers = new Providers(store, new SecretSeal(clusterKey), ProviderHttp.Limits.DEFAULT);
     var handles =
         new LoginHandles(
-            Suppliers.memoize(() -> SecretSeal.forUse(clusterKey, "signalbox sso login")),
+            Suppliers.memoize(() -> new SecretSeal(clusterKey).forUse("signalbox sso login")),
             InstantSource.system());
     this.settings = new ProviderCalls(store, providers);
     this.groups = new GroupCalls(store);

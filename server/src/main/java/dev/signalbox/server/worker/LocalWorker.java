@@ -62,7 +62,8 @@ public final class LocalWorker implements AutoCloseable {
   private final Worker worker;
 
   /** Where attempts read and write. */
-  public record Stores(OutputStore output, BlobPort blobs, DataSources sources) {}
+  public record Stores(
+      OutputStore output, BlobPort blobs, DataSources sources, NamespaceSecrets secrets) {}
 
   public LocalWorker(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
       throws IOException {
@@ -84,7 +85,7 @@ public final class LocalWorker implements AutoCloseable {
             sources::connection);
     var staging = new StagingEngine.Factory(directory, stores.blobs());
     worker =
-        new Worker(context(stores.output(), dataDir, ticker), new NodeReports(node))
+        new Worker(context(stores, ticker), new NodeReports(node))
             .with(
                 List.of("command", "script"),
                 staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
@@ -103,15 +104,14 @@ public final class LocalWorker implements AutoCloseable {
     }
   }
 
-  private WorkerContext context(OutputStore output, DataDir dataDir, Ticker ticker)
-      throws IOException {
+  private WorkerContext context(Stores stores, Ticker ticker) {
     return new WorkerContext(
-        (key, task) -> output.file(key.run(), task, key.number()),
+        (key, task) -> stores.output().file(key.run(), task, key.number()),
         orders,
         ticker::later,
         () -> ThreadLocalRandom.current().nextDouble(),
         (key, bytes) -> copies.thenCompose(to -> to.copied(key, bytes)),
-        new NamespaceSecrets(dataDir.key())::open,
+        stores.secrets()::open,
         LocalWorker::compile);
   }
 

@@ -1,5 +1,8 @@
 package dev.signalbox.cli.command.admin;
 
+import dev.signalbox.api.v1.AuthGrpc;
+import dev.signalbox.api.v1.RotateSecretKeyRequest;
+import dev.signalbox.api.v1.RotateSecretKeyResponse;
 import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SharedValue;
 import dev.signalbox.cli.session.CommandGroup;
@@ -34,7 +37,7 @@ import picocli.CommandLine.Parameters;
 /** {@code signalbox secret}: what tasks are given that nobody else may see. */
 @Command(
     name = "secret",
-    customSynopsis = {"Usage: signalbox secret set|list|delete [NAME] [OPTIONS]", ""},
+    customSynopsis = {"Usage: signalbox secret set|list|delete|rotate-key [NAME] [OPTIONS]", ""},
     description = {
       "Manage secrets, such as passwords and keys, for tasks.",
       "",
@@ -108,6 +111,34 @@ public final class SecretCommand extends CommandGroup {
       @Mixin NamespaceOption namespace,
       @Mixin TargetOptions target) {
     new SharedValues(context, namespace, target).delete(SecretServiceGrpc.getDeleteMethod(), name);
+  }
+
+  @Command(
+      name = "rotate-key",
+      sortOptions = false,
+      description = {
+        "Replace the key that encrypts secrets.",
+        "",
+        "All secrets are re-encrypted while the cluster runs. The cluster must be secured, and",
+        "you must be a cluster admin. Revoke lost servers first, so that they do not get the key.",
+        ""
+      })
+  void rotateKey(@Mixin TargetOptions target) {
+    RotateSecretKeyResponse rotated =
+        target.call(
+            context,
+            AuthGrpc.getRotateSecretKeyMethod(),
+            RotateSecretKeyRequest.getDefaultInstance());
+    target
+        .printer(context)
+        .line(
+            rotated,
+            "Rotated the key to generation %d, and re-encrypted %d secret%s. Servers with the key: %s"
+                .formatted(
+                    rotated.getGeneration(),
+                    rotated.getSecrets(),
+                    rotated.getSecrets() == 1 ? "" : "s",
+                    String.join(", ", rotated.getServersList())));
   }
 
   private String text(List<SharedValue> secrets) {

@@ -1,0 +1,41 @@
+package dev.signalbox.core.access;
+
+import dev.signalbox.core.token.SecretSeal;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** Rules for moving a secret, or its retired values, to a newer key. */
+public final class Reencryption {
+  private Reencryption() {}
+
+  /** Whether some of it is encrypted with a key older than this generation. */
+  public static boolean isDue(SharedValue value, int generation) {
+    return value.kind() != SharedValue.Kind.VARIABLE
+        && value
+            .text()
+            .lines()
+            .anyMatch(line -> SecretSeal.generation(ciphertext(line)) < generation);
+  }
+
+  /** The value's text, with each encrypted part replaced. */
+  public static String text(SharedValue value, UnaryOperator<String> reencrypt) {
+    return value
+        .text()
+        .lines()
+        .map(line -> line.substring(0, line.indexOf(' ') + 1) + reencrypt.apply(ciphertext(line)))
+        .collect(Collectors.joining("\n"));
+  }
+
+  /**
+   * Tells whether a value has changed since it was read. It goes into the log, so it must not
+   * depend on the ciphertext: whoever has the old key could test guesses even against a hash of it.
+   */
+  public static String version(SharedValue value) {
+    return value.timeMs() + " " + text(value, part -> "g" + SecretSeal.generation(part));
+  }
+
+  /** A line of {@link RetiredSecrets} starts with a fence and a space. */
+  private static String ciphertext(String line) {
+    return line.substring(line.indexOf(' ') + 1);
+  }
+}

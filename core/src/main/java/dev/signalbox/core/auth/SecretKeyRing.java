@@ -1,0 +1,55 @@
+package dev.signalbox.core.auth;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The keys that encrypt secrets, once they have been rotated. Generation 0 is the cluster's key,
+ * and is not in here.
+ *
+ * @param generation of the newest key
+ * @param envelopes by a server's public key: all keys, encrypted for that server
+ */
+public record SecretKeyRing(int generation, SortedMap<String, String> envelopes)
+    implements AuthRecord {
+  public static final Kind<SecretKeyRing> KIND =
+      new Kind<>(8, SecretKeyRing.class, SecretKeyRing::read);
+
+  public SecretKeyRing {
+    envelopes = Collections.unmodifiableSortedMap(new TreeMap<>(envelopes));
+  }
+
+  public SecretKeyRing with(String publicKey, String envelope) {
+    SortedMap<String, String> more = new TreeMap<>(envelopes);
+    more.put(publicKey, envelope);
+    return new SecretKeyRing(generation, more);
+  }
+
+  @Override
+  public Kind<?> kind() {
+    return KIND;
+  }
+
+  @Override
+  public String key() {
+    return "";
+  }
+
+  @Override
+  public void write(ByteWriter out) {
+    out.varint(generation).varint(envelopes.size());
+    envelopes.forEach((publicKey, envelope) -> out.string(publicKey).string(envelope));
+  }
+
+  private static SecretKeyRing read(ByteReader in) {
+    int generation = in.count(Integer.MAX_VALUE);
+    SortedMap<String, String> envelopes = new TreeMap<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      envelopes.put(in.string(), in.string());
+    }
+    return new SecretKeyRing(generation, envelopes);
+  }
+}
