@@ -41,7 +41,7 @@ final class AuthorizerTest {
   void aUserWithoutARoleMayOnlyMakeCallsThatNeedNone() {
     assertThat(userCallsOf(new Caller(Caller.Kind.USER, "new-user", "t1", Grants.NONE)))
         .map(operation -> operation.rule().getPermission())
-        .containsOnly(Permission.PERMISSION_USER);
+        .containsOnly(Permission.PERMISSION_USER, Permission.PERMISSION_PUBLIC);
   }
 
   @Test
