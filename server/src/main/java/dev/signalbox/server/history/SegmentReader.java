@@ -61,12 +61,14 @@ final class SegmentReader implements AutoCloseable {
   private record NameFilter(String sql, String value) {
     static NameFilter of(String filter) {
       if (!filter.endsWith("/")) {
-        return new NameFilter("= ?", filter);
+        return new NameFilter("name = ?", filter);
       }
-      // No name has a sign that means something in a pattern.
+      // No name has a sign that means something in a pattern. The subquery makes SQLite use the
+      // index
+      // of names: it would otherwise read every row to find a namespace with few runs.
       return filter.equals(FullName.DEFAULT + "/")
-          ? new NameFilter("NOT GLOB ?", "*/*")
-          : new NameFilter("GLOB ?", filter + "*");
+          ? new NameFilter("name NOT GLOB ?", "*/*")
+          : new NameFilter("id IN (SELECT id FROM run WHERE name GLOB ?)", filter + "*");
     }
   }
 
@@ -77,7 +79,7 @@ final class SegmentReader implements AutoCloseable {
     String sql =
         LIGHT
             + (state < 0 ? "" : " AND state = ?")
-            + (query.name().isEmpty() ? "" : " AND name " + name.sql())
+            + (query.name().isEmpty() ? "" : " AND " + name.sql())
             + (query.queue().isEmpty() ? "" : " AND queue = ?")
             + (anyTime ? "" : " AND created_ms >= ? AND created_ms < ?")
             + " ORDER BY id DESC LIMIT ?";
