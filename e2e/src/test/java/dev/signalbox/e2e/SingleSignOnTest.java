@@ -3,12 +3,14 @@ package dev.signalbox.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.api.v1.AuditGrpc;
 import dev.signalbox.api.v1.DeleteProviderRequest;
 import dev.signalbox.api.v1.DeviceLogin;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.Grant;
 import dev.signalbox.api.v1.GroupRoles;
 import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.ListAuditRequest;
 import dev.signalbox.api.v1.ListGroupsRequest;
 import dev.signalbox.api.v1.PollDeviceLoginRequest;
 import dev.signalbox.api.v1.SetProviderRequest;
@@ -268,6 +270,22 @@ final class SingleSignOnTest {
         .hasMessageContaining("provider was removed");
     assertThatThrownBy(() -> whoAmI(token))
         .hasMessageContainingAll("SB-AUTH-401", "provider was removed");
+  }
+
+  @Test
+  void theAuditLogHasLoginsAndTheirFailuresButNoCredentials() throws Exception {
+    String token = deviceLogin("etl-user", "accept");
+    assertThat(signIn(browser(), PUBLIC_URL + "/auth/login", "etl-user").status()).isEqualTo(200);
+    assertThatThrownBy(() -> deviceLogin("guest-user", "accept")).hasMessageContaining("no role");
+    var audit = AuditGrpc.newBlockingStub(first.channel(first.admin));
+    var own = ListAuditRequest.newBuilder().setCaller("sso:etl-user").build();
+    var all = ListAuditRequest.newBuilder().setPageSize(1_000).build();
+    String id = whoAmI(token).getId();
+    Await.until("the denial is recorded", () -> audit.list(all).toString().contains("guest-user"));
+    assertThat(audit.list(own).toString()).contains(id, "FinishBrowserLogin");
+    assertThat(audit.list(all).toString())
+        .contains("SetProvider")
+        .doesNotContain("sbt_", "sealed:", SECRET);
   }
 
   @Test

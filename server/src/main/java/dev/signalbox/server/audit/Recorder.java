@@ -116,7 +116,9 @@ final class Recorder implements CallObserver {
       entry.setTokenId(error.tokenId()).setCaller(Details.cut(error.tokenHolder()));
     }
     // Other messages may quote the request.
-    if (error.code().startsWith("SB-AUTH-") || error.retryAfterMs() > 0) {
+    if (error.code().startsWith("SB-AUTH-")
+        || error.code().startsWith("SB-SSO-")
+        || error.retryAfterMs() > 0) {
       entry.putDetails("cause", Details.withoutCredentials(error.text()));
     }
   }
