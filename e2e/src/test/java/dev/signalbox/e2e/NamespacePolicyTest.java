@@ -18,20 +18,23 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The rules of policies that need no second OS user. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NamespacePolicyTest {
   private static final String TRUE = "a: {command: ['true']}";
 
-  @TempDir static Path temp;
-  private static SecuredServer server;
-  private static PolicyRuns runs;
-  private static String runningBefore;
+  private Path temp;
+  private SecuredServer server;
+  private PolicyRuns runs;
+  private String runningBefore;
 
   @BeforeAll
-  static void secureARunningServer() throws Exception {
+  void secureARunningServer(@TempDir Path directory) throws Exception {
+    temp = directory;
     ServerProcess process = ServerProcess.start(temp.resolve("data"));
     PolicyRuns open = new PolicyRuns(process.stub(channel -> channel));
     open.apply("registered", "nightly", TRUE);
@@ -49,7 +52,7 @@ class NamespacePolicyTest {
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     server.close();
   }
 

@@ -15,24 +15,27 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks as real OS users: of a server that is root, and of workers that are not. */
 @Tag("slow")
 @Tag("root")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OsUserTest {
   private static final String ETL = "61001";
   private static final String WEB = "61002";
   private static final int WORKER = 61_000;
   private static final String CAPABILITIES = "+setuid,+setgid,+kill";
 
-  @TempDir static Path temp;
-  private static SecuredServer server;
-  private static PolicyRuns runs;
-  private static Path key;
+  private Path temp;
+  private SecuredServer server;
+  private PolicyRuns runs;
+  private Path key;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path directory) throws Exception {
+    temp = directory;
     assumeThat(System.getProperty("user.name"))
         .as("changing the user takes root")
         .isEqualTo("root");
@@ -51,19 +54,19 @@ class OsUserTest {
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     if (server != null) {
       server.close();
     }
   }
 
-  private static Path directoryOf(String uid, String name) throws Exception {
+  private Path directoryOf(String uid, String name) throws Exception {
     Path directory = Files.createDirectory(temp.resolve(name));
     return Files.setAttribute(directory, "unix:uid", Integer.valueOf(uid));
   }
 
   /** A launcher whose server sees one more account, in a mount namespace of its own. */
-  private static Path withAccount() throws Exception {
+  private Path withAccount() throws Exception {
     String account = "etl-user:x:61010:61010::" + directoryOf("61010", "home") + ":/bin/sh\n";
     Files.writeString(temp.resolve("passwd"), Files.readString(Path.of("/etc/passwd")) + account);
     Files.writeString(temp.resolve("group"), "etl-user:x:61010:\nanalysts:x:61011:etl-user\n");
@@ -73,7 +76,7 @@ class OsUserTest {
             + temp);
   }
 
-  private static Path launcher(String name, String prefix) throws Exception {
+  private Path launcher(String name, String prefix) throws Exception {
     Path file = temp.resolve(name + ".sh");
     Files.writeString(file, "#!/bin/sh\nexec %s %s \"$@\"\n".formatted(prefix, Launcher.path()));
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
@@ -84,7 +87,7 @@ class OsUserTest {
     return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isEmpty();
   }
 
-  private static String firstLine(String id) throws Exception {
+  private String firstLine(String id) throws Exception {
     Await.until(
         "the task has printed",
         () -> runs.get(id).hasStartTime() && runs.log(id, "a").contains("\n"));
@@ -324,7 +327,7 @@ class OsUserTest {
   }
 
   /** A worker that is not root, with capabilities as systemd's AmbientCapabilities gives them. */
-  private static WorkerProcess worker(String label, String capabilities) throws Exception {
+  private WorkerProcess worker(String label, String capabilities) throws Exception {
     String prefix =
         "setpriv --reuid=%1$d --regid=%1$d --clear-groups --inh-caps=%2$s --ambient-caps=%2$s"
             .formatted(WORKER, capabilities);

@@ -104,11 +104,7 @@ final class CommandTree {
     commands.put("backfill", BackfillCommand::new);
     commands.put("event", EventCommand::new);
     commands.put("queue", QueueCommand::new);
-    commands.put(
-        "namespace",
-        context ->
-            new CommandLine(new NamespaceCommand(context))
-                .addSubcommand(new PolicyCommand(context)));
+    commands.put("namespace", CommandTree::namespace);
     commands.put("secret", SecretCommand::new);
     commands.put("variable", VariableCommand::new);
     commands.put("alerts", AlertsCommand::new);
@@ -132,5 +128,9 @@ final class CommandTree {
     commands.put("completion", CompletionCommand::new);
     commands.put("rehearse", RehearseCommand::new);
     return commands;
+  }
+
+  private static CommandLine namespace(ProcessContext context) {
+    return new CommandLine(new NamespaceCommand(context)).addSubcommand(new PolicyCommand(context));
   }
 }

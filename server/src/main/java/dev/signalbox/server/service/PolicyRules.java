@@ -2,11 +2,11 @@ package dev.signalbox.server.service;
 
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.DefaultEngines;
-import dev.signalbox.core.validation.PolicyCheck;
 import dev.signalbox.server.access.ServiceException;
 import java.util.Optional;
 

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -18,7 +19,6 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.core.validation.PolicyCheck;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;

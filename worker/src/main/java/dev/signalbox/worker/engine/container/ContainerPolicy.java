@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.container;
 
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.Container;
-import dev.signalbox.core.validation.PolicyCheck;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.user.OsUser;

@@ -138,13 +138,7 @@ public final class SqlEngine extends SupervisedEngine {
     }
     Map<String, String> env =
         child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
-    if (!order.policy().namespace().isEmpty()) {
-      // The supervisor reuses a child only for orders with the same variables.
-      env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
-    }
-    if (ofUser.isPresent()) {
-      copyDrivers(ofUser.get(), connection, env);
-    }
+    adaptToPolicy(env, order, made, connection);
     return new Launch(
         Mode.FRAMES,
         child.command(),
@@ -153,6 +147,21 @@ public final class SqlEngine extends SupervisedEngine {
         // Its engine keeps to what it may take. The address space of a JVM is many times that.
         limits.withoutMemory(),
         serial);
+  }
+
+  private static void adaptToPolicy(
+      Map<String, String> env,
+      AttemptOrder order,
+      AttemptPlace made,
+      Map<String, String> connection)
+      throws IOException {
+    if (!order.policy().namespace().isEmpty()) {
+      // The supervisor reuses a child only for orders with the same variables.
+      env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
+    }
+    if (made.userDirectory().isPresent()) {
+      copyDrivers(made.userDirectory().get(), connection, env);
+    }
   }
 
   /** Another user cannot open the server's default database, so its namespace has its own. */

@@ -1,11 +1,7 @@
-package dev.signalbox.core.validation;
+package dev.signalbox.core.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.auth.AuthCodec;
-import dev.signalbox.core.auth.AuthState;
-import dev.signalbox.core.auth.Authority;
-import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Action;

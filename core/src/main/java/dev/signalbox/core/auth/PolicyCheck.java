@@ -1,7 +1,5 @@
-package dev.signalbox.core.validation;
+package dev.signalbox.core.auth;
 
-import dev.signalbox.core.auth.Grants;
-import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -9,6 +7,7 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.core.validation.Engines;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
