@@ -151,27 +151,28 @@ class KeyRotationTest {
                   .getState())
           .isEqualTo("SUCCEEDED");
       ServerProcess away = rotateWhileAServerIsDown(cluster);
-      Path backup = backUpThrough(cluster, away);
-      away.kill();
-      servers.forEach(ServerProcess::close);
-      assertThat(
-              Launcher.run(
-                      "restore",
-                      backup.toString(),
-                      "--data-dir",
-                      temp.resolve("restored").toString())
-                  .err())
-          .isEmpty();
-      assertThat(
-              Launcher.run(
-                      "cluster", "recover", "--data-dir", away.dataDir().toString(), "--confirm")
-                  .err())
-          .isEmpty();
-      for (Path dataDir : List.of(temp.resolve("restored"), away.dataDir())) {
-        Channel channel =
-            cluster.channel(started(ServerProcess.start(dataDir)).address(), cluster.admin);
-        assertSecretIsReadable(channel);
-      }
+      restoreAndRecover(cluster, away);
+    }
+  }
+
+  private void restoreAndRecover(SecuredServer cluster, ServerProcess survivor) throws Exception {
+    Path backup = backUpThrough(cluster, survivor);
+    survivor.kill();
+    servers.forEach(ServerProcess::close);
+    assertThat(
+            Launcher.run(
+                    "restore", backup.toString(), "--data-dir", temp.resolve("restored").toString())
+                .err())
+        .isEmpty();
+    assertThat(
+            Launcher.run(
+                    "cluster", "recover", "--data-dir", survivor.dataDir().toString(), "--confirm")
+                .err())
+        .isEmpty();
+    for (Path dataDir : List.of(temp.resolve("restored"), survivor.dataDir())) {
+      Channel channel =
+          cluster.channel(started(ServerProcess.start(dataDir)).address(), cluster.admin);
+      assertSecretIsReadable(channel);
     }
   }
 

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,17 +53,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Armada's clients on a secured server. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredArmadaTest {
   private static final String SERVER_LOGIN = "Bearer login-of-the-server";
 
-  @TempDir static Path temp;
-  private static ScriptedArmada armada;
-  private static SecuredServer server;
-  private static String runner;
-  private static String viewer;
+  private Path temp;
+  private ScriptedArmada armada;
+  private SecuredServer server;
+  private String runner;
+  private String viewer;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path directory) throws Exception {
+    temp = directory;
     armada = ScriptedArmada.start();
     Path config =
         Files.writeString(
@@ -75,7 +78,7 @@ class SecuredArmadaTest {
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  void stop() throws IOException {
     server.close();
     armada.close();
   }

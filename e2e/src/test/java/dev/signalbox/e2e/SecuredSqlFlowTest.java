@@ -22,33 +22,34 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SQLFlow's clients on a secured server. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SecuredSqlFlowTest {
-  @TempDir static Path temp;
-  private static SecuredServer server;
-  private static String runner;
+  private SecuredServer server;
+  private String runner;
 
   /** Sends no headers, like the released clients. */
-  private static Channel channel;
+  private Channel channel;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path temp) throws Exception {
     server = SecuredServer.start(temp.resolve("data"), "--log.level", "debug");
     runner = server.token("etl-runner", "runner:etl", "viewer:finance");
     channel = server.channel("");
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  void stop() throws IOException {
     server.close();
   }
 
-  private static String run(String token, String namespace, String sql) {
+  private String run(String token, String namespace, String sql) {
     Request.Builder request = Request.newBuilder().setSql(sql);
     request.getSessionBuilder().setToken(token).setWfNamespace(namespace);
     var responses = SQLFlowGrpc.newBlockingStub(channel).run(request.build());
@@ -61,7 +62,7 @@ class SecuredSqlFlowTest {
     return request.build();
   }
 
-  private static FetchResponse fetch(String jobId, String step) {
+  private FetchResponse fetch(String jobId, String step) {
     return SQLFlowGrpc.newBlockingStub(channel).fetch(request(jobId, step));
   }
 
@@ -69,11 +70,11 @@ class SecuredSqlFlowTest {
     return jobId.substring(0, jobId.indexOf('.'));
   }
 
-  private static String audit() throws Exception {
+  private String audit() throws Exception {
     return server.http(server.admin, "GET", "/v1/audit", "").body();
   }
 
-  private static String jobOf(String jobId) throws IOException {
+  private String jobOf(String jobId) throws IOException {
     return SignalboxGrpc.newBlockingStub(server.channel(server.admin))
         .get(GetRequest.newBuilder().setRun(runToken(jobId)).build())
         .getName();

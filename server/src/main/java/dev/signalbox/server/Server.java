@@ -30,6 +30,7 @@ import dev.signalbox.server.datadir.MembershipCheck;
 import dev.signalbox.server.datadir.StartException;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.OpeningHistory;
+import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.ratis.RatisLog;
 import dev.signalbox.server.notify.Receivers;
@@ -149,10 +150,7 @@ final class Server implements AutoCloseable {
     SubmissionRules rules = rules(gate, stores, worker);
     var parts = new WorkerCalls.Parts(node, cluster, outputs, rules.secrets()::open);
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
-    var source =
-        new BackupSource(
-            node, outputs, output, ownSecurity.secretKeys(), dataDir.defaultDatabase(), files);
-    Backups backups = new Backups(member, log.group(), channels, source);
+    Backups backups = backups(parts, output, ownSecurity, log.group(), channels);
     audit(listeners, node, AuditParts.member(member, log.group(), channels));
     var apis = new Apis(armada, backups, security);
     Services services = serve(listeners, api(rules, parts, states, apis));
@@ -186,6 +184,24 @@ final class Server implements AutoCloseable {
 
   private void audit(Listeners listeners, Node node, AuditLog.Member self) {
     new AuditParts(config, self, node, blocking).attach(listeners, ticker, closing);
+  }
+
+  private Backups backups(
+      WorkerCalls.Parts parts,
+      OutputStore own,
+      SecurityParts security,
+      Group group,
+      MemberChannels channels)
+      throws IOException {
+    var source =
+        new BackupSource(
+            parts.node(),
+            parts.outputs(),
+            own,
+            security.secretKeys(),
+            dataDir.defaultDatabase(),
+            files);
+    return new Backups(member, group, channels, source);
   }
 
   private MemberChannels channels() throws IOException {

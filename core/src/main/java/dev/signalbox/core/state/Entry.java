@@ -167,10 +167,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.FillSlots c -> writeFill(c, out);
       case Command.ReportWaiting c -> writeKey(c.key(), out.u8(WAITING)).string(c.why());
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
-      case Command.ReportEnded c -> {
-        RunCodec.writeOutcome(c.outcome(), writeKey(c.key(), out.u8(ENDED)));
-        out.varint(c.startedMs()).f64(c.random());
-      }
+      case Command.ReportEnded c -> writeEnd(c, out);
       case Command.RaiseLevel c -> out.u8(RAISE_LEVEL).varint(c.level().number());
       case Command.DrainWorker c ->
           out.uses(Feature.WORKER_POLICY)
@@ -207,6 +204,11 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeEnd(Command.ReportEnded c, ByteWriter out) {
+    RunCodec.writeOutcome(c.outcome(), writeKey(c.key(), out.u8(ENDED)));
+    out.varint(c.startedMs()).f64(c.random());
   }
 
   private static void writeReencryption(Command.ReencryptValue c, ByteWriter out) {

@@ -212,6 +212,14 @@ class DiskFormatTest {
     graphs(all);
     time(all);
     all.put("PauseJob", new Command.PauseJob("nightly", true));
+    secrets(all);
+    all.put("ConfigureAlerts", AlertsTest.channels(AlertsTest.OPS));
+    all.put("AlertTried", new Command.AlertTried("ops", 1_700_000_000_000L, "refused"));
+    limits(all);
+    return all;
+  }
+
+  private static void secrets(Map<String, Command> all) {
     all.put("ShareValue", secret("sealed:a/b:x"));
     all.put("ShareValue, away", secret(null));
     all.put(
@@ -221,10 +229,6 @@ class DiskFormatTest {
         "ChangeAuth, keys",
         new Command.ChangeAuth(
             List.of(), List.of(new SecretKeyRing(1, new TreeMap<>(Map.of("key", "jwe"))))));
-    all.put("ConfigureAlerts", AlertsTest.channels(AlertsTest.OPS));
-    all.put("AlertTried", new Command.AlertTried("ops", 1_700_000_000_000L, "refused"));
-    limits(all);
-    return all;
   }
 
   private static Command secret(@Nullable String text) {
