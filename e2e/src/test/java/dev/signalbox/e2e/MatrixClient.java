@@ -34,7 +34,7 @@ record MatrixClient(String token, Channel channel, HttpClient http, String httpA
   record Outcome(Status.Code code, String text) {
     /** A batch of one counts as its item. */
     Outcome ofItem() {
-      boolean denied = code == Status.Code.OK && text.contains("SB-AUTH-403");
+      boolean denied = code == Status.Code.OK && text.matches("(?s)\\W*items\\b.*SB-AUTH-403.*");
       return denied ? new Outcome(Status.Code.PERMISSION_DENIED, text) : this;
     }
   }

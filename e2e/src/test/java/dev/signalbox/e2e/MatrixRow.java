@@ -89,6 +89,9 @@ record MatrixRow(
 
   /** The matrix then verifies that an admin's call without a row is only for cluster admins. */
   private static MatrixRow derived(MethodDescriptor rpc) {
+    assertThat(Operation.of(rpc).rule().getResource())
+        .as(name(rpc) + " needs a row in role-matrix.txt")
+        .doesNotStartWith("namespace/");
     Scope scope =
         switch (Operation.of(rpc).rule().getPermission()) {
           case PERMISSION_PUBLIC -> Scope.PUBLIC;

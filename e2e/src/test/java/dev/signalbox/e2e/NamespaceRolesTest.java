@@ -55,11 +55,13 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that involve more than one namespace. {@link RoleMatrixTest} covers the others. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NamespaceRolesTest {
   private static final String YEARLY = "schedule: '0 0 1 1 *'\n";
@@ -67,14 +69,15 @@ class NamespaceRolesTest {
   /** No worker has the label, so the run stays queued. */
   private static final String WAITS = "script: 'true'\nruns-on: [absent]\n";
 
-  @TempDir static Path temp;
-  private static SecuredServer server;
-  private static ApiUser admin;
-  private static ApiUser etl;
-  private static ApiUser both;
+  private Path temp;
+  private SecuredServer server;
+  private ApiUser admin;
+  private ApiUser etl;
+  private ApiUser both;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path temp) throws Exception {
+    this.temp = temp;
     Path config =
         Files.writeString(
             temp.resolve("config.yaml"),
@@ -87,36 +90,36 @@ class NamespaceRolesTest {
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  void stop() throws IOException {
     server.close();
   }
 
-  private static ApiUser user(String name, String... grants) throws IOException {
+  private ApiUser user(String name, String... grants) throws IOException {
     String token = server.token(name, grants);
     return new ApiUser(token, server.channel(token));
   }
 
-  private static JobDocument.Builder document(String name, String text) {
+  private JobDocument.Builder document(String name, String text) {
     return JobDocument.newBuilder().setName(name).setText(text);
   }
 
-  private static RunRequest.Builder adHoc(String name, String text) {
+  private RunRequest.Builder adHoc(String name, String text) {
     return RunRequest.newBuilder().setDocument(document(name, text));
   }
 
-  private static RunRequest.Builder job(String name) {
+  private RunRequest.Builder job(String name) {
     return RunRequest.newBuilder().setJob(name);
   }
 
-  private static BackfillRequest.Builder year(String job) {
+  private BackfillRequest.Builder year(String job) {
     return BackfillRequest.newBuilder().setJob(job).setFrom("2020-01-01").setTo("2020-01-02");
   }
 
-  private static void assertNeeds(String role, ThrowingCallable call) {
+  private void assertNeeds(String role, ThrowingCallable call) {
     assertThatThrownBy(call).hasMessageContainingAll("SB-AUTH-403", "needs the role " + role);
   }
 
-  private static void queue(String name) {
+  private void queue(String name) {
     var _ =
         LimitServiceGrpc.newBlockingStub(admin.channel())
             .setQueue(SetQueueRequest.newBuilder().setName(name).setConcurrency(1).build());
@@ -467,7 +470,7 @@ class NamespaceRolesTest {
     }
   }
 
-  private static String cli(String... arguments) throws Exception {
+  private String cli(String... arguments) throws Exception {
     Launcher.Result result = server.cli(etl.token(), arguments);
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result.out();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * protocol. The calls come from the .proto files, and the expected roles from role-matrix.txt.
  */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoleMatrixTest {
   private static final String OWN = "team-own";
   private static final String OTHER = "team-other";
@@ -67,15 +69,14 @@ class RoleMatrixTest {
     Outcome call(MatrixClient client, Message request) throws Exception;
   }
 
-  @TempDir static Path temp;
-  private static ScriptedArmada armada;
-  private static SecuredServer server;
-  private static HttpClient http;
-  private static final List<Who> callers = new ArrayList<>();
-  private static final Map<String, RoleFixtures> fixtures = new TreeMap<>();
+  private ScriptedArmada armada;
+  private SecuredServer server;
+  private HttpClient http;
+  private final List<Who> callers = new ArrayList<>();
+  private final Map<String, RoleFixtures> fixtures = new TreeMap<>();
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path temp) throws Exception {
     armada = ScriptedArmada.start();
     String config =
         """
@@ -103,14 +104,14 @@ class RoleMatrixTest {
     }
   }
 
-  private static void add(Role role, String namespace) throws IOException {
+  private void add(Role role, String namespace) throws IOException {
     add(
         Grants.text(role, namespace),
         Grants.of(role, namespace),
         server.token(role.text(), role.text() + ":" + namespace));
   }
 
-  private static void add(String name, Grants grants, String token) throws IOException {
+  private void add(String name, Grants grants, String token) throws IOException {
     callers.add(
         new Who(
             name,
@@ -119,7 +120,7 @@ class RoleMatrixTest {
   }
 
   @AfterAll
-  static void stop() throws IOException {
+  void stop() throws IOException {
     http.shutdownNow();
     server.close();
     armada.close();
@@ -150,7 +151,7 @@ class RoleMatrixTest {
     assertThat(wrong).as(row.toString()).isEmpty();
   }
 
-  private static Map<String, Protocol> protocols(MatrixRow row) throws IOException {
+  private Map<String, Protocol> protocols(MatrixRow row) throws IOException {
     Map<String, Protocol> all = new LinkedHashMap<>();
     all.put("gRPC", (client, request) -> client.grpc(row.rpc(), request));
     for (HttpRoute route : routes(row)) {
@@ -165,7 +166,7 @@ class RoleMatrixTest {
   /**
    * Those that can carry the row's request: a path needs a value, and never takes a run's token.
    */
-  private static List<HttpRoute> routes(MatrixRow row) throws IOException {
+  private List<HttpRoute> routes(MatrixRow row) throws IOException {
     Message request =
         row.request(
             name ->
@@ -181,7 +182,7 @@ class RoleMatrixTest {
         .toList();
   }
 
-  private static boolean isExpected(MatrixRow row, Who who, String namespace, Status.Code code) {
+  private boolean isExpected(MatrixRow row, Who who, String namespace, Status.Code code) {
     boolean denied = code == UNAUTHENTICATED || code == PERMISSION_DENIED;
     if (row.scope() == Scope.INTERNAL) {
       return denied;
@@ -203,7 +204,7 @@ class RoleMatrixTest {
     return code == (hidden ? NOT_FOUND : expected);
   }
 
-  private static Status.Code expected(Role role, Scope scope, Who who, String namespace) {
+  private Status.Code expected(Role role, Scope scope, Who who, String namespace) {
     if (scope != Scope.PUBLIC && who.grants().equals(Grants.NONE)) {
       return UNAUTHENTICATED;
     }
@@ -221,7 +222,7 @@ class RoleMatrixTest {
   /**
    * No response or error names a foreign namespace that the request did not, and lists are whole.
    */
-  private static boolean revealsRightly(MatrixRow row, Who who, Message request, Outcome outcome) {
+  private boolean revealsRightly(MatrixRow row, Who who, Message request, Outcome outcome) {
     for (String namespace : NAMESPACES) {
       boolean shown = outcome.text().contains(namespace);
       boolean known =
