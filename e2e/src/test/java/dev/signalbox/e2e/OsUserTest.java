@@ -40,6 +40,7 @@ class OsUserTest {
         .as("changing the user takes root")
         .isEqualTo("root");
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setAttribute(Files.createDirectory(temp.resolve("tasks")), "unix:mode", 01777);
     var process =
         ServerProcess.startRelease(
             withAccount(), temp.resolve("data"), "--listen", ServerProcess.freeAddress());
@@ -78,7 +79,10 @@ class OsUserTest {
 
   private Path launcher(String name, String prefix) throws Exception {
     Path file = temp.resolve(name + ".sh");
-    Files.writeString(file, "#!/bin/sh\nexec %s %s \"$@\"\n".formatted(prefix, Launcher.path()));
+    Files.writeString(
+        file,
+        "#!/bin/sh\nexport SIGNALBOX_TASK_DIR=%s\nexec %s %s \"$@\"\n"
+            .formatted(temp.resolve("tasks"), prefix, Launcher.path()));
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
   }
 
@@ -299,6 +303,7 @@ class OsUserTest {
               """);
       assertThat(runs.result(run, "c")).endsWith("a n f " + ETL + " 2\n");
       Path workdir = Path.of(runs.log(run.getId(), "b").strip());
+      assertThat(workdir.startsWith(temp.resolve("tasks"))).isTrue();
       Await.until("the directory is removed", () -> !Files.exists(workdir.getParent()));
 
       String id =
