@@ -127,8 +127,11 @@ public final class AuditLog implements AutoCloseable {
 
   /** Returns whether everything is written. The writer logs a failure. */
   private boolean flush(boolean withRepeats) {
-    recorder.queueRepeats(withRepeats);
     try {
+      if (withRepeats) {
+        writer.flush(); // Batches add to the counts when they are described.
+      }
+      recorder.queueRepeats(withRepeats);
       writer.flush();
       return true;
     } catch (IOException e) {

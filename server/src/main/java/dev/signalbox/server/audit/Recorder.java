@@ -126,12 +126,23 @@ final class Recorder implements CallObserver {
   private void queue(Dispatcher.Call call, AuditEntry base) {
     long bytes = call.retainedBytes();
     if (writer.hasRoom(bytes)) {
-      writer.offer(() -> entries.of(call, base), bytes);
+      writer.offer(() -> describe(entries, call, base), bytes);
     } else {
       // The entries are smaller than the call. This thread must not look a run up on the disk.
-      List<AuditEntry> described = new CallEntries(_ -> Optional.empty()).of(call, base);
+      List<AuditEntry> described = describe(new CallEntries(_ -> Optional.empty()), call, base);
       described.forEach(entry -> writer.offer(() -> List.of(entry), entry.getSerializedSize()));
     }
+  }
+
+  /** The denied items of a batch are aggregated like denied calls. */
+  private List<AuditEntry> describe(CallEntries source, Dispatcher.Call call, AuditEntry base) {
+    List<AuditEntry> all = source.of(call, base);
+    return base.getOutcome().equals(CallEntries.DENIED)
+        ? all
+        : all.stream()
+            .filter(
+                entry -> !entry.getOutcome().equals(CallEntries.DENIED) || denials.isFirst(entry))
+            .toList();
   }
 
   /** Reads the headers, which are gone once an HTTP call has ended. */

@@ -148,6 +148,20 @@ final class RecorderTest {
   }
 
   @Test
+  void theDeniedItemsOfABatchAreAggregated() throws IOException {
+    var request = RunManyRequest.newBuilder();
+    var response = RunManyResponse.newBuilder();
+    for (int i = 0; i < 500; i++) {
+      request.addRequestsBuilder().setJob("sales/b");
+      response.addItemsBuilder().getErrorBuilder().setCode("SB-AUTH-403");
+    }
+    calls.call(SignalboxGrpc.getRunManyMethod(), request.build(), response.build());
+    writer.flush();
+    assertThat(lines()).containsOnly("Signalbox/RunMany job/sales/b [sales] denied SB-AUTH-403");
+    assertThat(written).map(AuditEntry::getCount).containsExactly(1L, 499L);
+  }
+
+  @Test
   void onlyTheFirstChunkOfInputIsRecorded() throws IOException {
     var chunk = InputRequest.newBuilder().setRun("r1").setData(ByteString.copyFromUtf8("x"));
     for (int offset = 0; offset < 3; offset++) {
