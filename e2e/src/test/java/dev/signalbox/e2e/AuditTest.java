@@ -107,7 +107,7 @@ final class AuditTest {
             "grpc JobService/Pause job/etl/load etl ok",
             "http JobService/Pause job/etl/load etl ok",
             "http SecretService/Set secret/etl/password etl ok",
-            "http JobService/Delete job/etl/missing etl failed SB-JOB-404");
+            "http JobService/Delete job/etl/missing etl failed SB-JOB-410");
     assertThat(entries.get(2).getDetailsMap()).containsEntry("response.id", run.getId());
     assertThat(entries.get(3).getDetailsMap()).containsEntry("request.resume", "false");
     assertThat(entries.get(4).getDetailsMap()).containsEntry("request.resume", "true");

@@ -9,7 +9,10 @@ import dev.signalbox.api.members.v1.PositionRequest;
 import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.sqlflow.SQLFlowGrpc;
 import dev.signalbox.api.v1.ArmadaGrpc;
+import dev.signalbox.api.v1.AuthGrpc;
+import dev.signalbox.api.v1.AuthStatus;
 import dev.signalbox.api.v1.Command;
+import dev.signalbox.api.v1.EnforceAuthRequest;
 import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.JobSpec;
@@ -26,12 +29,14 @@ import dev.signalbox.server.operation.OperationTable;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The dispatcher sees every gRPC call, and applies what its RPC declares. */
 final class DispatchTest extends GrpcFixture {
   private final SignalboxGrpc.SignalboxBlockingStub runs = SignalboxGrpc.newBlockingStub(channel);
+  private final CountDownLatch handling = new CountDownLatch(1);
 
   @Override
   void registerMore(OperationTable table) {
@@ -41,6 +46,17 @@ final class DispatchTest extends GrpcFixture {
     table.blocking(
         ArmadaGrpc.getListJobSetsMethod(),
         (caller, request) -> ListArmadaJobSetsResponse.getDefaultInstance());
+    table.nonBlocking(
+        AuthGrpc.getEnforceMethod(),
+        (call, request) ->
+            call.offload(
+                () -> {
+                  handling.countDown();
+                  while (!call.client().left()) {
+                    Thread.sleep(1);
+                  }
+                  return AuthStatus.getDefaultInstance();
+                }));
     table.raw(
         new JobsGrpc.JobsImplBase() {}.bindService(),
         method -> Operation.of(method.getFullMethodName(), Permission.PERMISSION_UNSPECIFIED));
@@ -49,6 +65,15 @@ final class DispatchTest extends GrpcFixture {
   private static RunRequest.Builder request(String job) {
     var task = TaskSpec.newBuilder().setName("t").setCommand(Command.newBuilder().addArgv("true"));
     return RunRequest.newBuilder().setSpec(JobSpec.newBuilder().setName(job).addTasks(task));
+  }
+
+  @Test
+  void aChangeWhoseClientHasLeftEndsWithItsRealOutcome() throws Exception {
+    gate.open();
+    var response = AuthGrpc.newFutureStub(channel).enforce(EnforceAuthRequest.getDefaultInstance());
+    handling.await();
+    response.cancel(true);
+    assertThat(calls.next()).isEqualTo("signalbox.v1.Auth/Enforce grpc anonymous cluster[] OK");
   }
 
   @Test
