@@ -109,14 +109,18 @@ public final class Link implements AutoCloseable {
         }
         if (!told && waited.compareTo(endpoint.quietTime()) > 0) {
           told = true;
-          String reason = Failures.reason(e, endpoint.describe());
-          notices.accept(reason + "; retrying for " + limit.toSeconds() + " s");
+          announceRetries(e, limit);
         }
         Pause.millis(backoffMs);
         waited = waited.plusMillis(backoffMs);
         backoffMs = Math.min(BACKOFF_MAX_MS, backoffMs * 2);
       }
     }
+  }
+
+  private void announceRetries(StatusRuntimeException failure, Duration limit) {
+    String reason = Failures.reason(failure, endpoint.describe());
+    notices.accept(reason + "; retrying for " + limit.toSeconds() + " s");
   }
 
   private <T> T once(Duration deadline, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {

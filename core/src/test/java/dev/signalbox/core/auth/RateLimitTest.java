@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.auth.RateLimit.Budget;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -71,13 +72,15 @@ final class RateLimitTest {
   }
 
   @Test
-  void theSettingsSurviveEncoding() {
+  void theStoredFormIsFixed() {
     List<AuthRecord> records =
         List.of(
             limit("ci", Budget.CHANGES, "7/h").with(limit("ci", Budget.READS, "unlimited")),
             new AuditSettings(123));
     ByteWriter out = new ByteWriter(64);
     AuthCodec.write(records, out);
+    assertThat(HexFormat.of().formatHex(out.toByteArray()))
+        .isEqualTo("021102636902000000010702077b");
     assertThat(AuthCodec.read(new ByteReader(out.toByteArray()))).isEqualTo(records);
   }
 }
