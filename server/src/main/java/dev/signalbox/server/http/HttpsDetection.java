@@ -1,10 +1,12 @@
 package dev.signalbox.server.http;
 
 import dev.signalbox.server.tls.ServerTls;
-import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.http.HttpVersion;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -25,15 +27,20 @@ final class HttpsDetection extends SslContextFactory.Server {
           protected void doStart() {
             // Jetty would create an engine here, which slows the start of a server without TLS.
           }
-
-          @Override
-          public Detection detect(ByteBuffer bytes) {
-            return tls.isOn() ? super.detect(bytes) : Detection.NOT_RECOGNIZED;
-          }
         };
     // Its host check would reject a proxy's Host header. OriginCheck validates that header.
     https.setEnsureSecureRequestCustomizer(false);
-    return new DetectorConnectionFactory(https);
+    return new DetectorConnectionFactory(https) {
+      @Override
+      public Connection newConnection(Connector connector, EndPoint endPoint) {
+        // After a detection, Jetty may close a half-closed connection before it has sent a 400.
+        return tls.isOn()
+            ? super.newConnection(connector, endPoint)
+            : connector
+                .getConnectionFactory(HttpVersion.HTTP_1_1.asString())
+                .newConnection(connector, endPoint);
+      }
+    };
   }
 
   @Override

@@ -251,6 +251,13 @@ final class HttpServerTest {
   }
 
   @Test
+  void aMalformedRequestIsAnsweredAlthoughItsClientHasStoppedSending() throws Exception {
+    for (int i = 0; i < 200; i++) {
+      assertThat(http.raw("GET /healthz HTTP/1.1\r\n" + CLOSE + "\r\n").status()).isEqualTo(400);
+    }
+  }
+
+  @Test
   void aLoadBalancerMayPassItsOwnNameAddressAndPort() throws Exception {
     for (String host : List.of("box.example", "box.example:443", "localhost:1", "192.0.2.7:80")) {
       String head = "GET /healthz HTTP/1.1\r\nHost: " + host + "\r\n" + CLOSE;
