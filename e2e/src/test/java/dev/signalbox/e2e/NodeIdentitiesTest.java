@@ -158,8 +158,6 @@ class NodeIdentitiesTest {
   @Test
   void aCertificateIsCheckedOnEachCallAndGivesOnlyItsOwnRights() throws Exception {
     try (SecuredServer server = SecuredServer.start(temp.resolve("a"))) {
-      CertificateAuthority ca =
-          new TlsDirectory(server.process.dataDir()).authority().orElseThrow();
       KeyPair keys = CertificateAuthority.newKeys();
       var enroll =
           EnrollRequest.newBuilder()
@@ -170,32 +168,7 @@ class NodeIdentitiesTest {
           .hasMessageContaining("not a valid id");
       X509Certificate own =
           Pem.certificates(workers.enroll(enroll.setId("w1").build()).getCertificate()).getFirst();
-      Instant now = Instant.now();
-      Duration day = Duration.ofDays(1);
-      NodeName n1 = new NodeName("n1", true);
-      var impostor =
-          new CertificateAuthority(new CertifiedKey(keys.getPrivate(), List.of(ca.certificate())));
-      Map<String, X509Certificate> rejected =
-          Map.of(
-              "only a server", own,
-              "expired at",
-                  ca.issue(n1, keys.getPublic(), List.of(), now.minus(day).minus(day), day),
-              "forged", impostor.issue(n1, keys.getPublic(), List.of(), now, day),
-              "another cluster",
-                  CertificateAuthority.generate(now)
-                      .issue(n1, keys.getPublic(), List.of(), now, day),
-              "a key other than", ca.issue(n1, keys.getPublic(), List.of(), now, day),
-              "never joined",
-                  ca.issue(new NodeName("n2", true), keys.getPublic(), List.of(), now, day));
-      for (var each : rejected.entrySet()) {
-        ManagedChannel channel = as(server, keys, each.getValue());
-        assertThatThrownBy(
-                () ->
-                    MembersGrpc.newBlockingStub(channel)
-                        .position(PositionRequest.getDefaultInstance()))
-            .hasMessageContaining(each.getKey());
-        channel.shutdownNow();
-      }
+      assertNoneIsAServer(server, keys, own);
 
       ManagedChannel channel = as(server, keys, own);
       var worker = WorkersGrpc.newBlockingStub(channel);
@@ -213,6 +186,35 @@ class NodeIdentitiesTest {
       assertThatThrownBy(
               () -> worker.renewCertificate(RenewCertificateRequest.getDefaultInstance()))
           .hasMessageContaining("was revoked");
+      channel.shutdownNow();
+    }
+  }
+
+  private static void assertNoneIsAServer(SecuredServer server, KeyPair keys, X509Certificate own)
+      throws Exception {
+    CertificateAuthority ca = new TlsDirectory(server.process.dataDir()).authority().orElseThrow();
+    Instant now = Instant.now();
+    Duration day = Duration.ofDays(1);
+    NodeName n1 = new NodeName("n1", true);
+    var impostor =
+        new CertificateAuthority(new CertifiedKey(keys.getPrivate(), List.of(ca.certificate())));
+    Map<String, X509Certificate> rejected =
+        Map.of(
+            "only a server", own,
+            "expired at", ca.issue(n1, keys.getPublic(), List.of(), now.minus(day).minus(day), day),
+            "forged", impostor.issue(n1, keys.getPublic(), List.of(), now, day),
+            "another cluster",
+                CertificateAuthority.generate(now).issue(n1, keys.getPublic(), List.of(), now, day),
+            "a key other than", ca.issue(n1, keys.getPublic(), List.of(), now, day),
+            "never joined",
+                ca.issue(new NodeName("n2", true), keys.getPublic(), List.of(), now, day));
+    for (var each : rejected.entrySet()) {
+      ManagedChannel channel = as(server, keys, each.getValue());
+      assertThatThrownBy(
+              () ->
+                  MembersGrpc.newBlockingStub(channel)
+                      .position(PositionRequest.getDefaultInstance()))
+          .hasMessageContaining(each.getKey());
       channel.shutdownNow();
     }
   }

@@ -2,6 +2,7 @@ package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -102,7 +103,7 @@ class OwnCertificatesTest {
   void anOwnCaIssuesTheClustersCertificatesAndAProxyCanTerminateTls() throws Exception {
     Shell.assumeInstalled("haproxy");
     sh(
-        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=jobs -CA root.pem -CAkey root.key -keyout ca.key -out ca.pem -addext keyUsage=critical,keyCertSign; cat first.pem first.key >jobs.pem");
+        "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=jobs -CA root.pem -CAkey root.key -keyout ca.key -out ca.pem -addext keyUsage=critical,keyCertSign; cat first.pem first.key >jobs.pem; cat ca.pem root.pem >chain.pem");
     Path dataDir = temp.resolve("a");
     String admin =
         Launcher.run(
@@ -125,17 +126,7 @@ class OwnCertificatesTest {
               + "' https://%s/v1/auth/whoami";
       assertThat(sh(curl.formatted(server.httpAddress()))).contains("\"name\":\"admin\"");
 
-      String config =
-          Files.readString(Launcher.root().resolve("deploy/haproxy-tls.cfg"))
-              .replaceAll(" +server [bc] .*\n", "")
-              .replace("10.0.0.1:7070", server.address())
-              .replace("10.0.0.1:7080", server.httpAddress())
-              .replace("port 7080", "port " + server.httpAddress().replaceFirst(".*:", ""))
-              .replace("bind :7070", "bind 127.0.0.1:" + grpc)
-              .replace("bind :7080", "bind 127.0.0.1:" + http)
-              .replace("/etc/haproxy/signalbox-ca.pem", path("chain.pem"))
-              .replace("/etc/haproxy/", temp + "/");
-      sh("cat ca.pem root.pem >chain.pem");
+      String config = haproxyConfig(server, grpc, http);
       Process proxy =
           new ProcessBuilder(
                   "haproxy",
@@ -157,5 +148,17 @@ class OwnCertificatesTest {
       }
       server.killKeeper();
     }
+  }
+
+  private String haproxyConfig(ServerProcess server, int grpc, int http) throws IOException {
+    return Files.readString(Launcher.root().resolve("deploy/haproxy-tls.cfg"))
+        .replaceAll(" +server [bc] .*\n", "")
+        .replace("10.0.0.1:7070", server.address())
+        .replace("10.0.0.1:7080", server.httpAddress())
+        .replace("port 7080", "port " + server.httpAddress().replaceFirst(".*:", ""))
+        .replace("bind :7070", "bind 127.0.0.1:" + grpc)
+        .replace("bind :7080", "bind 127.0.0.1:" + http)
+        .replace("/etc/haproxy/signalbox-ca.pem", path("chain.pem"))
+        .replace("/etc/haproxy/", temp + "/");
   }
 }

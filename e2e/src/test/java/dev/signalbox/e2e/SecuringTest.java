@@ -14,6 +14,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.server.cluster.MemberKey;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,17 +85,7 @@ class SecuringTest {
 
       assertThatThrownBy(() -> anonymous.forEachRemaining(_ -> {}))
           .hasMessageContaining("SB-AUTH-401");
-      Metadata key = new Metadata();
-      key.put(
-          MemberKey.HEADER,
-          new MemberKey(Files.readAllBytes(temp.resolve("a/server.key"))).proof());
-      var member =
-          servers
-              .get(1)
-              .stub(MembersGrpc::newBlockingStub)
-              .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(key));
-      assertThatThrownBy(() -> member.position(PositionRequest.getDefaultInstance()))
-          .hasMessageContaining("SB-AUTH-401");
+      assertTheSharedKeyIsRejectedBy(servers.get(1));
 
       servers.get(0).restart();
       Files.createFile(temp.resolve("go"));
@@ -105,6 +96,18 @@ class SecuringTest {
           .allSatisfy(file -> assertThat(file).hasSize(1));
       assertThat(succeeds("auth", "node", "list", "--json").lines()).hasSize(4);
     }
+  }
+
+  private void assertTheSharedKeyIsRejectedBy(ServerProcess server) throws IOException {
+    Metadata key = new Metadata();
+    key.put(
+        MemberKey.HEADER, new MemberKey(Files.readAllBytes(temp.resolve("a/server.key"))).proof());
+    var member =
+        server
+            .stub(MembersGrpc::newBlockingStub)
+            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(key));
+    assertThatThrownBy(() -> member.position(PositionRequest.getDefaultInstance()))
+        .hasMessageContaining("SB-AUTH-401");
   }
 
   @Test

@@ -34,33 +34,36 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens on a secured cluster of two servers. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TokensTest {
-  @TempDir static Path temp;
-  private static SecuredServer first;
-  private static ServerProcess second;
+  private Path temp;
+  private SecuredServer first;
+  private ServerProcess second;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path directory) throws Exception {
+    temp = directory;
     first = SecuredServer.start(temp.resolve("a"), "--log.level", "DEBUG");
     second = first.join(temp.resolve("b"), "--log.level", "DEBUG");
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     second.kill();
     second.killKeeper();
     first.close();
   }
 
-  private static Credential parts(String token) {
+  private Credential parts(String token) {
     return Credential.parse(token).orElseThrow();
   }
 
-  private static String shortLived(int seconds) throws IOException {
+  private String shortLived(int seconds) throws IOException {
     var lifetime = com.google.protobuf.Duration.newBuilder().setSeconds(seconds);
     return first
         .auth(first.admin)
@@ -68,12 +71,12 @@ class TokensTest {
         .getToken();
   }
 
-  private static void revoke(String token) throws IOException {
+  private void revoke(String token) throws IOException {
     var _ =
         first.auth(first.admin).revokeToken(RevokeTokenRequest.newBuilder().setId(token).build());
   }
 
-  private static TokenInfo whoAmI(Channel channel) {
+  private TokenInfo whoAmI(Channel channel) {
     return AuthGrpc.newBlockingStub(channel).whoAmI(WhoAmIRequest.getDefaultInstance());
   }
 
