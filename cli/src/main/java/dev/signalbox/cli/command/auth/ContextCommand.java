@@ -23,7 +23,7 @@ public final class ContextCommand extends CommandGroup {
 
   @Command(
       name = "list",
-      description = {"List the contexts. The current one has a *.", ""})
+      description = {"List the contexts, with a * beside the current one.", ""})
   void list(@Mixin HelpOption help) {
     Contexts saved = Contexts.read(context);
     Table table = new Table("", "CONTEXT", "SERVER", "LOGIN");
