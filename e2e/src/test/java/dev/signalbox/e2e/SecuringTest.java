@@ -11,6 +11,7 @@ import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Credential;
 import dev.signalbox.server.cluster.MemberKey;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
@@ -154,6 +155,20 @@ class SecuringTest {
 
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("there is no authentication", "auth init");
+  }
+
+  @Test
+  void aTokenIsNotSentToAServerWithoutTls() throws Exception {
+    String token = new Credential("0".repeat(32), "1".repeat(10), "2".repeat(40)).text();
+    try (ServerProcess open = ServerProcess.start(temp.resolve("a"))) {
+      Launcher.Result result =
+          Launcher.runWith(
+              temp, Map.of("SIGNALBOX_SERVER", open.address(), "SIGNALBOX_TOKEN", token), "list");
+
+      assertThat(result.exitCode()).isEqualTo(3);
+      assertThat(result.err()).contains("SB-TLS-495", "does not use TLS");
+      open.killKeeper();
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -43,12 +44,26 @@ final class RehearseCommand implements Callable<Integer> {
             List.of("logs", "--server", server, "r1"),
             List.of("list", "--server", server),
             List.of("run", "--server", server, "--", "true"),
-            List.of("validate", file));
+            List.of("validate", file),
+            // From here on the commands use TLS and a saved login.
+            List.of("auth", "init", "--no-enforce", "--server", server),
+            List.of("run", "--json", file),
+            List.of("status", "r1"));
     // Nothing becomes of this node, but how one is started has been seen.
     new LauncherStarter("true", context.environment()).start(Path.of(dataDir, "rehearsed"));
+    // The user's own logins must be neither used nor changed.
+    var own =
+        new ProcessContext(
+            Map.of("XDG_CONFIG_HOME", Path.of(dataDir, "config").toString()),
+            context.directory(),
+            context.input(),
+            context.terminal(),
+            context.clock(),
+            context.tail(),
+            context.nodes());
     int code = ExitCode.SUCCEEDED;
     for (List<String> line : lines) {
-      code = Math.max(code, Cli.run(context, line));
+      code = Math.max(code, Cli.run(own, line));
     }
     return code;
   }

@@ -7,8 +7,6 @@ import dev.signalbox.wire.ClusterTrust;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.stub.MetadataUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -138,7 +136,7 @@ public record Credentials(
             .orElse(Objects.requireNonNullElse(loginTo, ""));
     try {
       return channel.sslContext(
-          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+          GrpcSslContexts.forClient()
               .trustManager(new ClusterTrust(cluster, this::checkByName, (_, _, _) -> {}))
               .build());
     } catch (SSLException e) {
