@@ -149,6 +149,20 @@ class TokensTest {
   }
 
   @Test
+  void withTlsAnyHostNameWorksButAnotherSiteDoesNot() throws Exception {
+    Shell.assumeInstalled("curl");
+    String curl =
+        "curl -sS --noproxy '*' --cacert \"$0\" -H \"Authorization: Bearer $1\" -H 'Host: m1.example.com' -H \"Origin: https://$2\" https://"
+            + first.process.httpAddress()
+            + "/v1/auth/whoami";
+
+    assertThat(Shell.run(curl, first.caFile.toString(), first.admin, "m1.example.com").output())
+        .contains("\"name\":\"admin\"");
+    assertThat(Shell.run(curl, first.caFile.toString(), first.admin, "other.example.com").output())
+        .contains("SB-HTTP-403");
+  }
+
+  @Test
   void aNewTokenWorksOnAnotherServerAtOnce() throws Exception {
     for (int i = 0; i < 10; i++) {
       assertThat(

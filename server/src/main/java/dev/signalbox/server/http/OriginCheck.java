@@ -36,7 +36,13 @@ final class OriginCheck {
    * @param login whether the route is a step of a login
    */
   void check(Exchange request, boolean login) {
+    // Only HTTP/1.0 clients, such as health checks, can omit it. Browsers never do.
     Optional<String> host = request.header("Host");
+    // A rebound name would fail the TLS handshake.
+    if (!request.peer().encrypted() && host.isPresent() && !isOurs(host.get())) {
+      throw rejected(
+          "Host", host.get(), "use an IP address, or add the name to the setting http-hosts");
+    }
     Optional<String> origin = request.header("Origin");
     Optional<String> fetchSite = request.header("Sec-Fetch-Site");
     boolean cookie = BrowserLogins.usesCookie(request);
@@ -45,10 +51,9 @@ final class OriginCheck {
         request.header("Sec-Fetch-Mode").equals(Optional.of("navigate"))
             && request.header("Sec-Fetch-Dest").equals(Optional.of("document"));
     if (reads && opensPage && (login || cookie)) {
-      check(host, Optional.empty(), Optional.empty());
       return;
     }
-    check(host, origin, fetchSite);
+    checkSite(host, origin, fetchSite);
     if (cookie && !reads && origin.isEmpty() && fetchSite.isEmpty()) {
       throw new ServiceException(
           Kind.FORBIDDEN,
@@ -57,12 +62,8 @@ final class OriginCheck {
     }
   }
 
-  /** Only HTTP/1.0 clients, such as health checks, can omit the host. Browsers never do. */
-  void check(Optional<String> host, Optional<String> origin, Optional<String> fetchSite) {
-    if (host.isPresent() && !isOurs(host.get())) {
-      throw rejected(
-          "Host", host.get(), "use an IP address, or add the name to the setting http-hosts");
-    }
+  private void checkSite(
+      Optional<String> host, Optional<String> origin, Optional<String> fetchSite) {
     if (origin.isPresent() && !isSameOrigin(origin.get(), host.orElse(""))) {
       throw rejected("Origin", origin.get(), "cross-origin requests are not allowed");
     }
