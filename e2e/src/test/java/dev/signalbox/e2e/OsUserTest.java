@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -169,6 +170,27 @@ class OsUserTest {
     assertThat(runs.result(run, "parent")).startsWith("FAILED SB-FILE-404");
     assertThat(PolicyRuns.task(run, "sql").getValuesMap()).containsEntry("read", "/bin/sh");
     assertThat(key).exists();
+  }
+
+  @Test
+  void aClientOnTheServersMachineDoesNotImposeItsDirectoryOnAnotherUser() throws Exception {
+    Path own =
+        Files.createDirectory(
+            temp.resolve("own"),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Files.writeString(
+        own.resolve("job.yaml"), "name: where\nnamespace: etl\nscript: mkdir out; pwd\n");
+    server.setPolicy(policy("trusted", "server"));
+    Map<String, String> login =
+        Map.of("SIGNALBOX_SERVER", server.process.address(), "SIGNALBOX_TOKEN", server.admin);
+
+    assertThat(Launcher.runWith(own, login, "job", "apply", "job.yaml").exitCode()).isZero();
+    for (String line : List.of("run -n etl -- pwd", "run job.yaml", "run etl/where")) {
+      Launcher.Result result = Launcher.runWith(own, login, line.split(" "));
+      assertThat(result.out()).as(result.err()).contains("signalbox-task-");
+    }
+    assertThat(Launcher.runWith(own, login, "run", "-n", "trusted", "--", "pwd").out())
+        .isEqualTo(own + "\n");
   }
 
   @Test

@@ -167,7 +167,26 @@ class SecuringTest {
 
       assertThat(result.exitCode()).isEqualTo(3);
       assertThat(result.err()).contains("SB-TLS-495", "does not use TLS");
+      Launcher.Result worker =
+          cli("worker", "--data-dir", "w", "--join", open.address(), "--join-token", token);
+      assertThat(worker.err()).contains("SB-TLS-495", "omit --join-token");
       open.killKeeper();
+    }
+  }
+
+  @Test
+  void aCommandDoesNotStartAStoppedMemberOfAClusterAtAnotherAddress() throws Exception {
+    try (ServerProcess first = ServerProcess.start(temp.resolve("a"));
+        ServerProcess second = ServerProcess.start(temp.resolve("b"), "--join", first.address())) {
+      second.kill();
+      first.kill();
+
+      for (ServerProcess stopped : List.of(first, second)) {
+        Launcher.Result result = cli("list", "--data-dir", stopped.dataDir().toString());
+        assertThat(result.exitCode()).isEqualTo(3);
+        assertThat(result.err()).contains("SB-CLUSTER-413", "not running");
+        stopped.killKeeper();
+      }
     }
   }
 

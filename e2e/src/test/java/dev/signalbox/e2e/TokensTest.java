@@ -163,6 +163,26 @@ class TokensTest {
   }
 
   @Test
+  void aNamespacesAuditLogShowsWhatItsViewerWasDenied() throws Exception {
+    String viewer = first.token("only-viewer", "viewer:audited");
+    assertThatThrownBy(
+            () ->
+                SignalboxGrpc.newBlockingStub(first.channel(viewer))
+                    .run(Client.command("audited/load", "true")))
+        .hasMessageContaining("SB-AUTH-403");
+    assertThat(first.http(viewer, "DELETE", "/v1/secrets/audited%2Fkey", "").statusCode())
+        .isEqualTo(403);
+
+    String admin = first.token("auditor", "admin:audited");
+    Await.until(
+        "both denials are listed",
+        () -> {
+          String log = first.http(admin, "GET", "/v1/audit?namespace=audited", "").body();
+          return log.contains("job/audited/load") && log.contains("secret/audited/key");
+        });
+  }
+
+  @Test
   void aNewTokenWorksOnAnotherServerAtOnce() throws Exception {
     for (int i = 0; i < 10; i++) {
       assertThat(
@@ -236,6 +256,8 @@ class TokensTest {
                 etl.revokeToken(
                     RevokeTokenRequest.newBuilder().setId(parts(first.admin).id()).build()))
         .hasMessageContaining("SB-AUTH-404");
+    assertThatThrownBy(() -> etl.revokeToken(RevokeTokenRequest.newBuilder().setId("ci").build()))
+        .hasMessageContaining("by its id, not its name");
     assertThat(
             etl.revokeToken(RevokeTokenRequest.newBuilder().setId(own.getInfo().getId()).build())
                 .getState())
@@ -281,6 +303,12 @@ class TokensTest {
     Launcher.Result after = Launcher.runWith(home, variables, "whoami");
     assertThat(after.exitCode()).isEqualTo(2);
     assertThat(after.err()).contains("SB-AUTH-401", "signalbox login");
+  }
+
+  @Test
+  void theCommandLineRecognizesTheHttpPort() throws Exception {
+    assertThat(first.cli(first.admin, "whoami", "--server", first.process.httpAddress()).err())
+        .contains("not a gRPC port");
   }
 
   @Test

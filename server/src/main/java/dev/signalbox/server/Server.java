@@ -157,6 +157,7 @@ final class Server implements AutoCloseable {
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
     background.watch(cluster, node, loop, listeners);
     log.start();
+    MembershipCheck.refuseLocalMember(local && config.cluster().join().isEmpty(), cluster, dataDir);
     security.start(listeners.dispatcher(), closing, this::broken);
     replay(parts, loop, log, states, listeners);
     security.replayed();

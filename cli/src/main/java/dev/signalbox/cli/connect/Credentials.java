@@ -114,7 +114,7 @@ public record Credentials(
         .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
   }
 
-  boolean usesTls() {
+  public boolean usesTls() {
     return !token.isEmpty() || !caCertificates.isEmpty() || loginTo != null;
   }
 
@@ -154,7 +154,9 @@ public record Credentials(
       if (e.getCause() == null) {
         // The JDK's messages about host names are clear. They are those without a cause.
         throw new CertificateException(
-            e.getMessage() + "; use a name that the certificate has, or add this one to tls.hosts",
+            e.getMessage()
+                + "; use a name that the certificate has"
+                + (ClusterTrust.isForServer(chain[0]) ? ", or add this one to tls.hosts" : ""),
             e);
       }
       throw new CertificateException(

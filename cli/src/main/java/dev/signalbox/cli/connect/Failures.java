@@ -135,10 +135,15 @@ public final class Failures {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NotSslRecordException) {
         return Optional.of(
-            "it does not use TLS. If its cluster is not secured, unset SIGNALBOX_TOKEN and SIGNALBOX_CA_CERT, or run signalbox logout");
+            "it does not use TLS. A cluster that is not secured needs no login: use --server without a context, SIGNALBOX_TOKEN or SIGNALBOX_CA_CERT");
       }
     }
-    return ClusterTrust.rejection(failure);
+    return ClusterTrust.rejection(failure)
+        .or(
+            () ->
+                Optional.of(
+                        "this is not a gRPC port; use the server's listen address, not its http address")
+                    .filter(_ -> description(failure.getStatus()).contains("ALPN")));
   }
 
   /** Why a call is tried again, for people. */

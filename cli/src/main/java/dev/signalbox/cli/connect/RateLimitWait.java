@@ -29,7 +29,7 @@ final class RateLimitWait {
       return false;
     }
     if (told.compareAndSet(false, true)) {
-      notices.accept(description.replaceFirst("; retry in .*", "") + "; waiting");
+      notices.accept(description.replaceFirst("; retry in ", "; waiting up to "));
     }
     Metadata trailers = failure.getTrailers();
     String given = trailers == null ? null : trailers.get(PUSHBACK);

@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.cli.connect.Credentials;
 import dev.signalbox.cli.connect.Failures;
 import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.connect.OldServer;
@@ -132,6 +133,15 @@ public final class Session implements AutoCloseable {
         .map(Path::of)
         .filter(
             dir -> AddressFile.alive(dir).filter(at -> server.hasPort(at.getPort())).isPresent());
+  }
+
+  /** Whether the server has TLS, and so may have namespace policies. */
+  public boolean isSecured() {
+    return local
+        .map(Credentials::ofDataDir)
+        .or(() -> remote.map(RemoteEndpoint::credentials))
+        .orElseThrow()
+        .usesTls();
   }
 
   /** That release has no clusters. */

@@ -50,10 +50,12 @@ public record Target(RemoteEndpoint endpoint, String context) {
     String token = process.variable("SIGNALBOX_TOKEN", "");
     String ca = process.variable("SIGNALBOX_CA_CERT", "");
     Credentials saved = endpoint.credentials();
+    // An empty variable may be a token that could not be read. The login may have more roles.
+    String inherited = process.environment().containsKey("SIGNALBOX_TOKEN") ? "" : saved.token();
     return new Target(
         endpoint.with(
             new Credentials(
-                token.isEmpty() ? saved.token() : Credentials.checkToken(token, "SIGNALBOX_TOKEN"),
+                token.isEmpty() ? inherited : Credentials.checkToken(token, "SIGNALBOX_TOKEN"),
                 ca.isEmpty()
                     ? saved.caCertificates()
                     : Credentials.readCertificates(process.directory().resolve(ca)),

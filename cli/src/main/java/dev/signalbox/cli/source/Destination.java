@@ -2,9 +2,14 @@ package dev.signalbox.cli.source;
 
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.GetPolicyRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.PoliciesGrpc;
 import dev.signalbox.cli.local.AddressFile;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import java.nio.file.Path;
@@ -43,6 +48,28 @@ record Destination(boolean seesFiles, String worker, boolean hasDefaultDatabase)
             .filter(each -> each.getId().equals(self))
             .anyMatch(each -> each.getLabelsList().contains(Labels.DEFAULT_DATABASE));
     return new Destination(true, self, hasDefault);
+  }
+
+  /** A namespace with its own OS user cannot work in this user's directories. */
+  Destination forNamespace(Session session, String namespace) {
+    if (!seesFiles || !session.isSecured()) {
+      return this;
+    }
+    try {
+      var request = GetPolicyRequest.newBuilder().setNamespace(namespace).build();
+      return session
+              .call(PoliciesGrpc.getGetPolicyMethod(), request)
+              .getUser()
+              .equals(NamespacePolicy.SERVER)
+          ? this
+          : ELSEWHERE;
+    } catch (CliException e) {
+      if (e.exitCode() != ExitCode.USAGE) {
+        throw e;
+      }
+      // It has no policy, or the caller has no role in it. The submission reports that.
+      return this;
+    }
   }
 
   /** A single task that must run on another machine cannot have this one's directory. */

@@ -101,8 +101,9 @@ public final class JobFiles {
     }
   }
 
-  private JobDocument document(ProcessContext context, InputFile file, JobUpload upload) {
+  private JobDocument document(ProcessContext context, InputFile file, JobUpload all) {
     String name = namespace.document(context, name(file));
+    JobUpload upload = all.forFile(file, name);
     Path directory = Path.of(file.directory());
     if (!upload.hasOtherMachines()) {
       return upload.document(file.exactText(), name, directory, AssetFiles.of(file));

@@ -100,10 +100,10 @@ public final class JobSource {
       return;
     }
     refuseForJobFile();
-    JobUpload upload = new JobUpload(context, session, Destination.of(session));
     Path directory = Path.of(file.directory());
     // Read here too, so that a slip is told before anybody is asked.
     String name = options.namespace.document(context, file.name());
+    JobUpload upload = new JobUpload(context, session, Destination.of(session)).forFile(file, name);
     AssetFiles assets = new AssetFiles(directory);
     var defaults = new JobFile.Defaults(name, upload.destination().directory(directory), assets);
     Good good = InputFile.requireValid(file.parse(defaults), file.shownName());
@@ -182,7 +182,7 @@ public final class JobSource {
     if (!task.files().sqlFile().isEmpty()) {
       assets.add(task.files().sqlFile());
     }
-    new SingleTask(context, session, directory, task).addTo(request, job, assets);
+    new SingleTask(context, session, directory, task, job).addTo(request, assets);
   }
 
   /** The user's path is relative to the current directory, an asset's to the task's. */

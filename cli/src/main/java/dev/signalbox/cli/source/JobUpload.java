@@ -6,10 +6,14 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.JobFile;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,6 +23,7 @@ final class JobUpload {
   private final Session session;
   private final Destination destination;
   private final Set<String> said = new HashSet<>();
+  private final Map<String, JobUpload> byNamespace = new HashMap<>();
 
   JobUpload(ProcessContext context, Session session, Destination destination) {
     this.context = context;
@@ -28,6 +33,21 @@ final class JobUpload {
 
   Destination destination() {
     return destination;
+  }
+
+  /** The upload for a job file, which may name its own namespace. */
+  JobUpload forFile(InputFile file, String name) {
+    if (!destination.seesFiles() || !session.isSecured()) {
+      return this;
+    }
+    var defaults =
+        new JobFile.Defaults(name, file.directory(), new AssetFiles(Path.of(file.directory())));
+    return file.parse(defaults) instanceof JobFile.Result.Good good
+        ? byNamespace.computeIfAbsent(
+            FullName.namespace(good.spec().name()),
+            namespace ->
+                new JobUpload(context, session, destination.forNamespace(session, namespace)))
+        : this;
   }
 
   JobDocument document(String text, String name, Path directory, AssetFiles assets) {

@@ -10,6 +10,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
@@ -35,13 +36,17 @@ public final class SingleTask {
   private final Destination destination;
   private final Path directory;
   private final TaskSpec task;
+  private final String job;
 
   /**
    * @param directory what its relative paths are relative to
    */
-  public SingleTask(ProcessContext context, Session session, Path directory, TaskSpec task) {
+  public SingleTask(
+      ProcessContext context, Session session, Path directory, TaskSpec task, String job) {
+    this.job = job;
     this.session = session;
-    this.destination = Destination.of(session).forTask(task);
+    this.destination =
+        Destination.of(session).forNamespace(session, FullName.namespace(job)).forTask(task);
     this.upload = new JobUpload(context, session, destination);
     this.directory = directory;
     this.task = task;
@@ -52,7 +57,7 @@ public final class SingleTask {
    *
    * @param named assets, relative to the directory
    */
-  public void addTo(RunRequest.Builder request, String job, List<String> named) {
+  public void addTo(RunRequest.Builder request, List<String> named) {
     List<String> assets = new ArrayList<>(named);
     if (!destination.seesFiles() && task.action() instanceof Action.Sql) {
       List<String> read = LocalPaths.readBy(task, directory);

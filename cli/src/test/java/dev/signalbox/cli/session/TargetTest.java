@@ -93,6 +93,14 @@ class TargetTest {
     assertThat(cut.err()).startsWith("SB-AUTH-400: SIGNALBOX_TOKEN").doesNotContain("dddd");
   }
 
+  /** As when {@code SIGNALBOX_TOKEN=$(cat FILE)} has failed. */
+  @Test
+  void anEmptyVariableMeansNoTokenAndNotTheSavedOne() {
+    sessions.with("SIGNALBOX_TOKEN", "");
+
+    assertThat(target()).isEqualTo("a:1,b:1 ");
+  }
+
   @Test
   void contextsAreListedSwitchedAndDeletedInAPrivateFile() throws IOException {
     assertThat(sessions.run("context", "list").out())

@@ -152,7 +152,10 @@ public final class ClusterAuthenticator implements Authenticator {
       throw AuthErrors.unauthenticated(
           "this cluster requires TLS and a token; "
               + PresentedToken.advice(operation)
-                  .orElse("run signalbox login, or connect with TLS (https://)"));
+                  .orElse(
+                      arrival.protocol().equals("http")
+                          ? "use https://"
+                          : "run signalbox login, or set SIGNALBOX_TOKEN"));
     }
   }
 

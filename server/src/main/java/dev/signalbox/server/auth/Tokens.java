@@ -74,7 +74,9 @@ public record Tokens(AuthStore store) {
 
   static ServiceException notFound(String id) {
     return AuthErrors.notFound(
-        "token " + Quoting.quote(id) + " does not exist; see: signalbox auth token list");
+        "token "
+            + Quoting.quote(id)
+            + " does not exist. Give a token by its id, not its name; see: signalbox auth token list");
   }
 
   public TokenInfo info(ApiToken token) {

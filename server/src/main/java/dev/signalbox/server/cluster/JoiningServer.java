@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import com.google.common.base.Throwables;
 import dev.signalbox.api.members.v1.EnrollRequest;
 import dev.signalbox.api.members.v1.EnrollResponse;
 import dev.signalbox.api.members.v1.JoinRequest;
@@ -16,6 +17,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.netty.handler.ssl.NotSslRecordException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -159,6 +161,13 @@ public final class JoiningServer {
   /** Why a server and this node do not accept each other. Another try would not change that. */
   public static Optional<String> rejection(String address, Throwable failure) {
     String description = String.valueOf(Status.fromThrowable(failure).getDescription());
+    if (Throwables.getCausalChain(failure).stream()
+        .anyMatch(NotSslRecordException.class::isInstance)) {
+      return Optional.of(
+          "SB-TLS-495: the server at "
+              + address
+              + " does not use TLS; if its cluster is not secured, omit --join-token");
+    }
     return description.startsWith("SB-AUTH-")
         ? Optional.of(description)
         : ClusterTrust.rejection(failure)

@@ -52,6 +52,17 @@ public final class MembershipCheck {
         : Optional.empty();
   }
 
+  /** On demand it would move to a random port, which the cluster's clients do not know. */
+  public static void refuseLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)
+      throws IOException {
+    if (onDemand && !cluster.alone()) {
+      throw new IOException(
+          "SB-CLUSTER-413: the server of "
+              + dataDir.root()
+              + " belongs to a cluster and is not running; start it with signalbox server, or use --server");
+    }
+  }
+
   /** Only a new directory can join: what another has would be lost. */
   public static void refuseFounder(Cluster cluster, DataDir dataDir) throws IOException {
     if (dataDir.founded()

@@ -116,26 +116,32 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
 
   ServerCall.Listener<A> listener(ServerCall.Listener<A> handler) {
     return new SimpleForwardingServerCallListener<>(handler) {
-      private boolean malformed;
+      private boolean rejected;
 
       @Override
       public void onMessage(@Nullable A message) {
-        if (malformed) {
+        if (rejected) {
           return;
         }
         if (message == null) {
-          malformed = true;
+          rejected = true;
           String problem = "the request is not a valid message of this method's type";
           close(Statuses.of(Refusals.badRequest(problem)), new Metadata());
-        } else {
-          call.received(message);
-          super.onMessage(message);
+          return;
         }
+        try {
+          call.received(message);
+        } catch (ServiceException denial) {
+          rejected = true;
+          close(Statuses.of(denial), new Metadata());
+          return;
+        }
+        super.onMessage(message);
       }
 
       @Override
       public void onHalfClose() {
-        if (!malformed) {
+        if (!rejected) {
           super.onHalfClose();
         }
       }

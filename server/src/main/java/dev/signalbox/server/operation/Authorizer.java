@@ -5,6 +5,7 @@ import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.access.ServiceException;
 import java.util.Optional;
 import java.util.Set;
 
@@ -29,6 +30,9 @@ final class Authorizer {
           "armada-queue",
           "armada-job");
 
+  private static final Set<String> KINDS_WITH_FULL_NAMES =
+      Set.of("run", "job", "queue", "secret", "variable");
+
   private Authorizer() {}
 
   /** Runs before the request is read, so it does not know the namespace. */
@@ -47,8 +51,15 @@ final class Authorizer {
     if (!rule.getAnyNamespace() && !NAMESPACED_KINDS.contains(kind(rule))) {
       caller.require(role.get(), Grants.EVERY);
     } else if (!caller.grants().allowsSomewhere(role.get())) {
-      throw AuthErrors.lacks(caller, role.get().text());
+      ServiceException error = AuthErrors.lacks(caller, role.get().text());
+      throw kind(rule).equals("blob")
+          ? AuthErrors.forbidden("cannot transfer files such as large assets: " + error.text())
+          : error;
     }
+  }
+
+  static boolean namesItsNamespace(Operation operation) {
+    return KINDS_WITH_FULL_NAMES.contains(kind(operation.rule()));
   }
 
   private static boolean isNode(Caller caller) {

@@ -84,6 +84,7 @@ public final class Dispatcher {
     private volatile Caller caller = Caller.NOBODY;
     private volatile @Nullable Object request;
     private volatile @Nullable Object response;
+    private volatile @Nullable ServiceException denial;
     private volatile boolean awaitsHandler;
     private Status outcome = Status.UNKNOWN;
     private long durationNs;
@@ -117,9 +118,21 @@ public final class Dispatcher {
       if (identified.isPresent()) {
         caller = identified.get();
         throttle.admit(this);
-        Authorizer.check(operation, caller);
+        authorize();
       }
       return identified.isPresent();
+    }
+
+    /** A denial waits for the request if the audit log can learn the namespace from it. */
+    private void authorize() {
+      try {
+        Authorizer.check(operation, caller);
+      } catch (ServiceException e) {
+        if (caller.kind() != Caller.Kind.USER || !Authorizer.namesItsNamespace(operation)) {
+          throw e;
+        }
+        denial = e;
+      }
     }
 
     private Optional<Caller> identify(boolean mayBlock) {
@@ -153,9 +166,14 @@ public final class Dispatcher {
      * Records the request, which names the resource.
      *
      * @param message a protobuf message, or the bytes of one that is relayed unread
+     * @throws ServiceException if the call is denied; the handler must not get the request then
      */
     public void received(Object message) {
       request = message;
+      ServiceException denied = denial;
+      if (denied != null) {
+        throw denied;
+      }
       for (CallObserver observer : observers) {
         observer.received(this);
       }

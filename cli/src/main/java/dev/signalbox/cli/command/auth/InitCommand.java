@@ -106,6 +106,12 @@ final class InitCommand extends ClientCommand {
 
   private NewToken prepare(InitAuthRequest request) {
     try (Session session = open()) {
+      var before =
+          session.call(AuthGrpc.getGetStatusMethod(), GetAuthStatusRequest.getDefaultInstance());
+      if (!before.getCaCertificate().isEmpty() && !before.getEnforced()) {
+        Session.say(
+            context, "the cluster has a CA already, and its earlier admin token stays valid");
+      }
       AuthStatus status = session.call(AuthGrpc.getInitMethod(), request);
       if (status.getEnforced()) {
         throw CliException.usage(

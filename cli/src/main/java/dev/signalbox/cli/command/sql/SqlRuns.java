@@ -121,8 +121,8 @@ final class SqlRuns {
     Action sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
     TaskSpec task = input ? TaskSpec.of("sql", sql).withInput() : TaskSpec.of("sql", sql);
     RunRequest.Builder request = RunRequest.newBuilder().setRequestId("cli-" + UUID.randomUUID());
-    new SingleTask(context, session, context.directory(), task)
-        .addTo(request, where.job(), List.of());
+    new SingleTask(context, session, context.directory(), task, where.job())
+        .addTo(request, List.of());
     return request;
   }
 

@@ -182,7 +182,13 @@ public final class SqlEngine extends SupervisedEngine {
     }
     Path parent =
         Path.of(directory.user().home(), ".signalbox", "databases", order.policy().namespace());
-    return directory.makePrivate(parent).resolve("default.duckdb");
+    try {
+      return directory.makePrivate(parent).resolve("default.duckdb");
+    } catch (FileProblem e) {
+      throw new FileProblem(
+          e.getMessage()
+              + ". The default database is in the home directory of the OS user, which must exist and be writable");
+    }
   }
 
   /** The operator's JDBC drivers are in the data directory, which another user cannot read. */
