@@ -11,11 +11,12 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 /** Help is an interface, too: it changes only as a reviewed diff of the golden files. */
@@ -25,9 +26,8 @@ class HelpTest {
 
   @TempDir Path directory;
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
+  static List<String> reviewed() {
+    return List.of(
         "",
         "run",
         "submit",
@@ -64,8 +64,11 @@ class HelpTest {
         "restore",
         "armada",
         "version",
-        "completion"
-      })
+        "completion");
+  }
+
+  @ParameterizedTest
+  @MethodSource("reviewed")
   void helpIsAsReviewed(String command) throws IOException {
     Sessions sessions = new Sessions(directory);
     var ended = command.isEmpty() ? sessions.run("--help") : sessions.run(command, "--help");
