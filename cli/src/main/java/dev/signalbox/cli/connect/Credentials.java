@@ -94,7 +94,8 @@ public record Credentials(
       String pem =
           PEM.matcher(text)
               .results()
-              .map(found -> found.group() + "\n")
+              .flatMap(found -> found.group().lines())
+              .map(line -> line.strip() + "\n")
               .collect(Collectors.joining());
       if (parse(pem).isEmpty()) {
         throw new IOException("it has no certificate in PEM form");

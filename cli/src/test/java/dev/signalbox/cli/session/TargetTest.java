@@ -3,6 +3,7 @@ package dev.signalbox.cli.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.cli.Sessions;
+import dev.signalbox.cli.connect.Credentials;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.core.auth.Credential;
@@ -11,6 +12,10 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.util.Base64;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -99,6 +104,22 @@ class TargetTest {
     sessions.with("SIGNALBOX_TOKEN", "");
 
     assertThat(target()).isEqualTo("a:1,b:1 ");
+  }
+
+  @Test
+  void aCaFileMayHaveBlanksAroundItsLines() throws Exception {
+    TrustManagerFactory system = TrustManagerFactory.getInstance("PKIX");
+    system.init((KeyStore) null);
+    byte[] any =
+        ((X509TrustManager) system.getTrustManagers()[0]).getAcceptedIssuers()[0].getEncoded();
+    String pem =
+        "-----BEGIN CERTIFICATE-----\n"
+            + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(any)
+            + "\n-----END CERTIFICATE-----\n";
+
+    Path file = Files.writeString(home.resolve("ca.pem"), pem.replace("\n", " \r\n  "));
+
+    assertThat(Credentials.readCertificates(file)).isEqualTo(pem);
   }
 
   @Test

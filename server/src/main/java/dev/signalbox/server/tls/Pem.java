@@ -18,6 +18,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
@@ -54,7 +55,9 @@ public final class Pem {
 
   /** Takes PKCS#8, and OpenSSL's older forms for RSA and EC keys. */
   public static PrivateKey privateKey(String text) throws GeneralSecurityException {
-    try (PEMParser parser = new PEMParser(new StringReader(text.replace("\uFEFF", "")))) {
+    String lines =
+        text.replace("\uFEFF", "").lines().map(String::strip).collect(Collectors.joining("\n"));
+    try (PEMParser parser = new PEMParser(new StringReader(lines))) {
       for (Object item = parser.readObject(); item != null; item = parser.readObject()) {
         if (item instanceof PEMEncryptedKeyPair || item instanceof PKCS8EncryptedPrivateKeyInfo) {
           throw new KeyException("the private key is encrypted; decrypt it with: openssl pkey");

@@ -105,7 +105,7 @@ class CertificatesTest {
   }
 
   @Test
-  void filesMayHaveABomCrlfCommentsAndBothPartsInOne() throws Exception {
+  void filesMayHaveABomCrlfBlanksCommentsAndBothPartsInOne() throws Exception {
     X509Certificate certificate = issue(ca, SERVER, now);
     String both =
         "\uFEFF"
@@ -113,7 +113,7 @@ class CertificatesTest {
                     + "subject=CN = n1\n"
                     + Pem.text(certificate)
                     + Pem.text(ca.certificate()))
-                .replace("\n", "\r\n");
+                .replace("\n", " \r\n  ");
 
     assertThat(CertifiedKey.parse(both, both).chain())
         .containsExactly(certificate, ca.certificate());
