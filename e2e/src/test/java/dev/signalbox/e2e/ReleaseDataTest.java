@@ -59,6 +59,34 @@ class ReleaseDataTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aReleasesDataIsSecuredOnlyByItsOwnServerAndStaysWhole(Path release, @TempDir Path temp)
+      throws Exception {
+    ReleaseData data = ReleaseData.unpack(release.getFileName().toString(), temp);
+    String directory = data.data().toString();
+    assertThat(Launcher.run("auth", "init", "--data-dir", directory).err())
+        .contains("SB-AUTH-409", "usual configuration");
+
+    try (SecuredServer server = SecuredServer.secureWithoutPolicy(data.start())) {
+      server.process.kill();
+      assertThat(Launcher.run("whoami", "--data-dir", directory).err()).contains("SB-CLUSTER-413");
+      server.process.restart();
+
+      for (ReleaseData.Answer answer : data.answers("answers.jsonl")) {
+        String body =
+            server
+                .http(
+                    server.admin,
+                    answer.body().isEmpty() ? "GET" : "POST",
+                    answer.path(),
+                    answer.body())
+                .body();
+        ReleaseData.assertContains(answer.path(), ReleaseData.json(body), answer.recorded());
+      }
+    }
+  }
+
   private static void assertEndsAsRecorded(ServerProcess server, ReleaseData.Answer queued)
       throws Exception {
     String end =

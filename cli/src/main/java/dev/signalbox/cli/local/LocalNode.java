@@ -74,6 +74,14 @@ public final class LocalNode implements Endpoint {
   }
 
   private InetSocketAddress start() {
+    if (credentials().usesTls() && !ownerLives()) {
+      // It would run without its configuration, at an address that its clients do not know.
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          "SB-CLUSTER-413: the secured server of "
+              + dataDir
+              + " is not running; start it with signalbox server, or use --server");
+    }
     long startedAt = System.nanoTime();
     StartedNode node = starter.start(dataDir);
     int starts = 1;

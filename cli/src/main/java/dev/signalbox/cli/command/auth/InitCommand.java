@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
       "Secure a cluster with TLS and tokens, and print an admin token.",
       "",
       "Creates a CA and a certificate for each server and worker. Running tasks continue. With",
-      "--data-dir and no running server, it prepares that directory for signalbox server.",
+      "a new --data-dir, it prepares that directory for signalbox server.",
       ""
     },
     footer = {
@@ -79,6 +79,13 @@ final class InitCommand extends ClientCommand {
     Optional<Target> remote = Target.of(context, target);
     Path dataDir = Session.dataDir(context, target);
     boolean started = remote.isEmpty() && AddressFile.alive(dataDir).isEmpty();
+    if (started && Files.exists(dataDir.resolve("server.key"))) {
+      // A server without its configuration would apply the default retention and queues.
+      throw CliException.usage(
+          "SB-AUTH-409: "
+              + dataDir
+              + " has data, and its server is not running; start it with its usual configuration and run this command again, or choose a new --data-dir");
+    }
     try {
       NewToken admin = prepare(request);
       TokenText.print(admin, context, target);
