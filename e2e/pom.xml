@@ -25,6 +25,12 @@
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.53.1</version><scope>test</scope></dependency>
+    <!-- Drives the system's Chromium, and checks the web UI's accessibility. -->
+    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>1.64.0</version><scope>test</scope></dependency>
+    <dependency>
+      <groupId>com.deque.html.axe-core</groupId><artifactId>playwright</artifactId><version>4.11.3</version><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Not used by any class here: the tests run the built program, so it has to be built before. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
