@@ -27,8 +27,9 @@ up_await() { # INDEX
   done
 }
 
-do_up() {
+do_up() { # [--demo]
   local i others='' up_started=()
+  [[ $# -eq 0 || $* == --demo ]] || { say "dev: unknown option \"$*\"; usage: ./dev up [--demo]" && return 2; }
   [[ -f $dist/stamp ]] || (do_build)
   mkdir -p "$up"
   if [[ ! -d $up/a && ! -d $up/b && ! -d $up/c ]]; then
@@ -45,12 +46,15 @@ do_up() {
   for i in "${!up_started[@]}"; do up_await "$i"; done
   export SIGNALBOX_SERVER=127.0.0.1:7070,127.0.0.1:7071,127.0.0.1:7072
   bin/signalbox cluster status
+  [[ $# -eq 0 ]] || examples/demo/load
   cat <<TEXT
 
   export SIGNALBOX_SERVER=$SIGNALBOX_SERVER
   bin/signalbox run examples/weather.sql        any server accepts the run
   kill -9 \$(cat target/up/a/server.pid)         the others continue; ./dev up restarts it
   ./dev down                                    stops the servers; their data stays in target/up
+
+Web UI: http://127.0.0.1:${up_http[0]}/ui/
 TEXT
 }
 

@@ -1,0 +1,19 @@
+package dev.signalbox.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.cli.Sessions;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** The job files that {@code ./dev up --demo} loads. */
+class DemoFilesTest {
+  @Test
+  void allAreValidWithoutHints() {
+    var ended =
+        new Sessions(Path.of("..").toAbsolutePath().normalize()).run("validate", "examples/demo");
+    assertThat(ended.err()).isEmpty();
+    assertThat(ended.out().lines()).hasSize(10).allMatch(line -> line.contains(": good: job "));
+    assertThat(ended.out()).contains("weather/nightly with 14 tasks");
+  }
+}

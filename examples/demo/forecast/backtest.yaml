@@ -1,0 +1,14 @@
+# Replays a year, one day a minute. It takes far longer than expected, so it is late, and it fills its queue.
+namespace: forecast
+name: backtest
+queue: training
+expected: 15s
+params:
+  year: {choices: ["2012", "2013", "2014", "2015"], default: "2015", help: The year to replay}
+assets: [seattle-weather.csv]
+script: |
+  grep "^$SIGNALBOX_PARAM_year-" seattle-weather.csv | while IFS=, read -r day _ high _; do
+    echo "$day  forecast ${forecast:-none}  observed $high"
+    forecast=$high
+    sleep 60
+  done

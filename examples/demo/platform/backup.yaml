@@ -1,0 +1,15 @@
+# Compresses the raw data every six hours, and verifies the copy.
+namespace: platform
+name: backup
+schedule: {cron: "15 */6 * * *", catchup: none}
+assets: [seattle-weather.csv]
+tasks:
+  compress:
+    artifacts: [weather.csv.gz]
+    script: |
+      set -eu
+      gzip -c seattle-weather.csv >weather.csv.gz
+      echo "bytes=$(wc -c <weather.csv.gz)" | tee -a "$SIGNALBOX_VALUES"
+  verify:
+    needs: compress
+    command: [gzip, -tv, weather.csv.gz]

@@ -1,0 +1,5 @@
+# Lists the reports that are past their retention. The demo pauses this job.
+namespace: platform
+name: expire-reports
+schedule: {cron: "30 4 * * *", catchup: none}
+script: echo "No report is older than $SIGNALBOX_VAR_retention_days days"

@@ -1,0 +1,8 @@
+# Four results that suit charts: two time series, a ranking and a comparison of years.
+namespace: weather
+name: climate-report
+schedule: {cron: "0 7 * * MON", timezone: America/Los_Angeles, catchup: none}
+params:
+  since: {type: date, default: 2012-01-01, help: The first day to include}
+assets: [climate.sql.j2]
+sql: {file: climate.sql}

@@ -1,0 +1,26 @@
+# Exports observations as a CSV file. It has a parameter of every type.
+namespace: weather
+name: export
+params:
+  since: {type: date, help: "The first day to export, from 2012 to 2015"}
+  weather: {choices: [any, sun, rain, drizzle, fog, snow], default: any, help: Export only days of this kind}
+  min_rain_mm: {type: number, default: 0.0, help: Export only days with at least this much rain}
+  max_rows: {type: integer, default: 500, help: The maximum number of rows}
+  fahrenheit: {type: boolean, default: false, help: Convert temperatures to °F}
+  note: {required: false, help: A note to store in every row}
+artifacts: [export.csv]
+sql: |
+  CREATE TEMP TABLE selected AS
+  SELECT date, weather, rain_mm,
+    if(getvariable('fahrenheit')::BOOLEAN, round(temp_max * 1.8 + 32, 1), temp_max) AS temp_max,
+    getvariable('note') AS note
+  FROM observations
+  WHERE date >= getvariable('since')::DATE
+    AND getvariable('weather') IN ('any', weather)
+    AND rain_mm >= getvariable('min_rain_mm')::DOUBLE
+  ORDER BY date
+  LIMIT getvariable('max_rows')::INTEGER;
+
+  COPY selected TO 'export.csv';
+
+  SELECT * FROM selected;
