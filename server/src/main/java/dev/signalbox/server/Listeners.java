@@ -39,7 +39,12 @@ final class Listeners implements AutoCloseable {
   private final Dispatcher dispatcher;
   private boolean closed;
 
-  Listeners(ServerConfig.Listen config, ServerTls tls, Gate gate, Executor blocking) {
+  Listeners(
+      ServerConfig.Listen config,
+      List<String> hostNames,
+      ServerTls tls,
+      Gate gate,
+      Executor blocking) {
     this.config = config;
     Supplier<Api> api = Suppliers.memoize(this::api);
     dispatcher =
@@ -57,8 +62,7 @@ final class Listeners implements AutoCloseable {
                   config.http(),
                   "http",
                   socket ->
-                      HttpServer.start(
-                          new Binding(socket, tls), config.httpHosts(), served, dispatcher));
+                      HttpServer.start(new Binding(socket, tls), hostNames, served, dispatcher));
             },
             starter);
     grpc =

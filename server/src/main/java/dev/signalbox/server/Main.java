@@ -52,6 +52,8 @@ public final class Main {
               + server.grpcAddress()
               + " http="
               + server.httpAddress()
+              + " ui="
+              + server.uiUrl()
               + " data="
               + loaded.config().dataDir());
       boolean healthy = server.awaitEnd();

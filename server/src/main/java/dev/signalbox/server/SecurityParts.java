@@ -117,7 +117,7 @@ final class SecurityParts {
     void register(OperationTable table) {
       new AuthService(nodes.store(), node).register(table);
       new TokenService(new Tokens(nodes.store())).register(table);
-      new SsoService(nodes.store(), key).register(table);
+      new SsoService(nodes.store(), key, config.listen().publicUrl()).register(table);
       new JoinCalls(cluster, nodes.store(), node, key, rotation::share).register(table);
       rotation.register(table);
     }

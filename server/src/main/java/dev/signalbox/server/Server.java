@@ -49,6 +49,7 @@ import dev.signalbox.server.secret.NamespaceSecrets;
 import dev.signalbox.server.service.Services;
 import dev.signalbox.server.service.SubmissionRules;
 import dev.signalbox.server.session.WorkerCalls;
+import dev.signalbox.server.tls.ServerTls;
 import dev.signalbox.server.upkeep.IdleWatch;
 import dev.signalbox.server.worker.LocalWorker;
 import java.io.IOException;
@@ -56,6 +57,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,6 +87,7 @@ final class Server implements AutoCloseable {
 
   private String grpcAddress = "";
   private volatile String httpAddress = "";
+  private volatile Supplier<ServerFacts.Web> web = () -> ServerFacts.Web.NONE;
 
   private Server(ServerConfig config, DataDir dataDir) {
     this.files = new FileParts(config, dataDir);
@@ -124,8 +127,8 @@ final class Server implements AutoCloseable {
     member = dataDir.member();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     SecurityParts ownSecurity = new SecurityParts(config, dataDir, local);
-    Listeners listeners = new Listeners(config.listen(), ownSecurity.tls(), gate, blocking);
-    closing.add("listeners of a start that failed", listeners);
+    WebAddress address = new WebAddress(config, local);
+    Listeners listeners = listen(address, ownSecurity.tls(), gate);
     OutputStore output = new OutputStore(dataDir.dir("output"));
     OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
     closing.add("history", history);
@@ -143,6 +146,7 @@ final class Server implements AutoCloseable {
     closing.add("virtual threads", blocking::shutdownNow);
     Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
     node.reach(cluster);
+    web = () -> address.describe(node.state().auth(), ownSecurity.tls().isOn(), httpAddress);
     var security = ownSecurity.connect(node, cluster, log.group(), channels);
     ClusterOutput outputs = outputs(cluster, node, channels, output);
     StateCheck states = stateCheck(log, channels, state);
@@ -168,6 +172,12 @@ final class Server implements AutoCloseable {
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private Listeners listen(WebAddress address, ServerTls tls, Gate gate) {
+    Listeners listeners = new Listeners(config.listen(), address.hostNames(), tls, gate, blocking);
+    closing.add("listeners of a start that failed", listeners);
+    return listeners;
   }
 
   private void replay(
@@ -216,7 +226,7 @@ final class Server implements AutoCloseable {
         gate.limits(),
         stores.sources(),
         stores.secrets(),
-        new Receivers(config.alerts(), System::getenv),
+        new Receivers(config.alerts(), System::getenv, this::uiUrl),
         worker.suspensions(),
         files,
         settings().pinning(stores.sources()));
@@ -401,7 +411,8 @@ final class Server implements AutoCloseable {
         log.appliedIndex(),
         log.leading(),
         dataDir.root().toString(),
-        httpAddress);
+        httpAddress,
+        web.get());
   }
 
   /** This member's state is not that of the others: it stops, and stays so. */
@@ -429,6 +440,10 @@ final class Server implements AutoCloseable {
 
   String grpcAddress() {
     return grpcAddress;
+  }
+
+  String uiUrl() {
+    return web.get().uiUrl();
   }
 
   String httpAddress() {

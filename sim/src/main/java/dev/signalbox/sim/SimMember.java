@@ -85,7 +85,7 @@ final class SimMember implements Served {
   }
 
   private static ServerFacts facts() {
-    return new ServerFacts("sim", "n", "sim", 0, 0, 0, 0, true, "/", "");
+    return new ServerFacts("sim", "n", "sim", 0, 0, 0, 0, true, "/", "", ServerFacts.Web.NONE);
   }
 
   private Engine engine(dev.signalbox.worker.engine.AttemptListener listener) {

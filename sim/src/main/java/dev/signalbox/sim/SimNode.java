@@ -98,7 +98,7 @@ final class SimNode implements Served {
   }
 
   private static ServerFacts facts() {
-    return new ServerFacts("sim", "n1", "sim", 0, 0, 0, 0, true, "/", "");
+    return new ServerFacts("sim", "n1", "sim", 0, 0, 0, 0, true, "/", "", ServerFacts.Web.NONE);
   }
 
   void start() {

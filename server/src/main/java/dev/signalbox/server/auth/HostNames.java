@@ -22,9 +22,10 @@ final class HostNames {
     List<String> hosts = new ArrayList<>(List.of("localhost", "127.0.0.1", "::1"));
     hosts.addAll(listen.httpHosts());
     hosts.addAll(listen.tls().hosts());
+    listen.publicUrl().ifPresent(url -> hosts.add(url.host()));
     config.cluster().advertise().ifPresent(address -> hosts.add(address.host()));
     for (Address address : List.of(listen.grpc(), listen.http())) {
-      if (List.of("0.0.0.0", "::", "[::]").contains(address.host())) {
+      if (address.isWildcard()) {
         hosts.addAll(ofMachine());
       } else {
         hosts.add(address.host());

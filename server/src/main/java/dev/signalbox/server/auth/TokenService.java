@@ -35,6 +35,7 @@ public record TokenService(Tokens tokens) {
 
   public void register(OperationTable table) {
     table.blocking(AuthGrpc.getWhoAmIMethod(), (caller, request) -> whoAmI(caller));
+    table.blocking(AuthGrpc.getLoginMethod(), (caller, request) -> login(caller));
     table.blocking(AuthGrpc.getLogoutMethod(), (caller, request) -> logout(caller));
     table.blocking(AuthGrpc.getCreateTokenMethod(), this::create);
     table.blocking(AuthGrpc.getCreateJoinTokenMethod(), this::createJoinToken);
@@ -54,6 +55,15 @@ public record TokenService(Tokens tokens) {
                     .setName(caller.name())
                     .addAllGrants(GrantMessages.messages(caller.grants()))
                     .build());
+  }
+
+  /** The dispatcher has verified the token, unless the cluster still admits anonymous calls. */
+  private TokenInfo login(Caller caller) {
+    if (caller.kind() != Caller.Kind.USER) {
+      var _ = tokens.store().authority();
+      throw AuthErrors.unauthenticated("a login needs a token; a token starts with sbt_");
+    }
+    return whoAmI(caller);
   }
 
   private TokenInfo logout(Caller caller) {

@@ -57,6 +57,11 @@ public record Address(String host, int port, boolean orNext) {
     }
   }
 
+  /** Whether it stands for all interfaces. No client can use such an address. */
+  public boolean isWildcard() {
+    return host.matches("[0.]+|[0:]+");
+  }
+
   @Override
   public String toString() {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port + (orNext ? "+" : "");

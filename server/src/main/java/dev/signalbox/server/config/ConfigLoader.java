@@ -29,6 +29,8 @@ public final class ConfigLoader {
 
   private static final long FILE_BYTES_MAX = 1024 * 1024;
   private static final String ANY_PORT = "127.0.0.1:0";
+  private static final int EPHEMERAL_PORT_MIN = 32_768;
+  private static final int EPHEMERAL_PORT_MAX = 60_999;
   private static final String WORKER_DATA_DIR = "~/.signalbox-worker";
   static final List<String> WORKER_OPTIONS = List.of("slots", "labels", "env-pass");
   private static final String NEXT_GRPC = "127.0.0.1:7070+";
@@ -79,7 +81,6 @@ public final class ConfigLoader {
     if (local) {
       // Many local nodes live side by side, so each takes ports that are free.
       given.add(new Given("listen", List.of(ANY_PORT), false, "--local"));
-      given.add(new Given("http", List.of(ANY_PORT), false, "--local"));
     }
     if (worker) {
       given.add(new Given("data-dir", List.of(WORKER_DATA_DIR), false, "worker"));
@@ -88,6 +89,9 @@ public final class ConfigLoader {
       given.addAll(file());
     }
     given.addAll(options);
+    if (local) {
+      given.addFirst(new Given("http", List.of(localHttp(dataDir(given))), false, "--local"));
+    }
     if (!worker && joins(given)) {
       // One more server beside others, most likely. The others know where it was.
       List<String> last = lines(dataDir(given).resolve(LAST_ADDRESSES));
@@ -187,5 +191,18 @@ public final class ConfigLoader {
           new ConfigProblem(file, "SB-CONFIG-003: the file cannot be read: " + e.getMessage()));
     }
     return List.of();
+  }
+
+  /** A local server takes its last HTTP port again if it is free, so that links stay valid. */
+  private static String localHttp(Path dataDir) {
+    List<String> last = lines(dataDir.resolve(LAST_ADDRESSES));
+    if (last.size() != 2 || !last.getLast().matches("127\\.0\\.0\\.1:[0-9]{5}")) {
+      return ANY_PORT;
+    }
+    int port = Integer.parseInt(last.getLast().substring(last.getLast().indexOf(':') + 1));
+    // Any other port was configured for a regular server, which may need it again.
+    return port >= EPHEMERAL_PORT_MIN && port <= EPHEMERAL_PORT_MAX
+        ? last.getLast() + "+"
+        : ANY_PORT;
   }
 }

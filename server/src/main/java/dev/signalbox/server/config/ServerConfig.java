@@ -70,6 +70,7 @@ public record ServerConfig(
    * Where the two APIs listen.
    *
    * @param httpHosts names, besides its addresses and localhost, that HTTP clients may use
+   * @param publicUrl where browsers reach the cluster
    * @param trustedProxies the peers whose X-Forwarded-For header is believed
    * @param trusted whether other machines may call without credentials
    */
@@ -77,6 +78,7 @@ public record ServerConfig(
       Address grpc,
       Address http,
       List<String> httpHosts,
+      Optional<PublicUrl> publicUrl,
       List<Network> trustedProxies,
       TlsConfig tls,
       boolean trusted) {
@@ -171,6 +173,7 @@ public record ServerConfig(
             settings.one("listen", "127.0.0.1:7070", listen),
             settings.one("http", "127.0.0.1:7080", listen),
             settings.many("http-hosts", ServerConfig::hostName),
+            settings.oneUnshown("public-url", "none", PublicUrl::setting),
             settings.many("trusted-proxies", Network::parse),
             tls,
             trusted),

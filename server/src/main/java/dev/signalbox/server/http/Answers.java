@@ -50,6 +50,7 @@ final class Answers {
     }
     if (e.kind() == ServiceException.Kind.UNAUTHENTICATED) {
       response.setHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"");
+      BrowserLogins.clearRejected(response, e);
     }
     if (e.retryAfterMs() > 0) {
       response.setHeader("Retry-After", e.retryAfterSeconds());

@@ -84,6 +84,7 @@ final class RestBinding {
           case "downloadArtifact" -> this::download;
           case BrowserLogins.START -> logins.start(rpc(entry));
           case BrowserLogins.FINISH -> logins.finish(rpc(entry));
+          case "login" -> logins.login(rpc(entry));
           case "logout" -> logins.logout(rpc(entry));
           default -> json(entry);
         };

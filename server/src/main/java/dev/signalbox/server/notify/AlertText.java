@@ -14,24 +14,36 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What a message says: to somebody who was woken by it, and to programs. */
 final class AlertText {
   private static final int DETAIL_CHARS_MIN = 60;
+  private static final String INDENT = "  ";
 
   private AlertText() {}
 
-  static AlertMessage message(String channel, Digest digest) {
+  /**
+   * @param uiUrl the web UI's address with a final slash; empty for a message without links
+   */
+  static AlertMessage message(String channel, Digest digest, String uiUrl) {
     return new AlertMessage(
-        id(channel, digest), subject(digest), () -> texts(digest), document(channel, digest));
+        id(channel, digest),
+        subject(digest),
+        () -> texts(digest, uiUrl),
+        document(channel, digest, uiUrl));
   }
 
-  /** For a receiver that has refused the full message: nothing that a task has written. */
+  /**
+   * For a receiver that has refused the full message: nothing that a task has written, and no
+   * links, which a spam filter may have objected to.
+   */
   static AlertMessage withoutDetails(String channel, Digest digest) {
     List<Incident> bare = digest.incidents().stream().map(AlertText::withoutDetail).toList();
-    return message(channel, new Digest(digest.number(), digest.sinceMs(), digest.counts(), bare));
+    return message(
+        channel, new Digest(digest.number(), digest.sinceMs(), digest.counts(), bare), "");
   }
 
   private static Incident withoutDetail(Incident full) {
@@ -62,16 +74,16 @@ final class AlertText {
   }
 
   /** Details are shortened first. If that is not enough, fewer incidents are listed. */
-  private static Stream<String> texts(Digest digest) {
+  private static Stream<String> texts(Digest digest, String uiUrl) {
     return Stream.concat(
         IntStream.of(Integer.MAX_VALUE, 400, 300, 200, 150, 100, DETAIL_CHARS_MIN)
-            .mapToObj(chars -> text(digest, Digest.OF_A_KIND_MAX, chars)),
+            .mapToObj(chars -> text(digest, Digest.OF_A_KIND_MAX, chars, uiUrl)),
         IntStream.iterate(Digest.OF_A_KIND_MAX - 1, listed -> listed >= 0, listed -> listed - 1)
-            .mapToObj(listed -> text(digest, listed, DETAIL_CHARS_MIN)));
+            .mapToObj(listed -> text(digest, listed, DETAIL_CHARS_MIN, uiUrl)));
   }
 
   /** For people: the first ones in the order of time, with what to type, and how many more. */
-  private static String text(Digest digest, int ofAKindMax, int detailCharsMax) {
+  private static String text(Digest digest, int ofAKindMax, int detailCharsMax, String uiUrl) {
     List<String> lines = new ArrayList<>();
     Map<AlertEvent, Integer> seen = new EnumMap<>(AlertEvent.class);
     for (Incident incident : digest.incidents()) {
@@ -82,6 +94,10 @@ final class AlertText {
       if (incident.event() == AlertEvent.FAILURE && incident.run() > 0) {
         lines.add("  signalbox logs " + new RunId(incident.run()));
       }
+      String url = url(incident, uiUrl);
+      if (!url.isEmpty()) {
+        lines.add(INDENT + url);
+      }
     }
     for (AlertEvent event : AlertEvent.values()) {
       int more = digest.count(event) - ofAKindMax;
@@ -90,6 +106,23 @@ final class AlertText {
       }
     }
     return String.join("\n", lines);
+  }
+
+  /** The page of the run, or else of the job. Names have only characters that a path may have. */
+  private static String url(Incident incident, String uiUrl) {
+    if (uiUrl.isEmpty() || !incident.server().isEmpty()) {
+      return "";
+    }
+    return uiUrl
+        + (incident.run() > 0 ? "runs/" + new RunId(incident.run()) : "jobs/" + incident.job());
+  }
+
+  /**
+   * The URL, if a line of a message is a link. Users' text cannot imitate one, because it never
+   * starts a line.
+   */
+  static Optional<String> link(String line) {
+    return line.startsWith(INDENT + "http") ? Optional.of(line.strip()) : Optional.empty();
   }
 
   /** A line break in a detail could pass for another incident, or start a Markdown block. */
@@ -119,21 +152,21 @@ final class AlertText {
   }
 
   /** For programs. */
-  private static Map<String, Object> document(String channel, Digest digest) {
+  private static Map<String, Object> document(String channel, Digest digest, String uiUrl) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("id", id(channel, digest));
     document.put("channel", channel);
-    document.put("text", text(digest, Digest.OF_A_KIND_MAX, Integer.MAX_VALUE));
+    document.put("text", text(digest, Digest.OF_A_KIND_MAX, Integer.MAX_VALUE, uiUrl));
     Map<String, Integer> counts = new LinkedHashMap<>();
     for (AlertEvent event : AlertEvent.values()) {
       counts.put(event.word(), digest.count(event));
     }
     document.put("counts", counts);
-    document.put("first", digest.incidents().stream().map(AlertText::document).toList());
+    document.put("first", digest.incidents().stream().map(each -> document(each, uiUrl)).toList());
     return document;
   }
 
-  private static Map<String, Object> document(Incident incident) {
+  private static Map<String, Object> document(Incident incident, String uiUrl) {
     Map<String, Object> document = new LinkedHashMap<>();
     document.put("event", incident.event().word());
     document.put("job", incident.job());
@@ -143,6 +176,7 @@ final class AlertText {
     document.put("run", incident.run() == 0 ? "" : new RunId(incident.run()).toString());
     document.put("time", time(incident));
     document.put("detail", incident.detail());
+    document.put("url", url(incident, uiUrl));
     return document;
   }
 }

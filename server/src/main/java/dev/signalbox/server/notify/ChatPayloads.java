@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Request bodies for chat services. An alert quotes a task's stderr, so each body keeps its service
@@ -42,11 +43,25 @@ final class ChatPayloads {
   }
 
   static Map<String, Object> discord(AlertMessage message) {
-    String text = message.text(each -> codeBlock(each).length() <= DISCORD_CHARS_MAX);
+    String text = message.text(each -> discordText(each).length() <= DISCORD_CHARS_MAX);
     return Map.of(
-        "content", codeBlock(text),
+        "content", discordText(text),
         "allowed_mentions", Map.of("parse", List.of()),
         "flags", DISCORD_SUPPRESS_EMBEDS);
+  }
+
+  /** A link in a code block cannot be clicked, so the links follow it. */
+  private static String discordText(String text) {
+    String rest =
+        text.lines()
+            .filter(line -> AlertText.link(line).isEmpty())
+            .collect(Collectors.joining("\n"));
+    return codeBlock(rest)
+        + text.lines()
+            .flatMap(line -> AlertText.link(line).stream())
+            .distinct()
+            .map(url -> "\n<" + url + ">")
+            .collect(Collectors.joining());
   }
 
   private static String codeBlock(String text) {
@@ -73,9 +88,12 @@ final class ChatPayloads {
 
   /** Unlike a TextBlock, a TextRun does not render Markdown. */
   private static Map<String, Object> teamsLine(String line) {
+    Map<String, Object> run = new LinkedHashMap<>(Map.of("type", "TextRun", "text", line));
+    AlertText.link(line)
+        .ifPresent(url -> run.put("selectAction", Map.of("type", "Action.OpenUrl", "url", url)));
     return Map.of(
         "type", "RichTextBlock",
         "spacing", "None",
-        "inlines", List.of(Map.of("type", "TextRun", "text", line)));
+        "inlines", List.of(run));
   }
 }

@@ -61,13 +61,13 @@ final class Delivery {
   }
 
   Answer send(Receivers receivers) throws InterruptedException {
-    return receivers.send(channel, message(), recipients);
+    return receivers.send(channel, message(receivers.uiUrl()), recipients);
   }
 
-  private AlertMessage message() {
+  private AlertMessage message(String uiUrl) {
     return withoutDetails
         ? AlertText.withoutDetails(channel, digest)
-        : AlertText.message(channel, digest);
+        : AlertText.message(channel, digest, uiUrl);
   }
 
   /**
@@ -142,7 +142,7 @@ final class Delivery {
         id(),
         recipients,
         error,
-        AlertText.message(channel, digest).text().replace('\n', ' '));
+        AlertText.message(channel, digest, "").text().replace('\n', ' '));
     finished = true;
     error = accepted ? "" : Outbox.DROPPED + error;
   }

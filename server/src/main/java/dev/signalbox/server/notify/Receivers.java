@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
@@ -51,15 +52,30 @@ public final class Receivers {
   private final ObjectMapper json = new ObjectMapper();
   private final SortedMap<String, AlertConfig> configs;
   private final UnaryOperator<@Nullable String> environment;
+  private final Supplier<String> uiUrl;
   private @Nullable HttpClient http;
+
+  /** Receivers whose messages have no links. */
+  public Receivers(
+      SortedMap<String, AlertConfig> configs, UnaryOperator<@Nullable String> environment) {
+    this(configs, environment, () -> "");
+  }
 
   /**
    * @param environment gives a variable's value, null if it is not set
+   * @param uiUrl the web UI's address with a final slash, or empty text
    */
   public Receivers(
-      SortedMap<String, AlertConfig> configs, UnaryOperator<@Nullable String> environment) {
+      SortedMap<String, AlertConfig> configs,
+      UnaryOperator<@Nullable String> environment,
+      Supplier<String> uiUrl) {
+    this.uiUrl = uiUrl;
     this.configs = configs;
     this.environment = environment;
+  }
+
+  String uiUrl() {
+    return uiUrl.get();
   }
 
   /** The names of the channels. */

@@ -22,7 +22,8 @@ public enum CallKind {
     return switch (operation.rule().getPermission()) {
       case PERMISSION_VIEW -> READ;
       case PERMISSION_SERVER, PERMISSION_WORKER -> INTERNAL;
-      case PERMISSION_PUBLIC -> operation.isProbe() ? INTERNAL : PUBLIC;
+      case PERMISSION_PUBLIC ->
+          operation.isProbe() ? INTERNAL : isLoginOptions(operation) ? READ : PUBLIC;
       default -> reads(operation) ? READ : isChunked(operation.rpc()) ? CHUNK : CHANGE;
     };
   }
@@ -45,5 +46,10 @@ public enum CallKind {
     return rpc != null
         && rpc.getInputType().findFieldByName("offset") != null
         && rpc.getInputType().findFieldByName("data") != null;
+  }
+
+  /** Each load of the web UI asks for them, which must not use up an address's logins. */
+  private static boolean isLoginOptions(Operation operation) {
+    return operation.name().equals("signalbox.v1.Auth/GetLoginOptions");
   }
 }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.replica;
 
+import java.util.List;
+
 /**
  * What a server tells about itself.
  *
@@ -24,4 +26,18 @@ public record ServerFacts(
     long appliedIndex,
     boolean leader,
     String dataDir,
-    String httpAddress) {}
+    String httpAddress,
+    Web web) {
+  /**
+   * How browsers reach the server. See the fields of ServerInfo.
+   *
+   * @param uiUrl with a final slash; empty without an HTTP port
+   */
+  public record Web(String uiUrl, String publicUrl, List<String> hostNames, boolean exitsWhenIdle) {
+    public static final Web NONE = new Web("", "", List.of(), false);
+
+    public Web {
+      hostNames = List.copyOf(hostNames);
+    }
+  }
+}

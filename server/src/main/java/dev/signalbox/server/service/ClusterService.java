@@ -50,6 +50,10 @@ public record ClusterService(ReplicatedState replica) {
         .setLeader(facts.leader())
         .setDataDir(facts.dataDir())
         .setHttpAddress(facts.httpAddress())
+        .setUiUrl(facts.web().uiUrl())
+        .setPublicUrl(facts.web().publicUrl())
+        .addAllHttpHosts(facts.web().hostNames())
+        .setExitsWhenIdle(facts.web().exitsWhenIdle())
         .setAccepting(refusal.isEmpty())
         .setRefusal(refusal.orElse(""))
         .build();

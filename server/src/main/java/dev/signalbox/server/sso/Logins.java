@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.BrowserLogin;
 import dev.signalbox.api.v1.BrowserSession;
 import dev.signalbox.api.v1.DeviceLogin;
 import dev.signalbox.api.v1.FinishBrowserLoginRequest;
+import dev.signalbox.api.v1.LoginOptions;
 import dev.signalbox.api.v1.NewToken;
 import dev.signalbox.api.v1.PollDeviceLoginResponse;
 import dev.signalbox.core.auth.ApiToken;
@@ -36,6 +37,20 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
   private static final Duration BROWSER_TIME = Duration.ofMinutes(10);
   private static final long DEVICE_SECONDS_MAX = 1_800;
   private static final int GROUPS_SHOWN_MAX = 20;
+
+  /** Reads only this server's state, so that a login page works without a leader. */
+  LoginOptions options() {
+    AuthState state = tokens.store().now();
+    return LoginOptions.newBuilder()
+        .setSecured(state.authority().isPresent())
+        .setEnforced(state.enforced())
+        .setSso(
+            state
+                .get(SsoProvider.KIND, "")
+                .filter(provider -> !providers.effective(provider).publicUrl().isEmpty())
+                .isPresent())
+        .build();
+  }
 
   DeviceLogin startDevice() {
     OidcClient client = providers.client();
@@ -109,7 +124,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
     OidcClient client = providers.client();
     if (client.provider().publicUrl().isEmpty()) {
       throw SsoErrors.misconfigured(
-          "logins in browsers are disabled; an admin can enable them with: signalbox auth sso set --public-url URL");
+          "logins in browsers are disabled; an admin can enable them with an https URL in the servers' setting public-url, or with: signalbox auth sso set --public-url URL");
     }
     return client;
   }

@@ -30,7 +30,7 @@ record ProviderCalls(AuthStore store, Providers providers) {
   ProviderInfo set(SetProviderRequest request) {
     var _ = store.authority();
     SsoProvider wanted = parse(request);
-    providers.clientFor(wanted).check();
+    providers.clientFor(providers.effective(wanted)).check();
     return info(
         store
             .update(
@@ -140,7 +140,7 @@ record ProviderCalls(AuthStore store, Providers providers) {
     return text;
   }
 
-  private static ProviderInfo info(SsoProvider provider) {
+  private ProviderInfo info(SsoProvider provider) {
     return ProviderInfo.newBuilder()
         .setSettings(
             ProviderSettings.newBuilder()
@@ -153,7 +153,7 @@ record ProviderCalls(AuthStore store, Providers providers) {
                 .setCaCertificates(provider.client().caCertificates())
                 .setSessionLifetime(Durations.fromMillis(provider.sessionMs())))
         .setHasClientSecret(!provider.client().sealedSecret().isEmpty())
-        .setRedirectUri(provider.redirectUri())
+        .setRedirectUri(providers.effective(provider).redirectUri())
         .build();
   }
 }

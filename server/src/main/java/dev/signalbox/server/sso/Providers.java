@@ -3,6 +3,8 @@ package dev.signalbox.server.sso;
 import dev.signalbox.core.auth.SsoProvider;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.auth.AuthStore;
+import dev.signalbox.server.config.PublicUrl;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Has the client for the cluster's present provider. Nimbus is loaded only when one is used. */
@@ -10,12 +12,16 @@ final class Providers {
   private final AuthStore store;
   private final SecretSeal seal;
   private final ProviderHttp.Limits limits;
+  private final String defaultPublicUrl;
   private @Nullable OidcClient cached;
 
-  Providers(AuthStore store, SecretSeal seal, ProviderHttp.Limits limits) {
+  Providers(
+      AuthStore store, SecretSeal seal, ProviderHttp.Limits limits, Optional<PublicUrl> publicUrl) {
     this.store = store;
     this.seal = seal;
     this.limits = limits;
+    this.defaultPublicUrl =
+        publicUrl.filter(PublicUrl::isHttps).map(PublicUrl::toString).orElse("");
   }
 
   SsoProvider settings() {
@@ -28,8 +34,16 @@ final class Providers {
                     "the cluster has no identity provider; an admin can add one with: signalbox auth sso set"));
   }
 
+  /** A provider without a public URL of its own uses this server's setting. */
+  SsoProvider effective(SsoProvider stored) {
+    return stored.publicUrl().isEmpty()
+        ? new SsoProvider(
+            stored.id(), stored.client(), stored.claims(), defaultPublicUrl, stored.sessionMs())
+        : stored;
+  }
+
   OidcClient client() {
-    SsoProvider provider = settings();
+    SsoProvider provider = effective(settings());
     synchronized (this) {
       if (cached == null || !cached.provider().equals(provider)) {
         // The JDK closes the earlier HTTP client once its last request has ended.

@@ -1,21 +1,25 @@
 package dev.signalbox.server.sso;
 
 import com.google.common.base.Suppliers;
+import dev.signalbox.api.v1.AuthGrpc;
 import dev.signalbox.api.v1.SsoGrpc;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.auth.AuthStore;
 import dev.signalbox.server.auth.Tokens;
+import dev.signalbox.server.config.PublicUrl;
 import dev.signalbox.server.operation.OperationTable;
 import java.time.InstantSource;
+import java.util.Optional;
 
-/** Registers the calls of the Sso API. */
+/** Registers the calls of the Sso API, and the login options. */
 public final class SsoService {
   private final ProviderCalls settings;
   private final GroupCalls groups;
   private final Logins logins;
 
-  public SsoService(AuthStore store, byte[] clusterKey) {
-    var providers = new Providers(store, new SecretSeal(clusterKey), ProviderHttp.Limits.DEFAULT);
+  public SsoService(AuthStore store, byte[] clusterKey, Optional<PublicUrl> publicUrl) {
+    var providers =
+        new Providers(store, new SecretSeal(clusterKey), ProviderHttp.Limits.DEFAULT, publicUrl);
     var handles =
         new LoginHandles(
             Suppliers.memoize(() -> new SecretSeal(clusterKey).forUse("signalbox sso login")),
@@ -26,6 +30,7 @@ public final class SsoService {
   }
 
   public void register(OperationTable table) {
+    table.blocking(AuthGrpc.getGetLoginOptionsMethod(), (_, _) -> logins.options());
     table.blocking(SsoGrpc.getSetProviderMethod(), (_, request) -> settings.set(request));
     table.blocking(SsoGrpc.getGetProviderMethod(), (_, _) -> settings.get());
     table.blocking(SsoGrpc.getDeleteProviderMethod(), (_, _) -> settings.delete());

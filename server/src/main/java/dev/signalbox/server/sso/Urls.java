@@ -1,16 +1,21 @@
 package dev.signalbox.server.sso;
 
 import com.google.common.net.InetAddresses;
+import dev.signalbox.server.config.PublicUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Validates the addresses that single sign-on uses. */
 final class Urls {
   private static final int CHARS_MAX = 1_024;
   private static final int PORT_MAX = 65_535;
-  private static final String DEFAULT_NEXT = "/v1/auth/whoami";
+  private static final String DEFAULT_NEXT = "/ui/";
+
+  /** Two dots in a path, in the forms that a browser or a proxy resolves to the parent. */
+  private static final Pattern PARENT =
+      Pattern.compile("(?i)^[^?#]*(/|%2f|%5c)(\\.|%2e){2}([/?#;]|%2f|%5c|$)");
 
   private Urls() {}
 
@@ -38,23 +43,19 @@ final class Urls {
     return text;
   }
 
-  /** Returns the origin as a browser writes it, or empty text for empty text. */
+  /** Returns the URL as a browser writes it, or empty text for empty text. */
   static String publicUrl(String text) {
     if (text.isEmpty()) {
       return "";
     }
-    URI uri =
-        base(text)
-            .filter(each -> isSecure(each) && "https".equals(each.getScheme()))
-            .filter(each -> each.getRawPath().isEmpty() || each.getRawPath().equals("/"))
-            .orElseThrow(
-                () ->
-                    SsoErrors.invalid(
-                        "the public URL must have the form https://HOST or https://HOST:PORT"));
-    return "https://" + uri.getRawAuthority().toLowerCase(Locale.ROOT).replaceFirst(":443$", "");
+    return PublicUrl.parse(text)
+        .filter(PublicUrl::isHttps)
+        .orElseThrow(
+            () -> SsoErrors.invalid("the public URL must have the form https://HOST[:PORT][/PATH]"))
+        .toString();
   }
 
-  /** The target of a login in a browser, which must not lead to another site. */
+  /** The target of a login in a browser, which must stay below the public URL. */
   static String next(String text) {
     if (text.isEmpty()) {
       return DEFAULT_NEXT;
@@ -63,10 +64,11 @@ final class Urls {
         .map(URI::toASCIIString)
         .filter(
             path -> path.startsWith("/") && !path.startsWith("//") && path.length() <= CHARS_MAX)
+        .filter(path -> !PARENT.matcher(path).find())
         .orElseThrow(
             () ->
                 SsoErrors.invalid(
-                    "next must be a path on this server, such as /v1/runs, in at most 1024 characters"));
+                    "next must be a path on this server, such as /ui/runs, in at most 1024 characters"));
   }
 
   private static Optional<URI> base(String text) {

@@ -45,7 +45,7 @@ class MailerTest {
     URI address = URI.create("smtp://127.0.0.1:" + server.getServer().getPortAllocated());
     MailConfig config = new MailConfig("jobs@example.org", List.of(to), user, "");
     return new Mailer(address, config, "password", Duration.ofSeconds(30))
-        .send(AlertText.message("ops", FAILURES), config.to());
+        .send(AlertText.message("ops", FAILURES, ""), config.to());
   }
 
   @Test

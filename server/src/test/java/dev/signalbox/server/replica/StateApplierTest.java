@@ -54,7 +54,9 @@ final class StateApplierTest {
           log,
           ports,
           new Wakeups(),
-          () -> new ServerFacts("test", "n1", "test", 0, 0, 0, 0, true, "/", ""));
+          () ->
+              new ServerFacts(
+                  "test", "n1", "test", 0, 0, 0, 0, true, "/", "", ServerFacts.Web.NONE));
 
   private void lead() {
     node.begin();

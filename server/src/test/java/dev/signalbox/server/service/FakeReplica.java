@@ -306,7 +306,17 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   @Override
   public ServerFacts facts() {
     return new ServerFacts(
-        "0.1.0", "n1", "c1", 1, runs.size(), 0, 7, true, "/data", "127.0.0.1:7080");
+        "0.1.0",
+        "n1",
+        "c1",
+        1,
+        runs.size(),
+        0,
+        7,
+        true,
+        "/data",
+        "127.0.0.1:7080",
+        ServerFacts.Web.NONE);
   }
 
   @Override

@@ -56,7 +56,7 @@ final class ProviderCallsTest {
         settings -> settings.setIssuer(provider.issuer() + FakeProvider.DISCOVERY),
         "before /.well-known/");
     assertRejected(settings -> settings.setPublicUrl("http://box.example"), "https://HOST");
-    assertRejected(settings -> settings.setPublicUrl("https://box.example/path"), "https://HOST");
+    assertRejected(settings -> settings.setPublicUrl("https://box.example/a/../b"), "https://HOST");
     assertRejected(ProviderSettings.Builder::clearClientId, "the client id");
     assertRejected(settings -> settings.addScopes("a b"), "a scope");
     assertRejected(settings -> settings.setCaCertificates("text"), "no certificate");

@@ -38,7 +38,7 @@ final class SsoFixture implements AutoCloseable {
   }
 
   private Providers providers(ProviderHttp.Limits limits) {
-    return new Providers(store, new SecretSeal(KEY), limits);
+    return new Providers(store, new SecretSeal(KEY), limits, Optional.empty());
   }
 
   /** Another server of the cluster, which shares only the key and the replicated state. */

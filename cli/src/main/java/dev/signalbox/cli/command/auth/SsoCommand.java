@@ -61,7 +61,8 @@ final class SsoCommand extends CommandGroup {
     @Option(
         names = "--public-url",
         paramLabel = "URL",
-        description = "Where browsers reach the cluster. Without it, only the CLI can log in.")
+        description =
+            "Where browsers reach the cluster, as https://HOST[:PORT][/PATH]. Default: the servers' setting public-url.")
     @Nullable String publicUrl;
 
     @Option(
