@@ -22,18 +22,30 @@ do_check() {
   lint=$!
   { build_is_current || (build_lock && build_with_tests process-test-classes); } && run_tests --fast || status=1
   wait "$lint" || { cat target/lint.log && say "Lint failed." && status=1; }
+  [[ $status -ne 0 ]] || grep '^The web UI was not checked' target/lint.log >&2 || true
   say "checked in $SECONDS s"
   return "$status"
 }
 
 do_lint() {
   local script
-  for script in dev mvnw bin/signalbox checks/run .ci/run build/*.sh; do
+  for script in dev mvnw bin/signalbox checks/run web/check .ci/run build/*.sh; do
     bash -n "$script"
   done
   maven_warnings spotless:check || { echo "The format check failed. Run ./dev fmt to fix it." && return 1; }
   maven_warnings -T1C -Plint test-compile
   checks/run
+  lint_web
+}
+
+# Node.js is optional, except in CI.
+lint_web() {
+  if command -v npm >/dev/null; then
+    web/check
+  else
+    say "The web UI was not checked: web/check needs Node.js, and npm is not on the PATH."
+    [[ ${SIGNALBOX_TEST_STRICT-} != 1 ]]
+  fi
 }
 
 # A module's own program, on classes as they are: these are tools of this repository and no part of what is shipped.
