@@ -16,6 +16,7 @@ enum Suite {
   PROXY("needs HAProxy and nginx"),
   DATABASES("needs MySQL 8 and PgBouncer"),
   KEYCLOAK("downloads and starts Keycloak"),
+  BROWSER("needs Chromium"),
   ROOT("needs root, to mount disks and trace processes"),
   LONG("takes long"),
   DEFAULT("needs only a JDK");
