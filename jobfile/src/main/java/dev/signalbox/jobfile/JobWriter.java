@@ -6,6 +6,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.yaml.JsonWriter;
+import dev.signalbox.jobfile.yaml.YamlStyle;
 import java.util.List;
 import java.util.Map;
 
@@ -22,6 +23,16 @@ public final class JobWriter {
   /** The document as maps, lists and strings. */
   public static Map<String, Object> document(JobSpec job, int priority) {
     return JobKeys.TABLE.write(new JobKeys.Job(job, priority));
+  }
+
+  /** The job as YAML, without its assets. */
+  public static String yaml(JobSpec job, int priority) {
+    return YamlStyle.dump(document(job.withAssets(Assets.NONE), priority));
+  }
+
+  /** One task of the job with this full name, as YAML. */
+  public static String yaml(TaskSpec task, String job) {
+    return YamlStyle.dump(JobKeys.tasks(List.of(task), FullName.namespace(job)));
   }
 
   /** The definition of a run, as JSON. It has no file contents. */

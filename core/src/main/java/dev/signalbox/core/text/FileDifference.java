@@ -1,5 +1,7 @@
 package dev.signalbox.core.text;
 
+import dev.signalbox.core.text.LineDifference.Kind;
+import dev.signalbox.core.text.LineDifference.Line;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,20 +15,27 @@ public final class FileDifference {
 
   private FileDifference() {}
 
-  /** The lines; none if the files are the same. */
+  /** The diff as text; no lines if the files are the same. */
   public static List<String> of(Map<String, byte[]> before, Map<String, byte[]> after) {
+    return lines(before, after, LineDifference.AROUND).stream().map(Line::prefixed).toList();
+  }
+
+  /** The diff with so many lines of context; no lines if the files are the same. */
+  public static List<Line> lines(
+      Map<String, byte[]> before, Map<String, byte[]> after, int around) {
     TreeSet<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
-    List<String> lines = new ArrayList<>();
+    List<Line> lines = new ArrayList<>();
     for (String name : names) {
       byte[] one = before.getOrDefault(name, NOTHING);
       byte[] other = after.getOrDefault(name, NOTHING);
       if (!before.containsKey(name) || !after.containsKey(name) || !Arrays.equals(one, other)) {
-        lines.add(name + ":" + (before.containsKey(name) ? "" : " new") + gone(name, after));
-        List<String> differing = LineDifference.of(text(one), text(other));
+        String heading = name + ":" + (before.containsKey(name) ? "" : " new") + gone(name, after);
+        lines.add(new Line(Kind.FILE, heading));
+        List<Line> differing = LineDifference.lines(text(one), text(other), around);
         boolean binary = differing.isEmpty() || isBinary(one) || isBinary(other);
-        lines.addAll(
-            binary ? List.of("  " + one.length + " and " + other.length + " bytes") : differing);
+        Line sizes = new Line(Kind.SAME, one.length + " and " + other.length + " bytes");
+        lines.addAll(binary ? List.of(sizes) : differing);
       }
     }
     return lines;

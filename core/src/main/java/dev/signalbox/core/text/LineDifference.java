@@ -3,31 +3,66 @@ package dev.signalbox.core.text;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The lines in which two texts differ, as people know them from version control: {@code -} before
- * what was, {@code +} before what is, and a few lines around for the place.
- */
+/** The lines in which two texts differ, as in a unified diff, with a few lines of context. */
 public final class LineDifference {
-  private static final int AROUND = 2;
+  /** The lines of context in the text form. */
+  static final int AROUND = 2;
 
   /** Of the table that is filled to compare; texts that need a greater one differ as a whole. */
   private static final long CELLS_MAX = 4_000_000;
 
+  private static final Line GAP = new Line(Kind.GAP, "");
+
+  /** What a line of a diff is. */
+  public enum Kind {
+    SAME,
+    REMOVED,
+    ADDED,
+    /** Equal lines are omitted here. */
+    GAP,
+    /** The heading of a file. */
+    FILE
+  }
+
+  /** A line of a diff, without a prefix. */
+  public record Line(Kind kind, String text) {
+    /** With {@code -} before a removed line, and {@code +} before an added one. */
+    public String prefixed() {
+      return switch (kind) {
+        case SAME -> "  " + text;
+        case REMOVED -> "- " + text;
+        case ADDED -> "+ " + text;
+        case GAP -> "  …";
+        case FILE -> text;
+      };
+    }
+  }
+
   private final List<String> before;
   private final List<String> after;
-  private final List<String> lines = new ArrayList<>();
+  private final int around;
+  private final List<Line> lines = new ArrayList<>();
 
-  private LineDifference(String before, String after) {
+  private LineDifference(String before, String after, int around) {
     this.before = before.lines().toList();
     this.after = after.lines().toList();
+    this.around = around;
   }
 
-  /** The lines; none if the texts have the same. */
+  /** The diff as text; no lines if the texts have the same. */
   public static List<String> of(String before, String after) {
-    return new LineDifference(before, after).compare();
+    return lines(before, after, AROUND).stream().map(Line::prefixed).toList();
   }
 
-  private List<String> compare() {
+  /** The diff with so many lines of context; no lines if the texts have the same. */
+  public static List<Line> lines(String before, String after, int around) {
+    return new LineDifference(before, after, around).compare();
+  }
+
+  private List<Line> compare() {
+    if (before.equals(after)) {
+      return List.of();
+    }
     int start = 0;
     int shorter = Math.min(before.size(), after.size());
     while (start < shorter && before.get(start).equals(after.get(start))) {
@@ -38,19 +73,15 @@ public final class LineDifference {
         && before.get(before.size() - 1 - end).equals(after.get(after.size() - 1 - end))) {
       end++;
     }
-    List<String> all = new ArrayList<>();
-    same(before.subList(Math.max(0, start - AROUND), start));
+    same(before.subList(Math.max(0, start - around), start));
     middle(before.subList(start, before.size() - end), after.subList(start, after.size() - end));
     same(
-        before.subList(before.size() - end, Math.min(before.size(), before.size() - end + AROUND)));
-    if (lines.stream().anyMatch(line -> !line.startsWith("  "))) {
-      all.addAll(lines);
-    }
-    return all;
+        before.subList(before.size() - end, Math.min(before.size(), before.size() - end + around)));
+    return lines;
   }
 
   private void same(List<String> some) {
-    some.forEach(line -> lines.add("  " + line));
+    some.forEach(line -> lines.add(new Line(Kind.SAME, line)));
   }
 
   private void middle(List<String> old, List<String> now) {
@@ -70,7 +101,7 @@ public final class LineDifference {
       boolean gone =
           j == now.size()
               || (i < old.size() && (!comparable || common[i + 1][j] >= common[i][j + 1]));
-      lines.add(gone ? "- " + old.get(i++) : "+ " + now.get(j++));
+      lines.add(gone ? new Line(Kind.REMOVED, old.get(i++)) : new Line(Kind.ADDED, now.get(j++)));
     }
     between(unchanged);
   }
@@ -78,12 +109,12 @@ public final class LineDifference {
   /** Of many lines that are the same only the first and the last are shown. */
   private void between(List<String> unchanged) {
     int count = unchanged.size();
-    if (count <= 2 * AROUND + 1) {
+    if (count <= 2 * around + 1) {
       same(unchanged);
     } else {
-      same(unchanged.subList(0, AROUND));
-      lines.add("  …");
-      same(unchanged.subList(count - AROUND, count));
+      same(unchanged.subList(0, around));
+      lines.add(GAP);
+      same(unchanged.subList(count - around, count));
     }
     unchanged.clear();
   }

@@ -10,17 +10,20 @@ import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Change;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.wire.SpecMessages;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,8 +62,9 @@ public final class RunMessages {
     dev.signalbox.api.v1.Run.Builder message = head(run).setSpec(SpecMessages.spec(run.spec()));
     int tasks = run.tasks().size();
     int attemptsEach = run.attemptsTotal() <= ATTEMPTS_MAX ? ATTEMPTS_MAX : ATTEMPTS_MAX / tasks;
+    BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
     for (int i = 0; i < tasks; i++) {
-      message.addTasks(task(run, i, attemptsEach));
+      message.addTasks(task(run, i, attemptsEach).setUpstreamFailed(upstreamFailed.get(i)));
     }
     dev.signalbox.api.v1.Run without = message.build();
     if (without.getSerializedSize() >= RESPONSE_BYTES_MAX) {
@@ -83,7 +87,7 @@ public final class RunMessages {
   }
 
   /** Secrets are stored as references, so only a data source and a literal login need hiding. */
-  private static TaskSpec redacted(TaskSpec task) {
+  public static TaskSpec redacted(TaskSpec task) {
     TaskSpec shown =
         task.action() instanceof Action.Sql sql
             ? task.withAction(sql.withDatasource(SecretSeal.shown(sql.datasource())))
@@ -133,11 +137,13 @@ public final class RunMessages {
     return message;
   }
 
-  private static Task task(Run run, int index, int attemptsMax) {
+  /** With its last attempts. The caller sets upstream_failed, which depends on all tasks. */
+  public static Task.Builder task(Run run, int index, int attemptsMax) {
     dev.signalbox.core.run.Task task = run.task(index);
     Task.Builder message =
         Task.newBuilder()
             .setName(run.taskSpec(index).name())
+            .setKind(TaskGroups.kind(run.spec(), run.taskSpec(index)))
             .setState(task.state().name())
             .setMessage(task.message().isEmpty() ? job(run, index) : task.message())
             .addAllNeeds(run.taskSpec(index).needs());
@@ -145,7 +151,7 @@ public final class RunMessages {
     task.attempts().stream()
         .skip(Math.max(0, task.attempts().size() - attemptsMax))
         .forEach(attempt -> message.addAttempts(attempt(attempt)));
-    return message.build();
+    return message;
   }
 
   /** Which other job a task runs, if it does. */

@@ -70,7 +70,8 @@ final class RestBinding {
     Answer answer =
         switch (rule.getId()) {
           case "fetch" -> new Answer(Answers.JSON, response, ArrowPages.MEDIA_TYPE);
-          case "watch", "events" -> new Answer(EventStream.MEDIA_TYPE, response, null);
+          case "watch", "events", ChangeEvents.ROUTE ->
+              new Answer(EventStream.MEDIA_TYPE, response, null);
           case "logs" -> new Answer(NDJSON, response, Answer.TEXT);
           case "downloadArtifact" -> new Answer(Answer.BYTES, null, null);
           default -> new Answer(Answers.JSON, response, null);
@@ -80,6 +81,7 @@ final class RestBinding {
           case "fetch" -> orArrow(json(entry));
           case "watch" -> this::watch;
           case "events" -> this::events;
+          case ChangeEvents.ROUTE -> ChangeEvents.work(entry, answers);
           case "logs" -> this::logs;
           case "downloadArtifact" -> this::download;
           case BrowserLogins.START -> logins.start(rpc(entry));

@@ -356,6 +356,11 @@ public final class Node implements ReplicatedState {
   }
 
   @Override
+  public ChangeLog changes() {
+    return loop.changes();
+  }
+
+  @Override
   public CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part) {
     WorkerId holder = holder(attempt);
     return attached(holder) ? inputHere(attempt, part) : others.input(holder, attempt, part);

@@ -94,6 +94,9 @@ public interface ReplicatedState {
    */
   Wakeups wakeups();
 
+  /** The latest changes of the state. Each is added after it is visible to readers. */
+  ChangeLog changes();
+
   /** Gives a live attempt a part of its input. Completes when there is room; maybe never. */
   CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part);
 

@@ -59,6 +59,7 @@ public final class StateApplier implements Applier {
   private final TreeMap<Long, List<CompletableFuture<Boolean>>> appliedWaiters = new TreeMap<>();
   private final FeatureLevel first;
   private final ReplayCheck replayCheck;
+  private final ChangeLog changes = new ChangeLog();
   private State state;
   // What readers see. While the log is read again, in a life that had been further, that is the
   // state of before: reads never go back in time.
@@ -110,6 +111,7 @@ public final class StateApplier implements Applier {
     ports.archive().logBegins(restored.index());
     state = restored;
     show();
+    changes.skipTo(restored.index());
     completeWaiters(shown.index());
     following();
     attached.values().forEach(AttachedWorker::forgetLease);
@@ -146,6 +148,7 @@ public final class StateApplier implements Applier {
       }
       tell(effects);
       show();
+      changes.append(state.index(), StateChange.of(state, decisions));
       completeWaiters(index);
     }
     decisions.forEach(this::wake);
@@ -389,9 +392,14 @@ public final class StateApplier implements Applier {
     return view.apply(shown);
   }
 
-  /** Whether something runs, waits, or will begin by itself. */
+  ChangeLog changes() {
+    return changes;
+  }
+
+  /** Whether something runs, waits or will begin by itself, or a client watches for changes. */
   public boolean busy() {
     return liveRuns() > 0
+        || changes.hasReaders()
         || shown.jobs().anyScheduled()
         || shown.backfills().live().stream().anyMatch(b -> b.next().isPresent());
   }

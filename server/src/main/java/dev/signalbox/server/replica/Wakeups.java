@@ -13,12 +13,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Wakeups {
   private final ConcurrentHashMap<RunId, Set<Waiter>> waiters = new ConcurrentHashMap<>();
+  private final Set<Waiter> withoutRun = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
   /** Begins to listen for news of the run. */
   public Waiter listen(RunId run) {
     Waiter waiter = new Waiter(run);
     waiters.compute(run, (id, all) -> with(all, waiter));
+    return waiter;
+  }
+
+  /** A waiter that only its own {@link Waiter#wake} and the server's shutdown wake. */
+  public Waiter listen() {
+    Waiter waiter = new Waiter(null);
+    withoutRun.add(waiter);
     return waiter;
   }
 
@@ -38,6 +46,7 @@ public final class Wakeups {
   /** From now on nobody waits: the server is stopping. */
   public void close() {
     closed = true;
+    withoutRun.forEach(Waiter::wake);
     waiters.values().forEach(listening -> listening.forEach(Waiter::wake));
   }
 
@@ -59,11 +68,11 @@ public final class Wakeups {
 
   /** One reader's place. Used by one thread; woken by any. */
   public final class Waiter implements AutoCloseable {
-    private final RunId run;
+    private final @Nullable RunId run;
     private final Object lock = new Object();
     private boolean news;
 
-    private Waiter(RunId run) {
+    private Waiter(@Nullable RunId run) {
       this.run = run;
     }
 
@@ -97,7 +106,11 @@ public final class Wakeups {
 
     @Override
     public void close() {
-      waiters.computeIfPresent(run, (id, all) -> without(all));
+      if (run == null) {
+        withoutRun.remove(this);
+      } else {
+        waiters.computeIfPresent(run, (id, all) -> without(all));
+      }
     }
 
     @SuppressWarnings("NullAway") // A null value removes the entry: so the map is told.

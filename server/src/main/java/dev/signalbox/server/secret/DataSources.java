@@ -56,14 +56,19 @@ public final class DataSources {
     if (Datasource.isUrl(given) || given.equals(Datasource.DEFAULT) || named.containsKey(given)) {
       return Optional.empty();
     }
-    Set<String> names = new TreeSet<>(named.keySet());
-    names.add(Datasource.DEFAULT);
     return Optional.of(
         "data source "
             + Quoting.quote(given)
             + " does not exist."
-            + Nearest.hint(given, names)
+            + Nearest.hint(given, names())
             + " Use a name from the server's configuration, or a URL such as duckdb::memory:");
+  }
+
+  /** The configured names and the default one, sorted. */
+  public Set<String> names() {
+    Set<String> names = new TreeSet<>(named.keySet());
+    names.add(Datasource.DEFAULT);
+    return names;
   }
 
   /** A URL with a password, sealed; anything else as it is. */

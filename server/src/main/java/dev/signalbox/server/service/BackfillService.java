@@ -304,7 +304,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
         .build();
   }
 
-  private static dev.signalbox.api.v1.Tick message(Tick tick) {
+  static dev.signalbox.api.v1.Tick message(Tick tick) {
     return dev.signalbox.api.v1.Tick.newBuilder()
         .setTime(RunMessages.time(tick.timeMs()))
         .setWindowStart(RunMessages.time(tick.fromMs()))

@@ -370,7 +370,7 @@ final class JobPlan {
             .setVersion(job.latest().number()));
   }
 
-  private static String describe(Blob archive) {
+  static String describe(Blob archive) {
     return "(large assets: %d bytes, %.12s)".formatted(archive.bytes(), archive.sha256());
   }
 

@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -175,9 +176,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
 
   public dev.signalbox.api.v1.KeptJob get(Caller caller, GetJobRequest request) {
     RegisteredJob job = registered(caller, Role.VIEWER, request.getJob());
-    int number = request.getVersion();
-    JobVersion version =
-        number == 0 ? job.latest() : job.version(number).orElseThrow(() -> noVersion(job, number));
+    JobVersion version = version(job, request.getVersion());
     dev.signalbox.api.v1.KeptJob.Builder message = brief(job);
     for (JobVersion each : job.versions().reversed()) {
       message.addVersions(
@@ -228,6 +227,13 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
     return all.entrySet().stream().map(e -> e.getValue().setName(e.getKey()).build()).toList();
   }
 
+  /** The version with this number, or the latest for 0. */
+  static JobVersion version(RegisteredJob job, int number) {
+    return number == 0
+        ? job.latest()
+        : job.version(number).orElseThrow(() -> noVersion(job, number));
+  }
+
   private static ServiceException noVersion(RegisteredJob job, int number) {
     return new ServiceException(
         Kind.NOT_FOUND,
@@ -245,9 +251,10 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
   public ListJobsResponse list(Caller caller, ListJobsRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+    String search = request.getSearch().toLowerCase(Locale.ROOT);
     ListJobsResponse.Builder answer = ListJobsResponse.newBuilder();
     JobRegistry all = current();
-    Iterator<RegisteredJob> next = all.after(request.getPageToken()).iterator();
+    Iterator<RegisteredJob> next = all.after("").iterator();
     while (next.hasNext()) {
       RegisteredJob job = next.next();
       if (!listed.test(job.name())) {
@@ -255,14 +262,22 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
           // The jobs of a namespace are adjacent, so all of them can be skipped.
           next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
         }
-        continue;
+      } else if (job.name().toLowerCase(Locale.ROOT).contains(search)
+          && (!request.getWaiting() || waits(job))) {
+        answer.setTotal(answer.getTotal() + 1);
+        if (answer.getJobsCount() == size) {
+          answer.setNextPageToken(answer.getJobs(size - 1).getName());
+        } else if (job.name().compareTo(request.getPageToken()) > 0) {
+          answer.addJobs(brief(job));
+        }
       }
-      if (answer.getJobsCount() == size) {
-        return answer.setNextPageToken(answer.getJobs(size - 1).getName()).build();
-      }
-      answer.addJobs(brief(job));
     }
     return answer.build();
+  }
+
+  private boolean waits(RegisteredJob job) {
+    return !job.schedule().isNone()
+        && !replica.read(state -> state.delay(job.name())).waitsFor().isEmpty();
   }
 
   private dev.signalbox.api.v1.KeptJob.Builder brief(RegisteredJob job) {

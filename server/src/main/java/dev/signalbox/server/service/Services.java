@@ -71,6 +71,9 @@ public record Services(
     files.register(table);
     limits.register(table);
     cluster.register(table);
+    new ChangeService(jobs.replica()).register(table);
+    new RunDetailService(runs.runs()).register(table);
+    new JobDetailService(jobs).register(table);
     ValueService.register(table, secrets, variables);
     return table;
   }

@@ -33,6 +33,7 @@ import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputSource;
+import dev.signalbox.server.replica.ChangeLog;
 import dev.signalbox.server.replica.ClusterAdmin;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
@@ -71,6 +72,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   private final Map<String, RunId> requests = new ConcurrentHashMap<>();
   private final Map<String, List<Frame>> outputs = new HashMap<>();
   private final Wakeups wakeups = new Wakeups();
+  private final ChangeLog changes = new ChangeLog();
   private final State jobs = new State();
   public final List<InputPart> inputs = new CopyOnWriteArrayList<>();
   public final AtomicInteger reads = new AtomicInteger();
@@ -289,6 +291,11 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   @Override
   public Wakeups wakeups() {
     return wakeups;
+  }
+
+  @Override
+  public ChangeLog changes() {
+    return changes;
   }
 
   @Override

@@ -1,0 +1,103 @@
+package dev.signalbox.server.service;
+
+import dev.signalbox.api.v1.CompareRunsRequest;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.RunComparison;
+import dev.signalbox.api.v1.RunComparison.ValueChange;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.fetch.RunMessages;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Compares the inputs of two runs for one caller. */
+record RunComparisons(RunFinder runs, Caller caller) {
+  /** How many earlier successes are searched for one of the whole job. */
+  private static final int CANDIDATES_MAX = 50;
+
+  RunComparison compare(CompareRunsRequest request) {
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    Optional<Run> base =
+        request.getBase().isEmpty()
+            ? lastSuccess(run)
+            : Optional.of(runs.found(caller, Role.VIEWER, request.getBase()));
+    return base.map(before -> compare(before, run)).orElseGet(RunComparison::getDefaultInstance);
+  }
+
+  /** The success of a retry that left tasks undone is not a success of the job. */
+  private Optional<Run> lastSuccess(Run run) {
+    ListRequest earlier =
+        ListRequest.newBuilder()
+            .setName(run.spec().name())
+            .addStates(RunState.SUCCEEDED.name())
+            .setPageToken(run.id().toString())
+            .setPageSize(CANDIDATES_MAX)
+            .build();
+    for (RunId id : runs.replica().list(ListQueries.query(earlier))) {
+      Optional<Run> found = runs.replica().find(id);
+      if (found.isPresent() && found.get().submission().origin().scope() != Origin.Scope.PART) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private RunComparison compare(Run base, Run run) {
+    RunComparison.Builder comparison = RunComparison.newBuilder().setBase(RunMessages.brief(base));
+    Map<String, String> before = ValueType.visible(base.submission().effectiveParams());
+    Map<String, String> after = ValueType.visible(run.submission().effectiveParams());
+    Set<String> names = new TreeSet<>(before.keySet());
+    names.addAll(after.keySet());
+    for (String name : names) {
+      if (Parameters.isOfTask(name) || Objects.equals(before.get(name), after.get(name))) {
+        continue;
+      }
+      ValueChange.Builder change = ValueChange.newBuilder();
+      Optional.ofNullable(before.get(name)).ifPresent(change::setBefore);
+      Optional.ofNullable(after.get(name)).ifPresent(change::setAfter);
+      if (Parameters.isVariable(name)) {
+        comparison.addVariables(change.setName(name.substring(Parameters.variable("").length())));
+      } else {
+        comparison.addParams(change.setName(name));
+      }
+    }
+    return comparison.addAllDefinition(Diffs.of(definition(base), definition(run))).build();
+  }
+
+  private Diffs.Definition definition(Run run) {
+    JobSpec job = run.submission().spec();
+    JobSpec shown =
+        job.withTasks(
+            whole(run).submission().spec().tasks().stream().map(RunMessages::redacted).toList());
+    Assets assets = runs.replica().jobs().knownAssets(job).apply(job.assets());
+    return new Diffs.Definition(JobWriter.yaml(shown, run.submission().priority()), assets);
+  }
+
+  /** A retry of some tasks has only those, so the run that it retried has the whole job. */
+  private Run whole(Run run) {
+    Run found = run;
+    while (found.submission().origin().scope() != Origin.Scope.WHOLE) {
+      Optional<Run> retried =
+          Optional.ofNullable(found.submission().origin().retried())
+              .flatMap(runs.replica()::find)
+              .filter(each -> Roles.sees(caller, each));
+      if (retried.isEmpty()) {
+        break;
+      }
+      found = retried.get();
+    }
+    return found;
+  }
+}
