@@ -66,6 +66,8 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
   private volatile ClusterInfo cluster = ClusterInfo.getDefaultInstance();
   private volatile Status runRefusal = Status.OK;
   private volatile boolean firstRelease;
+  private volatile ServerInfo info = ServerInfo.getDefaultInstance();
+  private final AtomicInteger infoCalls = new AtomicInteger();
   private Server server;
 
   public FakeServer() {
@@ -286,7 +288,16 @@ public final class FakeServer extends SignalboxGrpc.SignalboxImplBase implements
 
   @Override
   public void getServerInfo(GetServerInfoRequest request, StreamObserver<ServerInfo> answer) {
-    answer(answer, ServerInfo.newBuilder().setVersion("fake").setDataDir(dataDir).build());
+    infoCalls.incrementAndGet();
+    answer(answer, info.toBuilder().setVersion("fake").setDataDir(dataDir).build());
+  }
+
+  public void info(ServerInfo.Builder answer) {
+    info = answer.build();
+  }
+
+  public int infoCalls() {
+    return infoCalls.get();
   }
 
   @Override

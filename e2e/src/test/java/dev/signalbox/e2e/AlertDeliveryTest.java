@@ -71,6 +71,7 @@ class AlertDeliveryTest {
         temp.resolve("data"),
         "--alerts.ops.url=http://127.0.0.1:" + receiver.getAddress().getPort() + "/hook",
         "--alerts.ops.secret=file:" + secret,
+        "--public-url=https://jobs.test/signalbox",
         "--alerts.ops.every=1s");
   }
 
@@ -110,6 +111,7 @@ class AlertDeliveryTest {
       assertThat(last.body())
           .isEqualTo(first.body())
           .contains("nightly failed", "exit code 3", "signalbox logs r1")
+          .contains("\"url\":\"https://jobs.test/signalbox/ui/runs/r1\"")
           .contains("\"event\":\"failure\"", "\"job\":\"nightly\"", "\"run\":\"r1\"");
       assertThat(last.signature()).isEqualTo(signature(last));
 

@@ -22,7 +22,7 @@ class LoadBalancerTest {
 
   private ThreeServers start() throws Exception {
     Shell.assumeInstalled("curl");
-    return ThreeServers.start(temp, "--http-hosts", "signalbox,jobs.test");
+    return ThreeServers.start(temp, "--http-hosts", "jobs.test");
   }
 
   private String shipped(String name, ThreeServers servers) throws IOException {
@@ -85,7 +85,7 @@ class LoadBalancerTest {
     Process proxy =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      Await.until("the proxy listens", () -> listens() || !proxy.isAlive());
+      Await.until("the proxy listens", () -> listens(httpPort) || !proxy.isAlive());
       assertThat(proxy.isAlive()).as(Files.readString(log)).isTrue();
       clientsOutlastTheIdleTimeout();
       restWorks();
@@ -95,8 +95,8 @@ class LoadBalancerTest {
     }
   }
 
-  private boolean listens() {
-    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+  static boolean listens(int port) {
+    try (Socket _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return true;
     } catch (IOException e) {
       return false;
@@ -137,8 +137,11 @@ class LoadBalancerTest {
     assertThat(curl(url + "/v1/runs/" + id + "/events")).contains("\"end\":true");
     assertThat(curl("-I", url + "/readyz")).startsWith("HTTP/1.1 200");
     String document = "{\"document\":{\"text\":\"name: a\\nscript: exit\"}}";
-    assertThat(curl(url + "/v1/runs", "-H", "Content-Type: application/json", "-d", document))
-        .contains("\"token\"");
+    String json = "Content-Type: application/json";
+    assertThat(curl(url + "/v1/runs", "-H", json, "-d", document)).contains("\"token\"");
+    String asBrowser =
+        "curl -sS --noproxy '*' -H \"Origin: $0\" -H \"$1\" -d \"$2\" \"$0/v1/runs\"";
+    assertThat(Shell.run(asBrowser, url, json, document).output()).contains("\"token\"");
   }
 
   private static String curl(String... arguments) throws Exception {

@@ -44,13 +44,16 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Logins at a real Keycloak. The cluster has two servers, which browsers reach in turn through an
- * imitated load balancer. It terminates TLS for the second one, and replaces the Host header.
+ * imitated load balancer. It strips a prefix, terminates TLS for the second one, and replaces the
+ * Host header.
  */
 @Tag("slow")
 @Tag("keycloak")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SingleSignOnTest {
-  private static final String PUBLIC_URL = "https://signalbox.test";
+  private static final String ORIGIN = "https://signalbox.test";
+  private static final String PUBLIC_URL = ORIGIN + "/jobs";
+  private static final String LOGIN = PUBLIC_URL + "/auth/login?next=/v1/auth/whoami";
   private static final String SECRET = "the-client-secret";
   private static final String SESSION = "__Host-signalbox-session";
   private static final Pattern DEVICE_URL = Pattern.compile("open (https://\\S+) and");
@@ -275,7 +278,7 @@ final class SingleSignOnTest {
   @Test
   void theAuditLogHasLoginsAndTheirFailuresButNoCredentials() throws Exception {
     String token = deviceLogin("etl-user", "accept");
-    assertThat(signIn(browser(), PUBLIC_URL + "/auth/login", "etl-user").status()).isEqualTo(200);
+    assertThat(signIn(browser(), LOGIN, "etl-user").status()).isEqualTo(200);
     assertThatThrownBy(() -> deviceLogin("guest-user", "accept")).hasMessageContaining("no role");
     var audit = AuditGrpc.newBlockingStub(first.channel(first.admin));
     var own = ListAuditRequest.newBuilder().setCaller("sso:etl-user").build();
@@ -323,8 +326,9 @@ final class SingleSignOnTest {
 
   @Test
   void aBrowserLogsInWithACookieThatOtherSitesCannotUse() throws Exception {
+    assertThat(first.cli(first.admin, "ui", "--no-open").out()).isEqualTo(PUBLIC_URL + "/ui/\n");
     Browser browser = browser();
-    Browser.Page page = signIn(browser, PUBLIC_URL + "/auth/login", "etl-user");
+    Browser.Page page = signIn(browser, LOGIN, "etl-user");
     assertThat(page.uri()).hasToString(PUBLIC_URL + "/v1/auth/whoami");
     assertThat(page.body()).contains("\"sso:etl-user\"", "\"runner\"");
     assertThat(browser.received)
@@ -361,7 +365,7 @@ final class SingleSignOnTest {
     assertThat(logout(browser, "Accept", "*/*").body()).contains("needs the header Origin");
     assertThat(whoAmI(token).getState()).isEqualTo("active");
 
-    assertThat(logout(browser, "Origin", PUBLIC_URL, "Sec-Fetch-Site", "same-origin").status())
+    assertThat(logout(browser, "Origin", ORIGIN, "Sec-Fetch-Site", "same-origin").status())
         .isEqualTo(200);
     assertThat(browser.cookies(page.uri())).isEmpty();
     assertThatThrownBy(() -> whoAmI(token)).hasMessageContaining("was revoked");

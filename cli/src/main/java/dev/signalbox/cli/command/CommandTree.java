@@ -45,6 +45,7 @@ import dev.signalbox.cli.command.run.SuspendCommand;
 import dev.signalbox.cli.command.run.WhyCommand;
 import dev.signalbox.cli.command.sql.SqlCommand;
 import dev.signalbox.cli.command.testing.TestCommand;
+import dev.signalbox.cli.command.ui.UiCommand;
 import dev.signalbox.cli.session.ProcessContext;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,6 +100,7 @@ final class CommandTree {
     commands.put("skip", SkipCommand::new);
     commands.put("list", ListCommand::new);
     commands.put("diff", DiffCommand::new);
+    commands.put("ui", UiCommand::new);
     commands.put("job", JobCommand::new);
     commands.put("next", NextCommand::new);
     commands.put("backfill", BackfillCommand::new);

@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ public final class Link implements AutoCloseable {
   private final RateLimitWait rateLimit;
   private final LongSupplier nanoTime;
   private @Nullable ManagedChannel channel;
+  private @Nullable InetSocketAddress reached;
   private boolean answered;
   private long nextSearchNs;
   private volatile boolean progressed;
@@ -161,26 +163,33 @@ public final class Link implements AutoCloseable {
     return endpoint.describe();
   }
 
+  /** The address of the latest connection. A call must have been made. */
+  public synchronized InetSocketAddress reached() {
+    return Objects.requireNonNull(reached);
+  }
+
   private synchronized ManagedChannel connected() {
     ManagedChannel current = channel;
     if (current == null) {
-      current = connect();
+      Opened opened = connect();
+      current = opened.channel();
+      reached = opened.address();
       channel = current;
     }
     return current;
   }
 
-  private record Opened(ManagedChannel channel, boolean stale) {}
+  private record Opened(ManagedChannel channel, InetSocketAddress address, boolean stale) {}
 
   /** Prefers a server that has a leader. */
-  private ManagedChannel connect() {
+  private Opened connect() {
     Opened first = open();
     for (int i = 1; first.stale() && i < endpoint.servers(); i++) {
       try {
         Opened other = open();
         if (!other.stale()) {
           first.channel().shutdownNow();
-          return other.channel();
+          return other;
         }
         other.channel().shutdownNow();
       } catch (StatusRuntimeException e) {
@@ -190,7 +199,7 @@ public final class Link implements AutoCloseable {
     if (first.stale()) {
       nextSearchNs = nanoTime.getAsLong() + SEARCH_PAUSE.toNanos();
     }
-    return first.channel();
+    return first;
   }
 
   /** The next call goes to another server, or to the load balancer anew. */
@@ -212,7 +221,7 @@ public final class Link implements AutoCloseable {
     }
     ManagedChannel fresh = channels.open(address, endpoint.credentials());
     try {
-      return new Opened(fresh, endpoint.mustBeChecked() && check(fresh));
+      return new Opened(fresh, address, endpoint.mustBeChecked() && check(fresh));
     } catch (StatusRuntimeException e) {
       fresh.shutdownNow();
       throw e;

@@ -116,7 +116,10 @@ class HttpDeliveryTest {
         incidents.add(new Incident(event, "j".repeat(128), run, 0, character.repeat(500)));
       }
     }
-    return AlertText.message("ops", new Digest(1, 0, List.of(9, 9, 9, 9), incidents), "");
+    return AlertText.message(
+        "ops",
+        new Digest(1, 0, List.of(9, 9, 9, 9), incidents),
+        "https://jobs.example.com/signalbox/ui/");
   }
 
   @Test

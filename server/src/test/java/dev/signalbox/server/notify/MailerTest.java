@@ -45,7 +45,7 @@ class MailerTest {
     URI address = URI.create("smtp://127.0.0.1:" + server.getServer().getPortAllocated());
     MailConfig config = new MailConfig("jobs@example.org", List.of(to), user, "");
     return new Mailer(address, config, "password", Duration.ofSeconds(30))
-        .send(AlertText.message("ops", FAILURES, ""), config.to());
+        .send(AlertText.message("ops", FAILURES, "https://jobs.test/ui/"), config.to());
   }
 
   @Test
@@ -57,7 +57,9 @@ class MailerTest {
     MimeMessage mail = server.getMessages().getFirst().getMimeMessage();
     assertThat(mail.getSubject()).isEqualTo("[Signalbox] nightly failed (+2 more)");
     assertThat(mail.getHeader("Signalbox-Message")).containsExactly("ops-7");
-    assertThat(mail.getContent()).asString().contains("no table größe", "signalbox logs r12");
+    assertThat(mail.getContent())
+        .asString()
+        .contains("no table größe", "signalbox logs r12", "https://jobs.test/ui/runs/r12");
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.signalbox.api.v1.BrowserSession;
 import dev.signalbox.api.v1.DeviceLogin;
 import dev.signalbox.api.v1.FinishBrowserLoginRequest;
 import dev.signalbox.api.v1.PollDeviceLoginResponse;
+import dev.signalbox.api.v1.ProviderSettings;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.SessionRules;
@@ -162,6 +163,22 @@ final class LoginsTest {
     assertThat(challengeOfSentVerifier()).isEqualTo(parameter(login, "code_challenge"));
   }
 
+  @Test
+  void withoutItsOwnPublicUrlALoginEndsInTheUiBelowThatOfTheServers() throws Exception {
+    sso.set(ProviderSettings.Builder::clearPublicUrl);
+    assertThat(sso.logins.options().getSso()).isTrue();
+    assertThat(sso.settings.get().getSettings().getPublicUrl()).isEmpty();
+    BrowserLogin login = sso.logins.startBrowser("");
+    assertThat(parameter(login, "redirect_uri"))
+        .isEqualTo(SsoFixture.SERVERS_URL + "/auth/callback")
+        .isEqualTo(sso.settings.get().getRedirectUri());
+    provider.issue(provider.claims().claim("nonce", parameter(login, "nonce")));
+    assertThat(sso.logins.finishBrowser(callback(login).build()).getUrl())
+        .isEqualTo(SsoFixture.SERVERS_URL + "/ui/");
+    var _ = sso.settings.delete();
+    assertThat(sso.logins.options().getSso()).isFalse();
+  }
+
   private void assertCallbackFails(FinishBrowserLoginRequest.Builder request, String cause) {
     assertThatThrownBy(() -> sso.logins.finishBrowser(request.build())).hasMessageContaining(cause);
     assertThat(sso.store.now().count(ApiToken.KIND)).isZero();
@@ -199,6 +216,9 @@ final class LoginsTest {
             "/\\a.example",
             "@a.example",
             ".a.example",
+            "/../other",
+            "/ui/%2E%2e/%2e./other",
+            "/ui/..%2F..%2Fother",
             "/a\r\nb: c",
             "/" + "a".repeat(1_024))) {
       assertThatThrownBy(() -> sso.logins.startBrowser(next))

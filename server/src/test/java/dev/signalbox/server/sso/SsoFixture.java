@@ -9,6 +9,7 @@ import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.auth.AuthStore;
 import dev.signalbox.server.auth.Tokens;
+import dev.signalbox.server.config.PublicUrl;
 import dev.signalbox.server.service.FakeReplica;
 import dev.signalbox.server.tls.CertificateAuthority;
 import dev.signalbox.server.tls.Pem;
@@ -19,6 +20,9 @@ import java.util.function.Consumer;
 
 /** The single sign-on calls of a cluster whose provider is a fake. The group etl has a role. */
 final class SsoFixture implements AutoCloseable {
+  /** The servers' setting public-url. */
+  static final String SERVERS_URL = "https://jobs.example/signalbox";
+
   private static final byte[] KEY = new byte[32];
 
   final FakeProvider provider = new FakeProvider();
@@ -38,7 +42,7 @@ final class SsoFixture implements AutoCloseable {
   }
 
   private Providers providers(ProviderHttp.Limits limits) {
-    return new Providers(store, new SecretSeal(KEY), limits, Optional.empty());
+    return new Providers(store, new SecretSeal(KEY), limits, PublicUrl.parse(SERVERS_URL));
   }
 
   /** Another server of the cluster, which shares only the key and the replicated state. */

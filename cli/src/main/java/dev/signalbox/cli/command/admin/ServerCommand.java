@@ -43,7 +43,7 @@ public final class ServerCommand implements Callable<Integer> {
   @Option(
       names = "--http",
       paramLabel = "HOST:PORT",
-      description = "The REST and SSE listen address. Default: 127.0.0.1:7080")
+      description = "The listen address of the web UI and REST. Default: 127.0.0.1:7080")
   @Nullable String http;
 
   @Option(

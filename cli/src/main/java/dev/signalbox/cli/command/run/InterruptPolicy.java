@@ -21,6 +21,9 @@ final class InterruptPolicy {
     /** The command line that follows the run from here. */
     String comeBack();
 
+    /** Shows the link to the run's page. It may have to ask the server. */
+    void showLink();
+
     /** Ends the program after a time, unless called again: the latest call counts. */
     void leaveAfter(Duration time);
   }
@@ -56,6 +59,7 @@ final class InterruptPolicy {
               + " s; the run continues. Press Ctrl-C again to cancel it. To reattach: "
               + actions.comeBack());
       actions.leaveAfter(DETACH_AFTER);
+      actions.showLink();
     } else if (count == cancelling) {
       actions.say("cancelling the run; press Ctrl-C again to exit immediately");
       actions.leaveAfter(cancelTime);

@@ -15,6 +15,7 @@ import dev.signalbox.cli.follow.TextView;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.session.UiLinks;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.terminal.Style;
@@ -76,6 +77,7 @@ final class RunDisplay {
       if (Outcomes.exitCode(ended.status()) == ExitCode.FAILED) {
         String run = session.options() + accepted.getId();
         screen.errLine("see: signalbox status " + run + "; signalbox logs " + run);
+        UiLinks.hint(context, session, accepted.getId()).ifPresent(screen::errLine);
       }
     }
     return ended.exitCode();

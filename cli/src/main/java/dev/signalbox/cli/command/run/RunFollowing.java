@@ -11,6 +11,7 @@ import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.session.UiLinks;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
@@ -111,6 +112,11 @@ final class RunFollowing implements InterruptPolicy.Actions {
     String there =
         session.isLocal() ? session.options() : "--server " + session.link().describe() + " ";
     return "signalbox fetch --follow " + there + follower.token();
+  }
+
+  @Override
+  public void showLink() {
+    UiLinks.hint(context, session, job.getId()).ifPresent(view::notice);
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.signalbox.cli.render.RunText;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.session.UiLinks;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
 import dev.signalbox.cli.terminal.Terminal;
@@ -100,6 +101,7 @@ public final class StatusCommand extends SingleRunCommand {
       terminal.printOut(target.json ? ProtoJson.document(found) + "\n" : text.show(found));
       if (!target.json && terminal.outIsTerminal()) {
         terminal.printOut(text.nextSteps(found, session.options()));
+        UiLinks.printHint(context, session, found.getId());
       }
       return wait ? Outcomes.exitCode(found.getState()) : ExitCode.SUCCEEDED;
     }

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.session.UiLinks;
 import dev.signalbox.cli.source.JobOptions;
 import dev.signalbox.cli.source.JobSource;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -51,6 +52,9 @@ public final class SubmitCommand extends ClientCommand {
       // After the token: this is a second call, which may have to wait for a failover.
       if (!request.hasSpec() && !target.json) {
         WindowNotice.show(session, request, accepted);
+      }
+      if (!target.json) {
+        UiLinks.printHint(context, session, accepted.getId());
       }
       return ExitCode.SUCCEEDED;
     }

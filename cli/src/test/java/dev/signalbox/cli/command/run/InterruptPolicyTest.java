@@ -27,6 +27,11 @@ class InterruptPolicyTest {
         }
 
         @Override
+        public void showLink() {
+          done.add("link");
+        }
+
+        @Override
         public void leaveAfter(Duration time) {
           done.add("leave after " + time.toSeconds());
         }
@@ -52,6 +57,7 @@ class InterruptPolicyTest {
         .containsExactly(
             "detaching",
             "leave after 2",
+            "link",
             "cancelling",
             "leave after 15",
             "cancel",

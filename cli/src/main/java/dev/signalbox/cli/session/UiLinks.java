@@ -1,0 +1,83 @@
+package dev.signalbox.cli.session;
+
+import com.google.common.net.InetAddresses;
+import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.ServerInfo;
+import dev.signalbox.cli.connect.RetryPeriod;
+import dev.signalbox.cli.terminal.CliException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Links to the web UI of a session's server. */
+public final class UiLinks {
+  private static final Duration HINT_TIME = Duration.ofSeconds(2);
+
+  private UiLinks() {}
+
+  /**
+   * A line that leads a person to a run's page. Empty unless standard error is a terminal, so
+   * scripts get neither new output nor another call.
+   */
+  public static Optional<String> hint(ProcessContext context, Session session, String runId) {
+    if (!context.terminal().errIsTerminal()) {
+      return Optional.empty();
+    }
+    if (session.isLocal()) {
+      // A URL would stop working when the server exits.
+      return Optional.of("web UI: signalbox ui " + session.options() + runId);
+    }
+    try {
+      ServerInfo info =
+          session
+              .link()
+              .call(
+                  RetryPeriod.NONE,
+                  HINT_TIME,
+                  stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
+      return root(info, session.link().reached()).map(root -> "web UI: " + root + "runs/" + runId);
+    } catch (CliException e) {
+      // The command has done its work, and must not fail for a link.
+      return Optional.empty();
+    }
+  }
+
+  /** Prints the hint after what the command has written to standard output. */
+  public static void printHint(ProcessContext context, Session session, String runId) {
+    context.terminal().flush();
+    hint(context, session, runId).ifPresent(line -> context.terminal().printErr(line + "\n"));
+  }
+
+  /**
+   * The UI's address, with a final slash. Empty if the server reports none, or something that a
+   * browser should not be started with.
+   *
+   * @param reached the gRPC address at which the server has answered
+   */
+  public static Optional<String> root(ServerInfo info, InetSocketAddress reached) {
+    if (!info.getUiUrl().matches("https?://[\\w.:\\[\\]%-]+(/[\\w.~-]+)*/")) {
+      return Optional.empty();
+    }
+    if (!info.getPublicUrl().isEmpty() || !listensAt(info, reached)) {
+      return Optional.of(info.getUiUrl());
+    }
+    String host = reached.getHostString().toLowerCase(Locale.ROOT);
+    // Without TLS, a server rejects names that it does not know, and accepts any IP address.
+    boolean accepted =
+        info.getUiUrl().startsWith("https:")
+            || host.equals("localhost")
+            || info.getHttpHostsList().contains(host);
+    String used =
+        accepted && !host.contains(":") ? host : InetAddresses.toUriString(reached.getAddress());
+    return Optional.of(info.getUiUrl().replaceFirst("//[^/]*:", "//" + used + ":"));
+  }
+
+  /** False if only one of the two ports is on a loopback address. */
+  public static boolean listensAt(ServerInfo info, InetSocketAddress reached) {
+    String bound = info.getHttpAddress().replaceFirst(":[0-9]+$", "");
+    boolean everywhere = bound.matches("[0.]+|\\[[0:]+\\]");
+    boolean loopback = bound.matches("localhost|127\\.[0-9.]+|\\[::1\\]");
+    return everywhere || loopback == reached.getAddress().isLoopbackAddress();
+  }
+}
