@@ -74,6 +74,7 @@ public final class Main {
     all.put("memory_idle", Memory::idle);
     all.put("memory_queued", Memory::queued);
     all.put("restart_history", Starts::restartWithHistory);
+    all.put("history", HistoryQueries::all);
     all.put("flat", Runs::flat);
     all.put("cluster_failover", Clusters::failover);
     all.put("cluster_runs", Clusters::runs);

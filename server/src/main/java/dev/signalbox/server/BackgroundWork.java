@@ -31,6 +31,7 @@ record BackgroundWork(
   static final long MEMBER_ROUND_MS = 1_000;
   private static final long LEASE_ROUND_MS = 500;
   private static final long OUTPUT_ROUND_MS = 150;
+  private static final long INDEX_ROUND_MS = 500;
   private static final long TICK_MS = 50;
 
   void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
@@ -74,6 +75,9 @@ record BackgroundWork(
             files.upkeep()::expire);
     closing.add("retention", retention);
     retention.begin();
+    Ticker indexing = new Ticker("signalbox-history-index");
+    closing.add("history index", indexing);
+    indexing.again(() -> archive.indexNext() ? 0 : INDEX_ROUND_MS, INDEX_ROUND_MS);
   }
 
   void sendAlerts(Receivers receivers, Node node, Listeners listeners, Executor blocking) {

@@ -7,6 +7,7 @@ import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.HistoryConfig;
 import dev.signalbox.server.replica.Archive;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -195,6 +196,11 @@ final class SimArchive implements Archive {
   @Override
   public List<RunId> list(RunQuery query) {
     return history.list(query);
+  }
+
+  @Override
+  public RunSet snapshot() {
+    return history.snapshot();
   }
 
   @Override

@@ -9,7 +9,14 @@ import java.time.ZoneOffset;
 public final class Lateness {
   public static final long NEVER = Long.MAX_VALUE;
 
+  private static final String PREFIX = "late: ";
+
   private Lateness() {}
+
+  /** As {@link Run#isLate}, but also for a run whose message a reader has set to why it waits. */
+  public static boolean isReported(Run run) {
+    return run.isLate() && run.message().startsWith(PREFIX);
+  }
 
   /** When it will be late, by the wall clock. Never, if it is known to be, or is being stopped. */
   public static long dueMs(Run run) {
@@ -21,8 +28,8 @@ public final class Lateness {
   /** What to say of it then. */
   public static String text(Run run) {
     return expectedMs(run) <= deadlineMs(run)
-        ? "late: it was expected to take " + Spans.text(run.spec().limits().expectedMs())
-        : "late: its deadline was " + Instant.ofEpochMilli(deadlineMs(run));
+        ? PREFIX + "it was expected to take " + Spans.text(run.spec().limits().expectedMs())
+        : PREFIX + "its deadline was " + Instant.ofEpochMilli(deadlineMs(run));
   }
 
   private static long expectedMs(Run run) {

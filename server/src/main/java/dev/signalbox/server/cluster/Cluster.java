@@ -24,6 +24,8 @@ import dev.signalbox.server.replica.ClusterAdmin;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.OtherMembers;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.RunTally;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -256,6 +258,11 @@ public final class Cluster implements OtherMembers {
   @Override
   public Optional<List<RunId>> list(RunQuery query) {
     return histories.list(query);
+  }
+
+  @Override
+  public boolean count(RunFilter filter, RunTally into) {
+    return histories.count(filter, into);
   }
 
   OtherHistories histories() {

@@ -70,6 +70,7 @@ public final class MembersCalls {
         request -> KeepOutputResponse.newBuilder().setMore(!outputs.keep(request)).build());
     add(table, MembersGrpc.getInputMethod(), cluster::input);
     add(table, MembersGrpc.getFindMethod(), request -> cluster.histories().answer(request));
+    add(table, MembersGrpc.getCountMethod(), request -> cluster.histories().answer(request));
     add(table, MembersGrpc.getListMethod(), request -> cluster.histories().answer(request));
   }
 

@@ -1,6 +1,8 @@
 package dev.signalbox.server.cluster;
 
 import com.google.protobuf.ByteString;
+import dev.signalbox.api.members.v1.CountRequest;
+import dev.signalbox.api.members.v1.CountResponse;
 import dev.signalbox.api.members.v1.FindRequest;
 import dev.signalbox.api.members.v1.FindResponse;
 import dev.signalbox.api.members.v1.ListRequest;
@@ -14,6 +16,8 @@ import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.RunTally;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +78,14 @@ final class OtherHistories {
         });
   }
 
+  boolean count(RunFilter filter, RunTally into) {
+    CountRequest request = CountMessages.request(filter, into);
+    Optional<CountResponse> answer =
+        firstOf(member -> Optional.of(member.count(request)).filter(CountResponse::getComplete));
+    answer.ifPresent(counts -> CountMessages.add(counts, into));
+    return answer.isPresent();
+  }
+
   private <T> Optional<T> firstOf(Function<MembersBlockingStub, Optional<T>> question) {
     Stream<Member> others = group.members().except(self);
     for (Member member : channels.answeringFirst(others)) {
@@ -96,6 +108,16 @@ final class OtherHistories {
         .map(run -> FindResponse.newBuilder().setRun(ByteString.copyFrom(RunCodec.encode(run))))
         .orElseGet(FindResponse::newBuilder)
         .build();
+  }
+
+  CountResponse answer(CountRequest request) {
+    if (!node.knowsAll()) {
+      return CountResponse.getDefaultInstance();
+    }
+    RunTally tally =
+        new RunTally(request.getSinceMs(), request.getBucketMs(), request.getBuckets());
+    node.search().count(CountMessages.filter(request), tally);
+    return CountMessages.response(tally);
   }
 
   ListResponse answer(ListRequest request) {

@@ -13,16 +13,20 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.text.Times;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.wire.SpecMessages;
+import java.time.ZoneOffset;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -118,8 +122,14 @@ public final class RunMessages {
             .setPriority(run.submission().priority())
             .setCause(run.submission().cause().name().toLowerCase(Locale.ROOT))
             .setStartedBy(run.submission().origin().startedBy())
+            .setLate(Lateness.isReported(run))
             .setJobVersion(run.submission().origin().version())
             .putAllParams(ValueType.visible(run.submission().effectiveParams()));
+    Cause cause = run.submission().cause();
+    if (cause == Cause.SCHEDULE || cause == Cause.BACKFILL) {
+      Times.parse(run.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
+          .ifPresent(ms -> message.setScheduledTime(time(ms)));
+    }
     long backfill = run.submission().origin().backfill();
     if (backfill > 0) {
       message.setBackfill(Backfill.id(backfill));

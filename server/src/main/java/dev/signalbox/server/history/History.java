@@ -3,6 +3,8 @@ package dev.signalbox.server.history;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.server.history.Catalog.Sealed;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunRow;
+import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ public final class History implements AutoCloseable {
   private final Segments segments;
   private final Readers readers;
   private final HistoryWriter writer;
+  private final SealedIndexes indexes;
   private final List<String> damages;
   private final ReentrantLock expiring = new ReentrantLock();
 
@@ -38,6 +41,7 @@ public final class History implements AutoCloseable {
     this.segments = segments;
     this.readers = readers;
     this.writer = writer;
+    this.indexes = new SealedIndexes(segments, number -> rows(new Readers.Key(number, true)));
     this.damages = new CopyOnWriteArrayList<>(damages);
   }
 
@@ -103,6 +107,7 @@ public final class History implements AutoCloseable {
           writer.call(
               open -> {
                 open.write(runs, open.index());
+                writer.reindex(runs.stream().mapToLong(FinishedRun::id).toArray(), runs);
                 return true;
               }));
     }
@@ -220,6 +225,37 @@ public final class History implements AutoCloseable {
     return List.copyOf(found.values());
   }
 
+  /** The runs as they are now, for any filter. Builds the indexes that a query needs. */
+  public RunSet snapshot() {
+    return writer.snapshot(number -> rows(new Readers.Key(number, false)), indexes);
+  }
+
+  /**
+   * Loads or builds the index of one sealed segment, so that no query has to.
+   *
+   * @return false if all were loaded already
+   */
+  public boolean indexNext() throws IOException {
+    Optional<Sealed> next = indexes.missing();
+    if (next.isPresent()) {
+      indexes.of(next.get());
+      if (isIndexed()) {
+        indexes.deleteUnused();
+        snapshot();
+      }
+    }
+    return next.isPresent();
+  }
+
+  /** Whether a query would find the indexes of all sealed segments loaded. */
+  boolean isIndexed() {
+    return indexes.missing().isEmpty();
+  }
+
+  private List<RunRow> rows(Readers.Key key) {
+    return read(key, List.of(), SegmentReader::rows);
+  }
+
   /** A segment that may have matches; none of its ids in question is greater than the bound. */
   private record Candidate(Readers.Key key, long idBound) {}
 
@@ -306,6 +342,7 @@ public final class History implements AutoCloseable {
         writer.call(
             segment -> {
               segment.delete(ids);
+              writer.reindex(ids, List.of());
               return true;
             }));
     return ids.length == EXPIRED_RUNS_MAX;
@@ -334,6 +371,7 @@ public final class History implements AutoCloseable {
     if (segment.info().ended().max() < beforeMs && view.open() >= 0) {
       segments.drop(segment.number());
       readers.retire();
+      indexes.deleteUnused();
     } else {
       segments.reported(segment, beforeMs, ids.length);
     }

@@ -5,6 +5,7 @@ import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.replica.Archive;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -64,6 +65,16 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   @Override
   public List<RunId> list(RunQuery query) {
     return history.list(query).stream().map(row -> new RunId(row.id())).toList();
+  }
+
+  @Override
+  public RunSet snapshot() {
+    return history.snapshot();
+  }
+
+  /** See {@link History#indexNext}. */
+  public boolean indexNext() throws IOException {
+    return history.indexNext();
   }
 
   @Override
@@ -155,6 +166,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
         run.state().ordinal(),
         run.createdMs(),
         run.endedMs(),
+        RunSummaries.encode(run),
         RunCodec.encode(run.brief()));
   }
 

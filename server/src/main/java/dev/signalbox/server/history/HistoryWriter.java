@@ -1,5 +1,7 @@
 package dev.signalbox.server.history;
 
+import dev.signalbox.server.search.RunRow;
+import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -14,6 +16,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,12 @@ final class HistoryWriter implements AutoCloseable {
 
   /** Owned by the writer's thread once it runs. */
   private @Nullable OpenSegment open;
+
+  /** Held while the open segment changes, and taken before {@link #lock}. */
+  private final ReentrantLock writing = new ReentrantLock();
+
+  /** The open segment's runs that are not pending. Null until a query needs them. */
+  private @Nullable OpenIndex openIndex;
 
   private record Entry(long index, List<FinishedRun> runs, long bytes) {}
 
@@ -115,6 +124,63 @@ final class HistoryWriter implements AutoCloseable {
 
   ConcurrentNavigableMap<Long, FinishedRun> pending() {
     return pending;
+  }
+
+  /**
+   * Takes a snapshot. The first call reads the open segment, and pauses the writer meanwhile.
+   *
+   * @param rowsOfSegment reads the open segment
+   */
+  RunSet snapshot(LongFunction<List<RunRow>> rowsOfSegment, SealedIndexes indexes) {
+    while (true) {
+      lock.lock();
+      try {
+        if (openIndex != null) {
+          List<RunSet> parts = openIndex.parts();
+          parts.addFirst(RunSet.of(pending.values().stream().map(RunSummaries::row).toList()));
+          return new HistorySnapshot(parts, segments.view().catalog(), indexes);
+        }
+      } finally {
+        lock.unlock();
+      }
+      loadOpenIndex(rowsOfSegment);
+    }
+  }
+
+  private void loadOpenIndex(LongFunction<List<RunRow>> rowsOfSegment) {
+    writing.lock();
+    try {
+      if (openIndex == null) {
+        long number = segments.view().open();
+        OpenIndex index = new OpenIndex();
+        List<RunRow> rows = number < 0 ? List.of() : rowsOfSegment.apply(number);
+        // After an error that hid a commit, a run is both in the file and pending.
+        rows.stream().filter(row -> !pending.containsKey(row.id())).forEach(index::add);
+        locked(() -> openIndex = index);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** Reports runs that a {@link #call} has deleted from the open segment or written to it. */
+  void reindex(long[] removed, List<FinishedRun> added) {
+    locked(
+        () -> {
+          if (openIndex != null) {
+            openIndex.remove(removed);
+            added.stream().map(RunSummaries::row).forEach(openIndex::add);
+          }
+        });
+  }
+
+  private void locked(Runnable action) {
+    lock.lock();
+    try {
+      action.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
   long durableIndex() {
@@ -190,9 +256,16 @@ final class HistoryWriter implements AutoCloseable {
       if (closeBy == Long.MAX_VALUE && closed) {
         closeBy = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MS_MAX);
       }
-      boolean written = write();
-      // Last, and after a failure too: whoever waits for a task finds the thread at rest after it.
-      runTasks();
+      boolean written;
+      writing.lock();
+      try {
+        written = write();
+        // Last, and after a failure too: whoever waits for a task finds the thread at rest after
+        // it.
+        runTasks();
+      } finally {
+        writing.unlock();
+      }
       if (written) {
         retryMs = RETRY_MS_MIN;
       } else if (closed && System.nanoTime() - closeBy > 0) {
@@ -317,6 +390,9 @@ final class HistoryWriter implements AutoCloseable {
         pendingBytes -= entry.bytes;
         for (FinishedRun run : entry.runs) {
           pending.remove(run.id());
+          if (openIndex != null) {
+            openIndex.add(RunSummaries.row(run));
+          }
         }
       }
       openRuns = segment.runs();
@@ -337,6 +413,7 @@ final class HistoryWriter implements AutoCloseable {
     try {
       segments.sealed(info);
       openRuns = 0;
+      openIndex = null;
     } finally {
       lock.unlock();
     }

@@ -1,8 +1,10 @@
 package dev.signalbox.server.history;
 
+import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.RunRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -14,9 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads one segment through a connection of its own. For one thread at a time. */
 final class SegmentReader implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
   private static final String LIGHT =
       "SELECT id, name, queue, state, created_ms, ended_ms, summary FROM run WHERE id < ? AND id >"
           + " ? AND ended_ms >= ?";
@@ -107,6 +112,31 @@ final class SegmentReader implements AutoCloseable {
         into.add(run(rows, FinishedRun.NOTHING));
       }
     }
+  }
+
+  /** All runs by id, including expired ones. Reads a body only if the run has no summary. */
+  List<RunRow> rows() throws SQLException {
+    PreparedStatement statement =
+        prepare(
+            "SELECT id, name, queue, state, created_ms, ended_ms, summary, CASE length(summary)"
+                + " WHEN 0 THEN (SELECT body FROM body WHERE body.id = run.id) END FROM run ORDER BY id");
+    List<RunRow> found = new ArrayList<>();
+    try (ResultSet rows = statement.executeQuery()) {
+      while (rows.next()) {
+        byte[] body = rows.getBytes(8);
+        try {
+          found.add(
+              RunSummaries.row(
+                  run(rows, body == null ? FinishedRun.NOTHING : BodyCodec.unpack(body))));
+        } catch (MalformedException e) {
+          LOG.warn(
+              "event=history-run-unreadable run=r{} reason=\"{}\"",
+              rows.getLong(1),
+              e.getMessage());
+        }
+      }
+    }
+    return found;
   }
 
   /** Ids of runs that ended in the span of time, the end left out. */

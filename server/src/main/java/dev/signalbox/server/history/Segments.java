@@ -146,6 +146,10 @@ final class Segments {
     return view;
   }
 
+  Path dir() {
+    return dir;
+  }
+
   Path file(long number) {
     return file(dir, number);
   }

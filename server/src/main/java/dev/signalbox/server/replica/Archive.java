@@ -2,6 +2,7 @@ package dev.signalbox.server.replica;
 
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ public interface Archive {
 
   /** Newest id first. */
   List<RunId> list(RunQuery query);
+
+  /** The runs that have been appended so far, for any filter. May read a disk. */
+  RunSet snapshot();
 
   long count();
 

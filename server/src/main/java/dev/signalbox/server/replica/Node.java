@@ -23,6 +23,9 @@ import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.RunSearch;
+import dev.signalbox.server.search.RunTally;
 import dev.signalbox.worker.session.WorkerPort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -318,7 +321,7 @@ public final class Node implements ReplicatedState {
         .or(() -> read(state -> state.run(run).or(() -> archive.find(run))));
   }
 
-  /** Whether this member's history has all runs that retention has left. */
+  @Override
   public boolean knowsAll() {
     return !archive.lacksRuns();
   }
@@ -327,6 +330,22 @@ public final class Node implements ReplicatedState {
   public List<RunId> list(RunQuery query) {
     Optional<List<RunId>> known = archive.lacksRuns() ? others.list(query) : Optional.empty();
     return known.orElseGet(() -> listHere(query));
+  }
+
+  @Override
+  public RunSearch search() {
+    return new RunSearch(
+        state().runs(),
+        () -> {
+          // The lock waits for runs that have left the state and are not yet in the archive.
+          read(State::index);
+          return archive.snapshot();
+        });
+  }
+
+  @Override
+  public boolean count(RunFilter filter, RunTally into) {
+    return (!knowsAll() && others.count(filter, into)) || ReplicatedState.super.count(filter, into);
   }
 
   /** As {@link #list}, but only what this member knows. */

@@ -11,6 +11,8 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.RunTally;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,11 @@ public interface OtherMembers {
    * whole.
    */
   Optional<List<RunId>> list(RunQuery query);
+
+  /** Counts on a server whose history is complete; false if none answers. May block. */
+  default boolean count(RunFilter filter, RunTally into) {
+    return false;
+  }
 
   /** Of a server that is alone. */
   OtherMembers NONE =

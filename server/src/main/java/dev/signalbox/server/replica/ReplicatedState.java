@@ -16,6 +16,9 @@ import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.LevelHistory;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.leader.Proposer;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.RunSearch;
+import dev.signalbox.server.search.RunTally;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +87,23 @@ public interface ReplicatedState {
    * whole runs with large programs would not fit into memory.
    */
   List<RunId> list(RunQuery query);
+
+  /** Whether this server's history has all runs that retention has left. */
+  boolean knowsAll();
+
+  /** Filters the runs that this server has; see {@link #knowsAll}. */
+  RunSearch search();
+
+  /**
+   * Adds the matching runs to the tally; may read a disk or ask another server.
+   *
+   * @return false if runs may be missing
+   */
+  default boolean count(RunFilter filter, RunTally into) {
+    boolean complete = knowsAll();
+    search().count(filter, into);
+    return complete;
+  }
 
   /** Completes with true once the log entry is applied here, or with false after the time. */
   CompletionStage<Boolean> awaitApplied(long index, Duration max);

@@ -12,14 +12,15 @@ final class WaitingRuns {
   static Run explained(Run run, State state) {
     if (state.held(run)) {
       String job = run.spec().name();
-      return run.waiting("job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
+      return waiting(run, "job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
     }
     String queue = run.spec().queue();
     if (run.stop().requested()) {
       return run;
     }
     if (run.state() == RunState.QUEUED && !state.hasQueue(queue)) {
-      return run.waiting(
+      return waiting(
+          run,
           "queue \""
               + queue
               + "\" no longer exists: run `signalbox queue set "
@@ -28,7 +29,12 @@ final class WaitingRuns {
     }
     return state
         .lacking(run)
-        .map(why -> run.waiting(why + ", but none is available; see signalbox workers"))
+        .map(why -> waiting(run, why + ", but none is available; see signalbox workers"))
         .orElse(run);
+  }
+
+  /** A late run still says that it is late. */
+  private static Run waiting(Run run, String why) {
+    return run.waiting(run.isLate() ? run.message() + "; " + why : why);
   }
 }

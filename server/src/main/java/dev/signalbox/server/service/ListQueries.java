@@ -3,42 +3,58 @@ package dev.signalbox.server.service;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.search.NameFilter;
+import dev.signalbox.server.search.RunFilter;
+import dev.signalbox.server.search.TimeRange;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Reads what a client wants to have listed. */
 public final class ListQueries {
   public static final int PAGE_DEFAULT = 50;
   public static final int PAGE_MAX = 1_000;
 
-  private static final List<String> STATES =
-      Arrays.stream(RunState.values()).map(RunState::name).toList();
-
   private ListQueries() {}
 
-  static RunQuery query(ListRequest request) {
-    return new RunQuery(
-        states(request),
-        job(request),
+  /** The request's filters, limited to the namespaces that the caller may view. */
+  static RunFilter filter(Caller caller, ListRequest request) {
+    return new RunFilter(
+        names(caller, request.getNamespace(), request.getName(), request.getSearch()),
+        choices("state", request.getStatesList(), RunState.class, RunState::name),
+        causes(request),
         name("queue", request.getQueue()),
-        request.hasCreatedAfter() ? ms("created_after", request.getCreatedAfter()) : 0,
-        request.hasCreatedBefore()
-            ? ms("created_before", request.getCreatedBefore())
-            : Long.MAX_VALUE,
-        before(request.getPageToken()),
-        pageSize(request.getPageSize(), PAGE_DEFAULT));
+        backfill(request.getBackfill()),
+        request.getStartedBy(),
+        new TimeRange(
+            request.hasCreatedAfter()
+                ? ms("created_after", request.getCreatedAfter())
+                : Long.MIN_VALUE,
+            request.hasCreatedBefore()
+                ? ms("created_before", request.getCreatedBefore())
+                : Long.MAX_VALUE),
+        new TimeRange(
+            request.hasEndedAfter() ? ms("ended_after", request.getEndedAfter()) : Long.MIN_VALUE,
+            request.hasEndedBefore()
+                ? ms("ended_before", request.getEndedBefore())
+                : Long.MAX_VALUE),
+        request.getLate());
   }
 
   public static int pageSize(int requested, int ifUnset) {
@@ -48,32 +64,61 @@ public final class ListQueries {
     return requested == 0 ? ifUnset : requested;
   }
 
-  private static Set<RunState> states(ListRequest request) {
-    Set<RunState> states = EnumSet.noneOf(RunState.class);
-    for (String text : request.getStatesList()) {
+  private static <E extends Enum<E>> Set<E> choices(
+      String what, List<String> given, Class<E> type, Function<E, String> spelling) {
+    List<String> known = Arrays.stream(type.getEnumConstants()).map(spelling).toList();
+    List<String> upperCase = Arrays.stream(type.getEnumConstants()).map(Enum::name).toList();
+    Set<E> chosen = EnumSet.noneOf(type);
+    for (String text : given) {
       String word = text.toUpperCase(Locale.ROOT);
-      if (!STATES.contains(word)) {
+      if (!upperCase.contains(word)) {
         throw Refusals.badRequest(
-            "state "
+            what
+                + " "
                 + Quoting.quote(text)
                 + " is not one of "
-                + String.join(", ", STATES)
+                + String.join(", ", known)
                 + "."
-                + Nearest.hint(word, STATES));
+                + Nearest.hint(known.equals(upperCase) ? word : text, known));
       }
-      states.add(RunState.valueOf(word));
+      chosen.add(Enum.valueOf(type, word));
     }
-    return states;
+    return chosen;
   }
 
-  private static String job(ListRequest request) {
-    if (request.getNamespace().isEmpty()) {
-      return name("name", request.getName());
-    }
-    if (!request.getName().isEmpty()) {
+  /** Naming the cause "session" asks for sessions, too. */
+  private static Set<Cause> causes(ListRequest request) {
+    Set<Cause> causes =
+        choices(
+            "cause",
+            request.getCausesList(),
+            Cause.class,
+            cause -> cause.name().toLowerCase(Locale.ROOT));
+    return causes.isEmpty() && !request.getSessions() ? RunFilter.WITHOUT_SESSIONS : causes;
+  }
+
+  private static long backfill(String id) {
+    return id.isEmpty()
+        ? 0
+        : Backfill.parse(id)
+            .orElseThrow(
+                () ->
+                    Refusals.badRequest(
+                        "backfill " + Quoting.quote(id) + " is not an id such as b7"));
+  }
+
+  /** Throws if the caller may not view the namespace or job that it names. */
+  static NameFilter names(Caller caller, String namespace, String name, String search) {
+    if (!namespace.isEmpty() && !name.isEmpty()) {
       throw Refusals.badRequest("name includes the job's namespace; omit namespace");
     }
-    return namespace(request.getNamespace());
+    String named = namespace.isEmpty() ? name("name", name) : namespace(namespace);
+    if (named.isEmpty()) {
+      return new NameFilter(
+          Roles.seesAll(caller) ? null : caller.grants().roles().keySet(), "", search);
+    }
+    Roles.require(caller, Role.VIEWER, named);
+    return new NameFilter(Set.of(FullName.namespace(named)), name, search);
   }
 
   /** The filter for all that belongs to a namespace; for everything if none is given. */
@@ -85,24 +130,26 @@ public final class ListQueries {
   }
 
   private static String name(String what, String value) {
-    if (!value.isEmpty()) {
-      SpecCheck.fullName(what, value)
-          .ifPresent(
-              problem -> {
-                throw Refusals.badRequest(problem.toString());
-              });
-    }
+    return value.isEmpty() ? value : requiredName(what, value);
+  }
+
+  static String requiredName(String what, String value) {
+    SpecCheck.fullName(what, value)
+        .ifPresent(
+            problem -> {
+              throw Refusals.badRequest(problem.toString());
+            });
     return value;
   }
 
-  private static long ms(String what, Timestamp time) {
+  static long ms(String what, Timestamp time) {
     if (!Timestamps.isValid(time)) {
       throw Refusals.badRequest(what + " is not a time");
     }
     return Timestamps.toMillis(time);
   }
 
-  private static long before(String pageToken) {
+  static long before(String pageToken) {
     if (pageToken.isEmpty()) {
       return Long.MAX_VALUE;
     }

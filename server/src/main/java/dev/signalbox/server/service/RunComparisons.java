@@ -45,7 +45,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
             .setPageToken(run.id().toString())
             .setPageSize(CANDIDATES_MAX)
             .build();
-    for (RunId id : runs.replica().list(ListQueries.query(earlier))) {
+    for (RunId id : MatchingRuns.ids(runs.replica(), caller, earlier)) {
       Optional<Run> found = runs.replica().find(id);
       if (found.isPresent() && found.get().submission().origin().scope() != Origin.Scope.PART) {
         return found;

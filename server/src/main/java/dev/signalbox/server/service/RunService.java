@@ -7,9 +7,7 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.fetch.RunLookup;
@@ -17,9 +15,7 @@ import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.fetch.Sizing;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
-import dev.signalbox.server.replica.RunQuery;
-import java.util.Comparator;
-import java.util.List;
+import dev.signalbox.server.search.RunFilter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -33,6 +29,7 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
     table.nonBlocking(
         SignalboxGrpc.getListMethod(),
         (call, request) -> call.offload(() -> list(call.caller(), request, call.sizing())));
+    new StatisticsService(runs.replica()).register(table);
   }
 
   /** Responds on the event loop if the run is in memory. */
@@ -87,15 +84,17 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
 
   /** May read a disk. */
   public ListResponse list(Caller caller, ListRequest request, Sizing sizing) {
-    RunQuery query = ListQueries.query(request);
+    RunFilter filter = ListQueries.filter(caller, request);
+    long beforeId = ListQueries.before(request.getPageToken());
+    int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
     runs.replica().catchUp(RunLookup.CATCH_UP_MAX);
-    List<RunId> ids = visible(caller, query);
+    MatchingRuns matching = new MatchingRuns(runs.replica(), filter, beforeId, pageSize);
     ListResponse.Builder response = ListResponse.newBuilder();
     int bytes = 0;
-    for (RunId id : ids) {
-      Optional<Run> found = runs.replica().find(id);
-      if (found.isEmpty() || !(request.getSessions() || isJob(found.get()))) {
-        continue;
+    while (response.getRunsCount() < pageSize) {
+      Optional<Run> found = matching.next();
+      if (found.isEmpty()) {
+        break;
       }
       dev.signalbox.api.v1.Run brief = RunMessages.brief(found.get());
       bytes += sizing.bytes(brief);
@@ -106,28 +105,6 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
       }
       response.addRuns(brief);
     }
-    if (ids.size() == query.limit()) {
-      response.setNextPageToken(ids.getLast().toString());
-    }
-    return response.build();
-  }
-
-  /** Queries each of the caller's namespaces, so that other runs are never loaded. */
-  private List<RunId> visible(Caller caller, RunQuery query) {
-    if (!query.name().isEmpty()) {
-      Roles.require(caller, Role.VIEWER, query.name());
-    }
-    if (!query.name().isEmpty() || Roles.seesAll(caller)) {
-      return runs.replica().list(query);
-    }
-    return caller.grants().roles().keySet().stream()
-        .flatMap(namespace -> runs.replica().list(query.in(namespace)).stream())
-        .sorted(Comparator.reverseOrder())
-        .limit(query.limit())
-        .toList();
-  }
-
-  private static boolean isJob(Run run) {
-    return run.submission().cause() != Cause.SESSION;
+    return response.setNextPageToken(matching.pageToken()).build();
   }
 }

@@ -66,7 +66,7 @@ final class TaskGrids {
             .setPageSize(count + 1)
             .build();
     replica.catchUp(RunLookup.CATCH_UP_MAX);
-    List<RunId> ids = replica.list(ListQueries.query(list));
+    List<RunId> ids = MatchingRuns.ids(replica, caller, list);
     TaskGrids page = new TaskGrids(continues ? Integer.parseInt(token.group(2)) : 0);
     ids.stream().limit(count).forEach(id -> replica.find(id).ifPresent(page::add));
     if (page.rows.size() > page.firstRow + ROWS_MAX) {

@@ -16,6 +16,7 @@ import dev.signalbox.server.leader.NodeSettings;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.search.RunSet;
 import dev.signalbox.worker.session.WorkerPort;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -233,6 +234,11 @@ final class StateApplierTest {
     @Override
     public List<RunId> list(RunQuery query) {
       return List.of();
+    }
+
+    @Override
+    public RunSet snapshot() {
+      return RunSet.of(List.of());
     }
 
     @Override

@@ -39,6 +39,9 @@ import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.Wakeups;
+import dev.signalbox.server.search.RunRow;
+import dev.signalbox.server.search.RunSearch;
+import dev.signalbox.server.search.RunSet;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +51,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -270,6 +274,27 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   @Override
   public Optional<Run> find(RunId id) {
     return Optional.ofNullable(runs.get(id));
+  }
+
+  @Override
+  public boolean knowsAll() {
+    return true;
+  }
+
+  @Override
+  public RunSearch search() {
+    NavigableMap<Long, Run> live = new TreeMap<>();
+    runs.values().stream()
+        .filter(run -> !run.state().terminal())
+        .forEach(run -> live.put(run.id().value(), run));
+    return new RunSearch(
+        live,
+        () ->
+            RunSet.of(
+                runs.values().stream()
+                    .filter(run -> run.state().terminal())
+                    .map(RunRow::of)
+                    .toList()));
   }
 
   @Override
