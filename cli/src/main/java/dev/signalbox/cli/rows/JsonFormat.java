@@ -6,6 +6,7 @@ import dev.signalbox.core.output.JsonText;
 import dev.signalbox.core.output.RowVisitor;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.wire.BatchedOutput;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

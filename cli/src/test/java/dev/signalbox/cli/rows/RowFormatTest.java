@@ -10,6 +10,7 @@ import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
 import dev.signalbox.core.output.Value.Text;
+import dev.signalbox.wire.Formulas;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -16,7 +16,9 @@ import dev.signalbox.server.cluster.OutputCopies.Output;
 import dev.signalbox.server.cluster.OutputCopies.Piece;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Group.Member;
+import dev.signalbox.server.output.LocalOutputs;
 import dev.signalbox.server.output.OutputAway;
+import dev.signalbox.server.output.OutputQueries;
 import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
@@ -54,6 +56,8 @@ public final class ClusterOutput implements OutputSource {
   private final OutputStore parts;
   private final OutputCopies copies;
   private final RecentRuns runs;
+  private final LocalOutputs local;
+  private final OutputQueries queries;
 
   /**
    * @param own outputs of attempts that ran here, and whole copies of others
@@ -68,7 +72,10 @@ public final class ClusterOutput implements OutputSource {
     this.own = own;
     this.parts = parts;
     this.runs = new RecentRuns(node::find);
-    this.copies = new OutputCopies(own, parts);
+    this.local = new LocalOutputs(own, parts, System::nanoTime);
+    this.copies = new OutputCopies(own, parts, local);
+    var here = new ClusterQueries.Here(own, local, this::store);
+    this.queries = new ClusterQueries(cluster, node, channels, here);
   }
 
   // ---- for readers here ----------------------------------------------------------------------
@@ -87,6 +94,20 @@ public final class ClusterOutput implements OutputSource {
   @Override
   public Optional<Frame.Head> head(RunId run, int task, int attempt, long offset) {
     return store(run, task, attempt, offset).head(run, task, attempt, offset);
+  }
+
+  @Override
+  public OutputQueries queries() {
+    return queries;
+  }
+
+  /** The output of an attempt of this server's own worker has grown. */
+  void grown(AttemptKey key, long bytes) {
+    if (bytes >= LocalOutputs.INDEXED_BYTES_MIN) {
+      node.live(key.run())
+          .ifPresent(
+              run -> local.grown(key.run(), run.spec().indexOf(key.task()), key.number(), bytes));
+    }
   }
 
   private OutputStore store(RunId run, int task, int attempt, long until) {
@@ -234,9 +255,13 @@ public final class ClusterOutput implements OutputSource {
     if (allAnswered) {
       throw new OutputGone();
     }
-    throw new OutputAway(
+    throw away(output.run(), holder);
+  }
+
+  static OutputAway away(RunId run, String holder) {
+    return new OutputAway(
         "SB-OUTPUT-503: the output of "
-            + output.run()
+            + run
             + " is on a server that is not responding (worker "
             + holder
             + "); fetch again when it is back");

@@ -2,6 +2,7 @@ package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.disk.Disk;
+import dev.signalbox.server.output.LocalOutputs;
 import dev.signalbox.server.output.OutputStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -23,9 +24,11 @@ final class OutputCopies {
 
   private final OutputStore own;
   private final OutputStore parts;
+  private final LocalOutputs indexes;
   private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(i -> new Object()).toArray();
 
-  OutputCopies(OutputStore own, OutputStore parts) {
+  OutputCopies(OutputStore own, OutputStore parts, LocalOutputs indexes) {
+    this.indexes = indexes;
     this.own = own;
     this.parts = parts;
   }
@@ -64,7 +67,7 @@ final class OutputCopies {
         Piece piece;
         do {
           piece = source.read(out.size(), PIECE_BYTES);
-          Disk.append(out, piece.data(), 0);
+          grown(output, Disk.append(out, piece.data(), 0));
         } while (piece.data().length > 0 && !piece.whole() && out.size() < until);
         if (!piece.whole()) {
           return parts;
@@ -98,6 +101,7 @@ final class OutputCopies {
         }
         // What is here already is the same.
         size = Disk.append(out, data, (int) (size - offset));
+        grown(output, size);
         if (!last) {
           return size;
         }
@@ -106,6 +110,10 @@ final class OutputCopies {
       complete(output, file);
       return size;
     }
+  }
+
+  private void grown(Output output, long size) {
+    indexes.grown(output.run(), output.task(), output.attempt(), size);
   }
 
   private Object lock(Output output) {

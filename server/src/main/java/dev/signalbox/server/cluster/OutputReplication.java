@@ -9,9 +9,15 @@ import java.util.concurrent.Executor;
 /** Copies a finished attempt's output to a second server, before the attempt's end is reported. */
 public record OutputReplication(Cluster cluster, ClusterOutput outputs, Executor blocking)
     implements WorkerContext.Copies {
+  @Override
+  public void grown(AttemptKey key, long bytes) {
+    outputs.grown(key, bytes);
+  }
+
   /** Never completes if the server stops first. After its restart it copies and reports again. */
   @Override
   public CompletionStage<Void> copied(AttemptKey key, long bytes) {
+    grown(key, bytes);
     if (bytes == 0 || cluster.alone()) {
       return CompletableFuture.completedStage(null);
     }

@@ -29,7 +29,7 @@ public final class Fetching {
   private final Semaphore waiting;
   private final CpuPermits streams = CpuPermits.ofHalfTheCores();
   private final PageShare pages = PageShare.ofHeap();
-  private final LongRows longRows = LongRows.ofHeap();
+  final LongRows longRows = LongRows.ofHeap();
 
   public Fetching(
       ReplicatedState replica, OutputSource output, TokenCodec tokens, ServiceLimits limits) {

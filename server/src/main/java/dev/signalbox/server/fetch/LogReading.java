@@ -16,6 +16,7 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
+import dev.signalbox.server.output.OutputAway;
 import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.output.OutputSource.Located;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -34,8 +35,6 @@ import java.util.stream.IntStream;
 public final class LogReading {
   private static final int SLICE_BYTES = 256 * 1024;
   private static final Duration PATIENCE = Duration.ofSeconds(15);
-  private static final String AWAY =
-      "SB-OUTPUT-503: more output may be on a server that is not responding; retry when it is back";
 
   private final LogsRequest request;
   private final ReplicatedState replica;
@@ -67,22 +66,30 @@ public final class LogReading {
 
   public static LogReading of(
       Run run, LogsRequest request, ReplicatedState replica, OutputSource output, PageShare pages) {
+    if (!request.getTask().isEmpty()) {
+      var _ = taskIndex(run, request.getTask());
+    }
+    if (request.getAttempt() < 0) {
+      throw Refusals.badRequest("attempt " + request.getAttempt() + " is negative");
+    }
+    return new LogReading(run, request, replica, output, pages);
+  }
+
+  /** Throws if the run has no such task. */
+  public static int taskIndex(Run run, String task) {
     List<String> names = run.spec().tasks().stream().map(TaskSpec::name).toList();
-    if (!request.getTask().isEmpty() && !names.contains(request.getTask())) {
+    if (!names.contains(task)) {
       throw new ServiceException(
           Kind.NOT_FOUND,
           "SB-TASK-404",
           "run "
               + run.id()
               + " has no task "
-              + Quoting.quote(request.getTask())
+              + Quoting.quote(task)
               + "."
-              + Nearest.hint(request.getTask(), names));
+              + Nearest.hint(task, names));
     }
-    if (request.getAttempt() < 0) {
-      throw Refusals.badRequest("attempt " + request.getAttempt() + " is negative");
-    }
-    return new LogReading(run, request, replica, output, pages);
+    return names.indexOf(task);
   }
 
   /**
@@ -143,7 +150,7 @@ public final class LogReading {
             .flatMap(task -> places(task, 0))
             .sorted(Comparator.comparingInt(Place::ordinal))
             .filter(place -> output.isAway(run.id(), place.task(), place.attempt()))
-            .flatMap(place -> chunk(new Frame.Notice(AWAY, 0), place).stream())
+            .flatMap(place -> chunk(new Frame.Notice(OutputAway.MORE_ELSEWHERE, 0), place).stream())
             .toList());
   }
 

@@ -8,7 +8,7 @@ import dev.signalbox.server.output.OutputSource.Located;
 import java.util.List;
 
 /** Output that was there once, and is not in its file any more: that is told, like any damage. */
-record MissingOutput(OutputSource output) {
+public record MissingOutput(OutputSource output) {
 
   /**
    * What is read of an attempt.
@@ -16,18 +16,19 @@ record MissingOutput(OutputSource output) {
    * @param frames that are there after an offset
    */
   List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
-    if (offset > 0
-        || !frames.isEmpty()
-        || !wrote(run, task, attempt)
-        || !output.recordsSilence(run.id())) {
-      return frames;
+    String text = offset > 0 || !frames.isEmpty() ? "" : notice(run, task, attempt);
+    return text.isEmpty() ? frames : List.of(new Located(new Frame.Notice(text, 0), 1));
+  }
+
+  /** The notice for an attempt whose file has no frames; empty if it may have written none. */
+  public String notice(Run run, int task, int attempt) {
+    if (!wrote(run, task, attempt) || !output.recordsSilence(run.id())) {
+      return "";
     }
-    String text =
-        "SB-OUTPUT-002: the output of attempt "
-            + attempt
-            + " is lost, because its file is missing or truncated. Possible causes: a lost server,"
-            + " a backup without --outputs, or a data directory that was copied during the attempt";
-    return List.of(new Located(new Frame.Notice(text, 0), 1));
+    return "SB-OUTPUT-002: the output of attempt "
+        + attempt
+        + " is lost, because its file is missing or truncated. Possible causes: a lost server,"
+        + " a backup without --outputs, or a data directory that was copied during the attempt";
   }
 
   /** Whether its process has ended by itself, and is known to have written something. */

@@ -2,22 +2,19 @@ package dev.signalbox.server.fetch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Duration;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.signalbox.api.v1.Column;
-import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.Notice;
 import dev.signalbox.api.v1.PackedRows;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Row;
-import dev.signalbox.api.v1.StatementEnd;
 import dev.signalbox.api.v1.Stream;
 import dev.signalbox.api.v1.Values;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.output.Value;
+import dev.signalbox.server.output.FrameMessages;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,8 +27,6 @@ import java.util.List;
  * next frame. At the attempt's end a partial line that nothing follows was simply not terminated.
  */
 public final class Responses {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
   private Responses() {}
 
   /** Whose output it is. */
@@ -65,7 +60,7 @@ public final class Responses {
       case Frame.Log log -> lines(log, out);
       case Frame.Head head -> {
         if (out.wants()) {
-          out.add(out.response().setHead(head(head)));
+          out.add(out.response().setHead(FrameMessages.head(head)));
         }
       }
       case Frame.Rows rows -> {
@@ -82,7 +77,7 @@ public final class Responses {
       }
       case Frame.StatementEnd end -> {
         if (out.wants()) {
-          out.add(out.response().setStatementEnd(statementEnd(end)));
+          out.add(out.response().setStatementEnd(FrameMessages.statementEnd(end)));
         }
       }
       case Frame.Notice notice -> {
@@ -124,29 +119,6 @@ public final class Responses {
       line.setRaw(raw);
     }
     return line.setText(raw.toStringUtf8());
-  }
-
-  private static Head head(Frame.Head head) {
-    Head.Builder builder = Head.newBuilder().setStatement(head.statement());
-    for (Frame.Column column : head.columns()) {
-      builder.addColumns(Column.newBuilder().setName(column.name()).setType(column.type()));
-    }
-    return builder.build();
-  }
-
-  private static StatementEnd statementEnd(Frame.StatementEnd end) {
-    Duration duration =
-        Duration.newBuilder()
-            .setSeconds(end.durationNs() / NANOS_PER_SECOND)
-            .setNanos((int) (end.durationNs() % NANOS_PER_SECOND))
-            .build();
-    return StatementEnd.newBuilder()
-        .setStatement(end.statement())
-        .setRows(end.rows())
-        .setDuration(duration)
-        .setError(end.error())
-        .setSqlState(end.sqlState())
-        .build();
   }
 
   /** A value as the API has it. */

@@ -73,6 +73,7 @@ final class RestBinding {
           case "watch", "events", ChangeEvents.ROUTE ->
               new Answer(EventStream.MEDIA_TYPE, response, null);
           case "logs" -> new Answer(NDJSON, response, Answer.TEXT);
+          case "exportRows" -> new Answer(CsvDownload.MEDIA_TYPE, null, null);
           case "downloadArtifact" -> new Answer(Answer.BYTES, null, null);
           default -> new Answer(Answers.JSON, response, null);
         };
@@ -83,6 +84,7 @@ final class RestBinding {
           case "events" -> this::events;
           case ChangeEvents.ROUTE -> ChangeEvents.work(entry, answers);
           case "logs" -> this::logs;
+          case "exportRows" -> CsvDownload.of(entry);
           case "downloadArtifact" -> this::download;
           case BrowserLogins.START -> logins.start(rpc(entry));
           case BrowserLogins.FINISH -> logins.finish(rpc(entry));

@@ -2,6 +2,10 @@ package dev.signalbox.server.output;
 
 /** An output is there, but not within reach just now. The message is for people, with its code. */
 public final class OutputAway extends RuntimeException {
+  /** The notice that ends a log whose rest may be unreachable. */
+  public static final String MORE_ELSEWHERE =
+      "SB-OUTPUT-503: more output may be on a server that is not responding; retry when it is back";
+
   private static final long serialVersionUID = 1L;
 
   public OutputAway(String message) {

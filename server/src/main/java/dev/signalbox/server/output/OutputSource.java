@@ -33,6 +33,11 @@ public interface OutputSource {
    */
   Optional<Frame.Head> head(RunId run, int task, int attempt, long offset);
 
+  /** Random access to lines and results. The default is for sources that are only read in order. */
+  default OutputQueries queries() {
+    throw new UnsupportedOperationException("this output can only be read in order");
+  }
+
   /** Whether the attempts of the run record that they wrote nothing. */
   default boolean recordsSilence(RunId run) {
     return true;

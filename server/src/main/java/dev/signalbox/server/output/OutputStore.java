@@ -34,6 +34,9 @@ public final class OutputStore implements OutputSource {
   private static final int DIRECTORIES_REMEMBERED_MAX = 1_000;
   private static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
   private static final int LENGTH_BYTES = 4;
+  private static final String FRAMES_SUFFIX = ".frames";
+  private static final List<String> SUFFIXES =
+      List.of(FRAMES_SUFFIX, Checkpoints.INDEX_SUFFIX, Checkpoints.TEXT_SUFFIX);
 
   private final Path dir;
   private final Set<Long> made = ConcurrentHashMap.newKeySet();
@@ -90,9 +93,13 @@ public final class OutputStore implements OutputSource {
     }
   }
 
-  private Path path(RunId run, int task, int attempt) {
-    return directory(group(run.value()))
-        .resolve(run.value() + "-" + task + "-" + attempt + ".frames");
+  Path path(RunId run, int task, int attempt) {
+    return Path.of(base(run, task, attempt) + FRAMES_SUFFIX);
+  }
+
+  /** The path of an attempt's files without their suffixes. */
+  Path base(RunId run, int task, int attempt) {
+    return directory(group(run.value())).resolve(run.value() + "-" + task + "-" + attempt);
   }
 
   private Path directory(long group) {
@@ -194,16 +201,23 @@ public final class OutputStore implements OutputSource {
     return frames;
   }
 
+  static String damage(long at, String what) {
+    return "SB-OUTPUT-002: the output is damaged at byte "
+        + at
+        + " ("
+        + what
+        + "); the rest is lost.";
+  }
+
   private static List<Located> damaged(List<Located> frames, long at, long size, String what) {
-    String damage =
-        "SB-OUTPUT-002: the output is damaged at byte " + at + " (" + what + "); the rest is lost.";
     frames.add(
-        new Located(new Frame.Notice(damage, Math.max(0, size - at)), Math.max(size, at + 1)));
+        new Located(
+            new Frame.Notice(damage(at, what), Math.max(0, size - at)), Math.max(size, at + 1)));
     return frames;
   }
 
   /**
-   * Deletes all output of the runs. What is not there is not missed.
+   * Deletes all output of the runs, with its indexes. What is not there is not missed.
    *
    * @param oldestLiveId a directory whose runs are all older goes when it is empty; others stay,
    *     since a live attempt may be about to make its file there
@@ -246,7 +260,7 @@ public final class OutputStore implements OutputSource {
   private static long runOf(Path file) {
     String name = file.getFileName().toString();
     int dash = name.indexOf('-');
-    if (dash < 1 || dash > 18 || !name.endsWith(".frames")) {
+    if (dash < 1 || dash > 18 || SUFFIXES.stream().noneMatch(name::endsWith)) {
       return -1;
     }
     try {

@@ -64,6 +64,7 @@ public final class FetchService {
         (call, request) -> call.offload(() -> input(call.caller(), request, call.client())));
     table.streaming(SignalboxGrpc.getWatchMethod(), this::watch);
     table.streaming(SignalboxGrpc.getLogsMethod(), this::streamLogs);
+    new OutputService(runs, output, fetching).register(table);
   }
 
   private void watch(CallContext call, FetchRequest request, Handler.Sink<FetchResponse> out)

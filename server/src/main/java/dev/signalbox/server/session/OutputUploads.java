@@ -151,8 +151,8 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
     }
   }
 
-  /** The output has grown to so many bytes. */
-  void grown(AttemptKey key, long bytes) {
+  @Override
+  public void grown(AttemptKey key, long bytes) {
     grown(key, bytes, false);
   }
 

@@ -85,7 +85,7 @@ public final class LocalWorker implements AutoCloseable {
             sources::connection);
     var staging = new StagingEngine.Factory(directory, stores.blobs());
     worker =
-        new Worker(context(stores, ticker), new NodeReports(node))
+        new Worker(context(stores, ticker), new NodeReports(node, copies))
             .with(
                 List.of("command", "script"),
                 staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
@@ -157,7 +157,9 @@ public final class LocalWorker implements AutoCloseable {
   }
 
   /** Reports wait for the node, which is wired after the worker. */
-  private record NodeReports(CompletableFuture<Node> node) implements Reports {
+  private record NodeReports(
+      CompletableFuture<Node> node, CompletableFuture<WorkerContext.Copies> copies)
+      implements Reports {
     @Override
     public CompletionStage<Decision> report(Command command) {
       return node.thenCompose(to -> to.report(command));
@@ -166,6 +168,7 @@ public final class LocalWorker implements AutoCloseable {
     @Override
     public void grown(AttemptKey key, long bytes) {
       var _ = node.thenAccept(to -> to.wakeups().wake(key.run()));
+      var _ = copies.thenAccept(to -> to.grown(key, bytes));
     }
   }
 

@@ -57,6 +57,9 @@ public record WorkerContext(
   public interface Copies {
     /** Completes, however it went, before the attempt's end is reported. */
     CompletionStage<Void> copied(AttemptKey key, long bytes);
+
+    /** The output has grown to so many bytes. Must not block. */
+    default void grown(AttemptKey key, long bytes) {}
   }
 
   /** Names the file of the output of an attempt of a task; its directory is made. */

@@ -1,12 +1,12 @@
 package dev.signalbox.cli.command.auth;
 
 import dev.signalbox.api.v1.AuditEntry;
-import dev.signalbox.cli.rows.Formulas;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.text.ControlCharacters;
+import dev.signalbox.wire.Formulas;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;

@@ -1,4 +1,4 @@
-package dev.signalbox.cli.rows;
+package dev.signalbox.wire;
 
 import java.util.regex.Pattern;
 

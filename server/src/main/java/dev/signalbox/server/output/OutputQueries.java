@@ -1,0 +1,18 @@
+package dev.signalbox.server.output;
+
+import dev.signalbox.api.members.v1.QueryOutputRequest;
+import dev.signalbox.api.members.v1.QueryOutputResponse;
+import java.io.IOException;
+
+/** Answers a query about an output on the server that has the file, without copying the file. */
+public interface OutputQueries {
+  /**
+   * May read a disk, and wait for another server.
+   *
+   * @throws OutputAway if the attempt has ended, and its output is unreachable
+   */
+  QueryOutputResponse query(QueryOutputRequest request) throws IOException;
+
+  /** Answers another server's query, without asking a third. */
+  QueryOutputResponse answer(QueryOutputRequest request) throws IOException;
+}
