@@ -102,7 +102,7 @@ final class SubPathTest {
     assertThat(login.statusCode()).as(login.body()).isEqualTo(200);
     String cookie = login.headers().firstValue("Set-Cookie").orElseThrow().split(";", 2)[0];
 
-    String job = "{\"document\":{\"text\":\"name: etl/a\\nscript: exec sleep 600\"}}";
+    String job = "{\"document\":{\"text\":\"name: a\\nscript: exec sleep 600\"}}";
     assertThat(send(post("/v1/runs", "https://localhost:1", job).header("Cookie", cookie)).body())
         .contains("SB-HTTP-403");
     var accepted = send(post("/v1/runs", origin, job).header("Cookie", cookie));
