@@ -48,7 +48,8 @@ final class LocalUiTest {
       assertThat(response.body()).doesNotContain("true");
 
       Path job =
-          Files.writeString(temp.resolve("job.yaml"), "namespace: team-a\nname: nightly\nscript: exit\n");
+          Files.writeString(
+              temp.resolve("job.yaml"), "namespace: team-a\nname: nightly\nscript: exit\n");
       assertThat(
               Launcher.run("job", "apply", job.toString(), "--data-dir", data.toString())
                   .exitCode())
