@@ -130,8 +130,7 @@ final class Server implements AutoCloseable {
     WebAddress address = new WebAddress(config, local);
     Listeners listeners = listen(address, ownSecurity.tls(), gate);
     OutputStore output = new OutputStore(dataDir.dir("output"));
-    OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
-    closing.add("history", history);
+    OpeningHistory history = openHistory();
     LocalWorker.Stores stores = stores(output, new SecretSeal(ownSecurity.secretKeys()));
     HistoryArchive archive = history.await();
     LocalWorker worker = worker(local, stores);
@@ -172,6 +171,12 @@ final class Server implements AutoCloseable {
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private OpeningHistory openHistory() throws IOException {
+    OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
+    closing.add("history", history);
+    return history;
   }
 
   private Listeners listen(WebAddress address, ServerTls tls, Gate gate) {

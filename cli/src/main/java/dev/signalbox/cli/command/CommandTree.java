@@ -113,6 +113,11 @@ final class CommandTree {
     commands.put("import", ImportCommand::new);
     commands.put("validate", ValidateCommand::new);
     commands.put("test", context -> new TestCommand(context, Cli::run));
+    addOperations(commands);
+    return commands;
+  }
+
+  private static void addOperations(Map<String, Function<ProcessContext, Object>> commands) {
     commands.put("server", _ -> new ServerCommand());
     commands.put("worker", _ -> new WorkerCommand());
     commands.put("cluster", ClusterCommand::new);
@@ -129,7 +134,6 @@ final class CommandTree {
     commands.put("version", VersionCommand::new);
     commands.put("completion", CompletionCommand::new);
     commands.put("rehearse", RehearseCommand::new);
-    return commands;
   }
 
   private static CommandLine namespace(ProcessContext context) {

@@ -105,17 +105,26 @@ public final class UiCommand extends ClientCommand {
       return "";
     }
     String name = namespace.run(context, given);
-    if (!TokenCodec.looksLikeToken(name) && RunId.parse(name).isEmpty()) {
+    if (TokenCodec.looksLikeToken(name) || RunId.parse(name).isPresent()) {
+      return runPage(session, name);
+    }
+    try {
+      GetJobRequest job = GetJobRequest.newBuilder().setJob(name).build();
+      return "jobs/" + session.jobs(stub -> stub.get(job)).getName();
+    } catch (CliException noJob) {
+      if (!noJob.line().startsWith("SB-JOB-410")) {
+        throw noJob;
+      }
       try {
-        GetJobRequest job = GetJobRequest.newBuilder().setJob(name).build();
-        return "jobs/" + session.jobs(stub -> stub.get(job)).getName();
-      } catch (CliException e) {
         // A job that is not registered has no page, but its latest run has one.
-        if (!e.line().startsWith("SB-JOB-410")) {
-          throw e;
-        }
+        return runPage(session, name);
+      } catch (CliException noRun) {
+        throw noRun.line().startsWith("SB-RUN-404") ? noJob : noRun;
       }
     }
+  }
+
+  private static String runPage(Session session, String name) {
     GetRequest run = GetRequest.newBuilder().setRun(name).build();
     return "runs/" + session.call(stub -> stub.get(run)).getId();
   }
