@@ -1,10 +1,17 @@
 package dev.signalbox.cli.command.run;
 
+import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.LogChunk;
 import dev.signalbox.api.v1.LogsRequest;
+import dev.signalbox.api.v1.OutputServiceGrpc;
+import dev.signalbox.api.v1.ReadLogRequest;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.Stream;
+import dev.signalbox.cli.connect.Link;
 import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.follow.LogCopy;
+import dev.signalbox.cli.follow.LogSelection;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
@@ -28,6 +35,9 @@ import picocli.CommandLine.Parameters;
       "",
       "The logs are the exact bytes that the tasks wrote. Their standard output goes to",
       "standard output, and their standard error to standard error.",
+      "",
+      "With --tail or --grep, the server selects the lines. If they come from a run with",
+      "several tasks and TASK is not given, each line starts with its task's name.",
       ""
     },
     footer = {
@@ -35,6 +45,8 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  signalbox logs r42",
       "  signalbox logs r42 load --attempt 2 2>/dev/null",
+      "  signalbox logs r42 --tail 50 -f          the last 50 lines, then new ones",
+      "  signalbox logs r42 --grep 'error|warn' -i",
       "  signalbox logs -f r42                    stream until the run finishes"
     })
 public final class LogsCommand extends SingleRunCommand {
@@ -80,12 +92,77 @@ public final class LogsCommand extends SingleRunCommand {
       description = "Print only this stream: stdout or stderr.")
   private @Nullable String stream;
 
+  @Option(
+      names = "--tail",
+      paramLabel = "N",
+      description = "Print only the last N lines of each task. With --grep, the last N matches.")
+  private @Nullable Integer tail;
+
+  @Option(
+      names = "--grep",
+      paramLabel = "PATTERN",
+      description = "Print only lines that match this regular expression (RE2 syntax).")
+  private @Nullable String grep;
+
+  @Option(
+      names = {"-i", "--ignore-case"},
+      description = "Ignore case in the pattern of --grep.")
+  private boolean ignoreCase;
+
   public LogsCommand(ProcessContext context) {
     super(context);
   }
 
   @Override
   public Integer call() {
+    if (ignoreCase && grep == null) {
+      throw CliException.usage("SB-CLI-400: --ignore-case needs --grep");
+    }
+    return tail == null && grep == null ? printAll() : printSelected();
+  }
+
+  private int printSelected() {
+    if (tail != null && tail < 0) {
+      throw CliException.invalid("--tail", tail.toString(), "a number of lines, 0 or more");
+    }
+    if (attempt < 0) {
+      throw CliException.invalid("--attempt", Integer.toString(attempt), "a number from 1");
+    }
+    ReadLogRequest filter =
+        ReadLogRequest.newBuilder()
+            .setTask(task == null ? "" : task)
+            .setAttempt(attempt)
+            .setStream(stream())
+            .setSearch(grep == null ? "" : grep)
+            .setRegex(true)
+            .setIgnoreCase(ignoreCase)
+            .build();
+    var options =
+        new LogSelection.Options(
+            filter, tail == null ? LogSelection.ALL : tail, follow, target.json);
+    try (Session session = open()) {
+      RetryPeriod patience = follow ? RetryPeriod.FOLLOW : session.patience();
+      Link link = session.link();
+      Run first = link.call(patience, stub -> stub.get(selected()));
+      GetRequest same = GetRequest.newBuilder().setRun(first.getId()).build();
+      LogSelection selection =
+          new LogSelection(
+              first,
+              options,
+              Screen.plain(context.terminal()),
+              request -> link.call(patience, stub -> outputs(stub).readLog(request)));
+      boolean whole = selection.print(() -> link.call(patience, stub -> stub.get(same)));
+      return whole ? ExitCode.SUCCEEDED : ExitCode.UNREACHABLE;
+    }
+  }
+
+  private static OutputServiceGrpc.OutputServiceBlockingStub outputs(
+      SignalboxGrpc.SignalboxBlockingStub stub) {
+    return OutputServiceGrpc.newBlockingStub(stub.getChannel())
+        .withDeadline(stub.getCallOptions().getDeadline());
+  }
+
+  private int printAll() {
     LogsRequest.Builder request =
         LogsRequest.newBuilder()
             .setRun(selected().getRun())
