@@ -85,6 +85,10 @@ final class BenchCluster implements AutoCloseable {
     return (System.nanoTime() - beganNs) / 1e6;
   }
 
+  List<BenchServer> servers() {
+    return List.copyOf(servers);
+  }
+
   /** The one that leads; waits for it. */
   BenchServer leader() throws InterruptedException {
     while (true) {

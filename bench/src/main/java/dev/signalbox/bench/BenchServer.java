@@ -92,6 +92,10 @@ final class BenchServer implements AutoCloseable {
     return address;
   }
 
+  Path dataDir() {
+    return dataDir;
+  }
+
   double readyMs() {
     return readyMs;
   }

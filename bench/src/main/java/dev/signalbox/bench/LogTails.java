@@ -1,0 +1,133 @@
+package dev.signalbox.bench;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.LogWindow;
+import dev.signalbox.api.v1.OutputServiceGrpc;
+import dev.signalbox.api.v1.ReadLogRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The end of a log of 1 GB compared with that of a tiny log, and the speed of a search. */
+final class LogTails {
+  private static final long LINES = Long.getLong("signalbox.logLines", 10_000_000);
+  private static final int LINE_BYTES = 100;
+  private static final int WINDOW_LINES = 200;
+  private static final int WARM_UP_LINES = 50_000;
+  private static final int WARM_UP_CALLS = 300;
+  private static final int TINY_RUNS = 9;
+  private static final int REGEX_CALLS = 8;
+  private static final long POLL_MS = 20;
+
+  private final BenchCluster cluster;
+
+  private LogTails(BenchCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  static List<Figure> all() throws Exception {
+    try (BenchCluster cluster = BenchCluster.start("--output.max", "2GiB")) {
+      return new LogTails(cluster).measure();
+    }
+  }
+
+  private List<Figure> measure() throws Exception {
+    String warmUp = finished(start(WARM_UP_LINES));
+    for (int i = 0; i < WARM_UP_CALLS; i++) {
+      cluster.servers().forEach(server -> tailMs(server, warmUp));
+    }
+    List<String> tiny = new ArrayList<>();
+    for (int i = 0; i < TINY_RUNS; i++) {
+      tiny.add(finished(start(WINDOW_LINES)));
+    }
+    List<Figure> figures = new ArrayList<>();
+    String large = start(LINES);
+    while (cluster.servers().stream()
+        .allMatch(each -> bytes(each, large) < LINES * LINE_BYTES / 2)) {
+      Thread.sleep(POLL_MS);
+    }
+    figures.add(tail("log_tail_growing", large, tiny, true));
+    finished(large);
+    figures.add(tail("log_tail_remote", large, tiny, false));
+    figures.add(tail("log_tail", large, tiny, true));
+    var search = ReadLogRequest.newBuilder().setRun(large).setSearch("request failed");
+    figures.add(search("log_search", search.clone(), 300));
+    figures.add(search("log_search_fold", search.clone().setIgnoreCase(true), 300));
+    figures.add(search("log_search_regex", search.setSearch("fail(ed|ure)").setRegex(true), 0));
+    return figures;
+  }
+
+  private String start(long lines) {
+    String line = "INFO request served from the cache ".repeat(3).substring(0, LINE_BYTES - 1);
+    String script = "yes '%s' | head -c %d".formatted(line, lines * LINE_BYTES);
+    return cluster
+        .servers()
+        .getFirst()
+        .blocking()
+        .run(BenchServer.command("default", "sh", "-c", script))
+        .getId();
+  }
+
+  /** Waits without reading the output. */
+  private String finished(String run) throws InterruptedException {
+    GetRequest request = GetRequest.newBuilder().setRun(run).build();
+    while (!cluster.servers().getFirst().blocking().get(request).hasEndTime()) {
+      Thread.sleep(POLL_MS);
+    }
+    return run;
+  }
+
+  private static long bytes(BenchServer server, String run) {
+    return server
+        .dataDir()
+        .resolve("output/0/" + run.substring(1) + "-0-1.frames")
+        .toFile()
+        .length();
+  }
+
+  /** A server that has the run's file, or one that does not. */
+  private BenchServer server(String run, boolean holder) {
+    return cluster.servers().stream()
+        .filter(server -> (bytes(server, run) > 0) == holder)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** One call for the large log, and the median for the tiny ones under the same load. */
+  private Figure tail(String name, String large, List<String> tiny, boolean holder) {
+    double[] tinyMs =
+        tiny.stream().mapToDouble(run -> tailMs(server(run, holder), run)).sorted().toArray();
+    double baseline = tinyMs[tinyMs.length / 2];
+    double ms = tailMs(server(large, holder), large);
+    return new Figure(name, ms, "ms", baseline, "a log of 200 lines", "<= 2x", ms <= 2 * baseline);
+  }
+
+  private static double tailMs(BenchServer server, String run) {
+    long beganNs = System.nanoTime();
+    LogWindow window = read(server, ReadLogRequest.newBuilder().setRun(run));
+    double ms = (System.nanoTime() - beganNs) / 1e6;
+    if (window.getLinesCount() != WINDOW_LINES) {
+      throw new IllegalStateException("the window has " + window.getLinesCount() + " lines");
+    }
+    return ms;
+  }
+
+  private static LogWindow read(BenchServer server, ReadLogRequest.Builder request) {
+    return OutputServiceGrpc.newBlockingStub(server.channel()).readLog(request.build());
+  }
+
+  /** Searches backwards for a text that the log does not have. */
+  private Figure search(String name, ReadLogRequest.Builder request, int aim) {
+    BenchServer server = server(request.getRun(), false);
+    long beganNs = System.nanoTime();
+    LogWindow window;
+    int calls = 0;
+    do {
+      window = read(server, request);
+      request.setBefore(window.getPrevious());
+    } while (!window.getPrevious().isEmpty() && (!request.getRegex() || ++calls < REGEX_CALLS));
+    double megabytes = window.getSizeBytes() * (1 - window.getProgress()) / 1e6;
+    double rate = megabytes / ((System.nanoTime() - beganNs) / 1e9);
+    return new Figure(
+        name, rate, "MB/s", 0, "none", aim > 0 ? ">= " + aim + " MB/s" : "none", rate >= aim);
+  }
+}
