@@ -75,7 +75,8 @@ record ChangeService(ReplicatedState replica) {
    */
   private Changes next(Caller caller, ChangeLog.Reader reader, long after, boolean mayWait)
       throws InterruptedException {
-    boolean otherLog = mayWait && after > replica.changes().index() && isNotInLog(after);
+    boolean otherLog =
+        mayWait && after > replica.changes().index() && !replica.stale() && isNotInLog(after);
     ChangeLog.Slice slice = reader.after(after);
     return visible(caller, slice.changes())
         .setIndex(otherLog ? slice.index() : Math.max(after, slice.index()))

@@ -276,15 +276,20 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
   }
 
   private boolean waits(RegisteredJob job) {
-    return !job.schedule().isNone()
-        && !replica.read(state -> state.delay(job.name())).waitsFor().isEmpty();
+    return !job.schedule().isNone() && !delay(job).waitsFor().isEmpty();
+  }
+
+  /** The state's clock stands at its last entry, and a run that has to wait causes no entry. */
+  private Delay delay(RegisteredJob job) {
+    long nowMs = System.currentTimeMillis();
+    return replica.read(state -> state.plans().delay(job.name(), Math.max(nowMs, state.clockMs())));
   }
 
   private dev.signalbox.api.v1.KeptJob.Builder brief(RegisteredJob job) {
     dev.signalbox.api.v1.KeptJob.Builder message = facts(job);
     message.setSchedule(job.schedule().toString());
     if (!job.schedule().isNone()) {
-      Delay delay = replica.read(state -> state.delay(job.name()));
+      Delay delay = delay(job);
       message.setWaitsFor(delay.waitsFor());
       if (delay.skippedMs() > 0) {
         message.setSkippedTime(RunMessages.time(delay.skippedMs()));

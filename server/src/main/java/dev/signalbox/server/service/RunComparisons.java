@@ -13,6 +13,7 @@ import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.fetch.RunMessages;
@@ -73,20 +74,23 @@ record RunComparisons(RunFinder runs, Caller caller) {
         comparison.addParams(change.setName(name));
       }
     }
-    return comparison.addAllDefinition(Diffs.of(definition(base), definition(run))).build();
+    Submission old = whole(base);
+    Submission now = whole(run);
+    if (old.priority() != now.priority() || !old.spec().equals(now.spec())) {
+      comparison.addAllDefinition(Diffs.of(definition(old), definition(now)));
+    }
+    return comparison.build();
   }
 
-  private Diffs.Definition definition(Run run) {
-    JobSpec job = run.submission().spec();
-    JobSpec shown =
-        job.withTasks(
-            whole(run).submission().spec().tasks().stream().map(RunMessages::redacted).toList());
+  private Diffs.Definition definition(Submission submission) {
+    JobSpec job = submission.spec();
+    JobSpec shown = job.withTasks(job.tasks().stream().map(RunMessages::redacted).toList());
     Assets assets = runs.replica().jobs().knownAssets(job).apply(job.assets());
-    return new Diffs.Definition(JobWriter.yaml(shown, run.submission().priority()), assets);
+    return new Diffs.Definition(JobWriter.yaml(shown, submission.priority()), assets);
   }
 
   /** A retry of some tasks has only those, so the run that it retried has the whole job. */
-  private Run whole(Run run) {
+  private Submission whole(Run run) {
     Run found = run;
     while (found.submission().origin().scope() != Origin.Scope.WHOLE) {
       Optional<Run> retried =
@@ -98,6 +102,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
       }
       found = retried.get();
     }
-    return found;
+    return run.submission()
+        .withSpec(run.submission().spec().withTasks(found.submission().spec().tasks()));
   }
 }

@@ -168,12 +168,16 @@ final class HttpServerTest {
                     .forEachRemaining(
                         m -> written.add(m.toUpperCase(Locale.ROOT) + " " + path.getKey())));
     assertThat(written)
-        .hasSize(60)
+        .hasSize(77)
         .contains("POST /v1/runs", "POST /v1/fetch", "GET /v1/runs/{run}/events", "GET /readyz");
     for (String route : written) {
       String[] parts = route.split(" ", 2);
       String path =
-          parts[1].replace("{run}", "r999").replace("{job}", "none").replace("{backfill}", "b9");
+          parts[1]
+              .replace("{run}", "r999")
+              .replace("{job}", "none")
+              .replace("{backfill}", "b9")
+              .replace("/changes", "/changes?once=true");
       Answer answer = http.request(parts[0], path, JSON, parts[0].equals("POST") ? "{}" : "");
       assertThat(answer.body()).as(route).doesNotContain("SB-HTTP-404", "SB-HTTP-405");
     }

@@ -98,6 +98,16 @@ final class StateApplierTest {
     assertThat(applier.state().index()).isEqualTo(seen);
   }
 
+  @Test
+  void aChangeStreamKeepsALocalServerFromBeingIdle() {
+    lead();
+    try (ChangeLog.Reader reader = node.changes().open(node.wakeups().listen())) {
+      assertThat(reader.after(0).index()).isEqualTo(applier.state().index());
+      assertThat(applier.busy()).isTrue();
+    }
+    assertThat(applier.busy()).isFalse();
+  }
+
   private final class QuickLog implements Log {
     private record Appended(byte[] entry, @Nullable Object local, CompletableFuture<Void> done) {}
 
