@@ -35,6 +35,7 @@ final class HistoryQueries {
     Path large = given == null ? filled(LARGE) : Path.of(given);
     Path tiny = filled(TINY);
     try {
+      measure(tiny); // Warms up this JVM.
       Map<String, Double> tinyMs = measure(tiny);
       List<Figure> figures = new ArrayList<>();
       measure(large)
@@ -67,7 +68,10 @@ final class HistoryQueries {
     return directory;
   }
 
-  /** The first overview one second after a start, and then the median of each call. */
+  /**
+   * The first overview one second after a start, the first use of all filters, and then the median
+   * of each call.
+   */
   private static Map<String, Double> measure(Path directory) throws Exception {
     BenchServer server = BenchServer.start(directory);
     try {
@@ -77,7 +81,9 @@ final class HistoryQueries {
       Map<String, Runnable> overview = overview(server);
       times.put("first", ms(() -> overview.values().forEach(Runnable::run)));
       Map<String, Runnable> calls = new LinkedHashMap<>(overview);
-      calls.putAll(runList(server));
+      Map<String, Runnable> lists = runList(server);
+      times.put("first_lists", ms(() -> lists.values().forEach(Runnable::run)));
+      calls.putAll(lists);
       calls.forEach(
           (name, call) ->
               times.put(

@@ -10,9 +10,13 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.RunCounts;
+import dev.signalbox.api.v1.RunStatisticsGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +50,7 @@ class ReleaseDataTest {
       assertThat(data.data().resolve("raft/VERSION"))
           .hasContent(Integer.toString(cluster.getFeatureLevel()));
       data.assertServedBy(server);
+      assertCountsAgreeWithList(server);
       server.kill();
       server.restart();
       data.assertServedBy(server);
@@ -87,6 +92,20 @@ class ReleaseDataTest {
     }
   }
 
+  /** Causes come from the runs' bodies, because earlier releases stored them nowhere else. */
+  private static void assertCountsAgreeWithList(ServerProcess server) {
+    ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
+    List<String> states =
+        server.api().list(request).getRunsList().stream().map(run -> run.getState()).toList();
+    RunCounts counts = RunStatisticsGrpc.newBlockingStub(server.api().getChannel()).count(request);
+    assertThat(counts.getIncomplete()).isFalse();
+    assertThat(counts.getSucceeded())
+        .isPositive()
+        .isEqualTo(Collections.frequency(states, "SUCCEEDED"));
+    assertThat(counts.getFailed()).isEqualTo(Collections.frequency(states, "FAILED"));
+    assertThat(counts.getQueued()).isEqualTo(Collections.frequency(states, "QUEUED"));
+  }
+
   private static void assertEndsAsRecorded(ServerProcess server, ReleaseData.Answer queued)
       throws Exception {
     String end =
@@ -113,6 +132,7 @@ class ReleaseDataTest {
         ServerProcess second =
             ServerProcess.start(
                 temp.resolve("second"), "--config", data.config(), "--join", first.address())) {
+      assertCountsAgreeWithList(second);
       data.assertServedBy(second);
     }
   }

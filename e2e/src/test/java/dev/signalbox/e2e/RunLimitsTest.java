@@ -83,6 +83,9 @@ class RunLimitsTest {
       assertThat(run(server, "why", "r2").out())
           .contains("waits for r1: the concurrency limit is 1 for job sync and key \"acme\"");
       Await.until("r1 is late", () -> run(server, "list").out().contains("late: it was expected"));
+      assertThat(run(server, "list", "--late", "--search", "YN", "--cause", "manual").out())
+          .contains("r1")
+          .doesNotContain("r2", "r3");
       Files.createFile(temp.resolve("acme"));
       assertThat(run(server, "status", "--wait", "r2").out()).contains("SUCCEEDED");
     }

@@ -2,7 +2,9 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.RunStatisticsGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
@@ -34,13 +36,42 @@ public final class OldServer implements ClientInterceptor {
       public void sendMessage(Q request) {
         List<String> features = ignoredByFirstRelease(request);
         if (!features.isEmpty() && isFirstRelease(next)) {
-          throw Status.UNIMPLEMENTED
-              .withDescription("it does not support " + String.join(", ", features))
-              .asRuntimeException();
+          throw unsupported(features);
+        }
+        List<String> filters = request instanceof ListRequest list ? newFilters(list) : List.of();
+        if (!filters.isEmpty() && lacksRunFilters(next)) {
+          throw unsupported(filters);
         }
         super.sendMessage(request);
       }
     };
+  }
+
+  private static StatusRuntimeException unsupported(List<String> features) {
+    return Status.UNIMPLEMENTED
+        .withDescription("it does not support " + String.join(", ", features))
+        .asRuntimeException();
+  }
+
+  /** The filters that the first two releases ignore. */
+  private static List<String> newFilters(ListRequest list) {
+    Map<String, Boolean> used = new TreeMap<>();
+    used.put("--search", !list.getSearch().isEmpty());
+    used.put("--cause", list.getCausesCount() > 0);
+    used.put("--backfill", !list.getBackfill().isEmpty());
+    used.put("--started-by", !list.getStartedBy().isEmpty());
+    used.put("--late", list.getLate());
+    used.values().removeAll(List.of(false));
+    return List.copyOf(used.keySet());
+  }
+
+  /** RunStatistics came in the same release as those filters. */
+  private static boolean lacksRunFilters(Channel channel) {
+    return isUnimplemented(
+        () ->
+            RunStatisticsGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+                .recent(RecentRunsRequest.getDefaultInstance()));
   }
 
   private static List<String> ignoredByFirstRelease(Object request) {
@@ -62,11 +93,16 @@ public final class OldServer implements ClientInterceptor {
 
   /** The first two releases report the same version, but only the first lacks the Why call. */
   public static boolean isFirstRelease(Channel channel) {
+    return isUnimplemented(
+        () ->
+            SignalboxGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+                .why(GetRequest.getDefaultInstance()));
+  }
+
+  private static boolean isUnimplemented(Runnable probe) {
     try {
-      var _ =
-          SignalboxGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
-              .why(GetRequest.getDefaultInstance());
+      probe.run();
       return false;
     } catch (StatusRuntimeException e) {
       if (Failures.isConnection(e)) {

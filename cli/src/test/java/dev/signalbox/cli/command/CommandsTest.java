@@ -172,6 +172,13 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
+  void listRefusesFiltersThatTheServerWouldIgnore() {
+    var ended = sessions.run("list", "--search", "etl", "--late");
+    assertThat(ended.err()).contains("SB-CLI-426", "--late, --search");
+    assertThat(server.listed()).isEmpty();
+  }
+
+  @Test
   void diffShowsOnlyWhatDiffers() {
     server.run(
         run("r1", "SUCCEEDED").putParams("day", "1").addTasks(task("a", "SUCCEEDED", 0)).build());

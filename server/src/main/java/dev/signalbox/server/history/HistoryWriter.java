@@ -133,15 +133,20 @@ final class HistoryWriter implements AutoCloseable {
    */
   RunSet snapshot(LongFunction<List<RunRow>> rowsOfSegment, SealedIndexes indexes) {
     while (true) {
+      List<RunSet> parts;
+      List<FinishedRun> waiting;
+      Catalog catalog;
       lock.lock();
       try {
-        if (openIndex != null) {
-          List<RunSet> parts = openIndex.parts();
-          parts.addFirst(RunSet.of(pending.values().stream().map(RunSummaries::row).toList()));
-          return new HistorySnapshot(parts, segments.view().catalog(), indexes);
-        }
+        parts = openIndex == null ? null : openIndex.parts();
+        waiting = List.copyOf(pending.values());
+        catalog = segments.view().catalog();
       } finally {
         lock.unlock();
+      }
+      if (parts != null) {
+        parts.addFirst(RunSet.of(waiting.stream().map(RunSummaries::row).toList()));
+        return new HistorySnapshot(parts, catalog, indexes);
       }
       loadOpenIndex(rowsOfSegment);
     }

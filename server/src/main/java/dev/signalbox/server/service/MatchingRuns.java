@@ -1,14 +1,12 @@
 package dev.signalbox.server.service;
 
 import dev.signalbox.api.v1.ListRequest;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.search.RunFilter;
-import dev.signalbox.server.search.RunRow;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -21,6 +19,7 @@ final class MatchingRuns {
   /** Bounds the work of one call on a server that has to ask other servers for its runs. */
   private static final int REJECTED_MAX = 2_000;
 
+  private final ListedRuns runs;
   private final ReplicatedState replica;
   private final RunFilter filter;
   private final int batchSize;
@@ -30,8 +29,9 @@ final class MatchingRuns {
   private int rejected;
 
   /** Reads one more id than the expected runs, to know whether there is another page. */
-  MatchingRuns(ReplicatedState replica, RunFilter filter, long beforeId, int expected) {
-    this.replica = replica;
+  MatchingRuns(ListedRuns runs, RunFilter filter, long beforeId, int expected) {
+    this.runs = runs;
+    this.replica = runs.replica();
     this.filter = filter;
     this.position = beforeId;
     this.batchSize = Math.min(expected + 1, ListQueries.PAGE_MAX);
@@ -41,16 +41,17 @@ final class MatchingRuns {
   static List<RunId> ids(ReplicatedState replica, Caller caller, ListRequest request) {
     RunFilter filter = ListQueries.filter(caller, request.toBuilder().setSessions(true).build());
     long beforeId = ListQueries.before(request.getPageToken());
-    return new MatchingRuns(replica, filter, beforeId, request.getPageSize() - 1).batch();
+    return new MatchingRuns(new ListedRuns(replica), filter, beforeId, request.getPageSize() - 1)
+        .batch();
   }
 
   /** Empty at the end, or after too many candidates that did not match. */
-  Optional<Run> next() {
+  Optional<ListedRuns.Listed> next() {
     while (rejected < REJECTED_MAX && hasCandidates()) {
       RunId id = candidates.remove();
       position = id.value();
       // The run may have changed or expired since it was listed.
-      Optional<Run> run = replica.find(id).filter(found -> filter.matches(RunRow.of(found)));
+      Optional<ListedRuns.Listed> run = runs.find(id).filter(found -> filter.matches(found.row()));
       if (run.isPresent()) {
         return run;
       }

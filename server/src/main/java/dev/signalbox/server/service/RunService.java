@@ -21,7 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Reads runs, live or from history. */
-public record RunService(RunFinder runs, SubmissionRules rules) {
+public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns listed) {
+  RunService(RunFinder runs, SubmissionRules rules) {
+    this(runs, rules, new ListedRuns(runs.replica()));
+  }
+
   void register(OperationTable table) {
     table.nonBlocking(SignalboxGrpc.getStatusMethod(), fromMemory(this::statusNow, this::status));
     table.nonBlocking(SignalboxGrpc.getGetMethod(), fromMemory(this::getNow, this::get));
@@ -88,15 +92,15 @@ public record RunService(RunFinder runs, SubmissionRules rules) {
     long beforeId = ListQueries.before(request.getPageToken());
     int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
     runs.replica().catchUp(RunLookup.CATCH_UP_MAX);
-    MatchingRuns matching = new MatchingRuns(runs.replica(), filter, beforeId, pageSize);
+    MatchingRuns matching = new MatchingRuns(listed, filter, beforeId, pageSize);
     ListResponse.Builder response = ListResponse.newBuilder();
     int bytes = 0;
     while (response.getRunsCount() < pageSize) {
-      Optional<Run> found = matching.next();
+      Optional<ListedRuns.Listed> found = matching.next();
       if (found.isEmpty()) {
         break;
       }
-      dev.signalbox.api.v1.Run brief = RunMessages.brief(found.get());
+      dev.signalbox.api.v1.Run brief = found.get().message();
       bytes += sizing.bytes(brief);
       if (bytes > rules.limits().pageBytesMax() && response.getRunsCount() > 0) {
         return response

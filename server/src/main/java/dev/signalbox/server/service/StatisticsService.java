@@ -107,11 +107,12 @@ record StatisticsService(ReplicatedState replica) {
 
   /** For a server that is still copying the history. */
   private List<RunRow> load(String job, int limit) {
-    MatchingRuns runs = new MatchingRuns(replica, RunFilter.ofJob(job), Long.MAX_VALUE, limit);
+    MatchingRuns runs =
+        new MatchingRuns(new ListedRuns(replica), RunFilter.ofJob(job), Long.MAX_VALUE, limit);
     return Stream.generate(runs::next)
         .limit(limit)
         .flatMap(Optional::stream)
-        .map(RunRow::of)
+        .map(ListedRuns.Listed::row)
         .toList();
   }
 

@@ -73,6 +73,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   private static final WorkerId WORKER = new WorkerId("w1");
 
   private final ConcurrentSkipListMap<RunId, Run> runs = new ConcurrentSkipListMap<>();
+  private volatile boolean lacksRuns;
   private final Map<String, RunId> requests = new ConcurrentHashMap<>();
   private final Map<String, List<Frame>> outputs = new HashMap<>();
   private final Wakeups wakeups = new Wakeups();
@@ -121,6 +122,11 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   public RunId submitted(Submission submission) {
     submit(submission);
     return runs.lastKey();
+  }
+
+  /** From now on it acts as a server that is still copying the history. */
+  void lackRuns() {
+    lacksRuns = true;
   }
 
   /** Forgets the run, as retention does. */
@@ -278,7 +284,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
 
   @Override
   public boolean knowsAll() {
-    return true;
+    return !lacksRuns;
   }
 
   @Override

@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  signalbox list",
       "  signalbox list --state failed,cancelled --since 24h",
+      "  signalbox list --search report --cause schedule",
       "  signalbox list --name weather --limit 500 --json | jq -r .id"
     })
 public final class ListCommand extends ClientCommand {
@@ -79,6 +80,35 @@ public final class ListCommand extends ClientCommand {
           "List only runs created since this time, such as 24h, 2026-01-31 or"
               + " 2026-01-31T12:00:00Z.")
   private @Nullable String since;
+
+  @Option(
+      names = "--search",
+      paramLabel = "TEXT",
+      description = "List only runs whose name contains this text, ignoring case.")
+  private String search = "";
+
+  @Option(
+      names = "--cause",
+      split = ",",
+      paramLabel = "CAUSE",
+      description =
+          "Filter by cause: manual, schedule, backfill, retry or session. Separate several causes with commas.")
+  private List<String> causes = new ArrayList<>();
+
+  @Option(
+      names = "--backfill",
+      paramLabel = "ID",
+      description = "List only the runs of this backfill, such as b7.")
+  private String backfill = "";
+
+  @Option(
+      names = "--started-by",
+      paramLabel = "NAME",
+      description = "List only runs that this user or token started.")
+  private String startedBy = "";
+
+  @Option(names = "--late", description = "List only queued and running runs that are late.")
+  private boolean late;
 
   @Option(names = "--all", description = "Include interactive SQL sessions.")
   private boolean all;
@@ -156,7 +186,8 @@ public final class ListCommand extends ClientCommand {
       request.addStates(word);
     }
     namespace.filter(context, request, name, queue);
-    request.setSessions(all);
+    request.setSessions(all).setSearch(search).setBackfill(backfill).setStartedBy(startedBy);
+    request.setLate(late).addAllCauses(causes.stream().map(String::strip).toList());
     if (since != null) {
       request.setCreatedAfter(Times.timestamp(since(context, since)));
     }
