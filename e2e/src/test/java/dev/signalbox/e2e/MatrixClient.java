@@ -4,7 +4,9 @@ import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.HttpRoute;
 import dev.signalbox.server.access.ServiceException;
@@ -97,12 +99,15 @@ record MatrixClient(String token, Channel channel, HttpClient http, String httpA
         .forEach(
             (field, value) ->
                 (value instanceof List<?> items ? items : List.of(value))
-                    .forEach(
-                        item -> query.add(field.getJsonName() + "=" + encoded(item.toString()))));
+                    .forEach(item -> query.add(field.getJsonName() + "=" + encoded(text(item)))));
     if (route.getId().equals("downloadArtifact")) {
       query.add("path=" + RoleFixtures.ARTIFACT);
     }
     return send(route.getMethodCase().name(), path + query, "", accept);
+  }
+
+  private static String text(Object value) {
+    return value instanceof Timestamp time ? Timestamps.toString(time) : value.toString();
   }
 
   Outcome send(String method, String path, String json, String accept) throws Exception {
