@@ -3,10 +3,9 @@ package dev.signalbox.e2e;
 import com.google.protobuf.Descriptors;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.JsonFormat;
-import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.HttpRoute;
 import dev.signalbox.server.access.ServiceException;
@@ -95,19 +94,23 @@ record MatrixClient(String token, Channel channel, HttpClient http, String httpA
       return send("POST", path, JsonFormat.printer().print(rest), accept);
     }
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
-    rest.getAllFields()
-        .forEach(
-            (field, value) ->
-                (value instanceof List<?> items ? items : List.of(value))
-                    .forEach(item -> query.add(field.getJsonName() + "=" + encoded(text(item)))));
+    for (var field : rest.getAllFields().entrySet()) {
+      for (Object item :
+          field.getValue() instanceof List<?> items ? items : List.of(field.getValue())) {
+        query.add(field.getKey().getJsonName() + "=" + encoded(text(item)));
+      }
+    }
     if (route.getId().equals("downloadArtifact")) {
       query.add("path=" + RoleFixtures.ARTIFACT);
     }
     return send(route.getMethodCase().name(), path + query, "", accept);
   }
 
-  private static String text(Object value) {
-    return value instanceof Timestamp time ? Timestamps.toString(time) : value.toString();
+  /** The only messages in a query are times and durations, which JSON writes as strings. */
+  private static String text(Object value) throws InvalidProtocolBufferException {
+    return value instanceof Message message
+        ? JsonFormat.printer().print(message).replace("\"", "")
+        : value.toString();
   }
 
   Outcome send(String method, String path, String json, String accept) throws Exception {
