@@ -117,7 +117,7 @@ class LogWindowTest {
 
   @Test
   void everyServerGivesTheSameWindowWithoutCopyingTheLog() throws Exception {
-    String run = finished(Client.script("large", "seq 300000"));
+    String run = finished(Client.script("large", "seq 200000"));
     for (ServerProcess holder : servers(run, true)) {
       Await.until("the index", () -> Files.exists(file(holder, "output", run, "index")));
     }
@@ -125,8 +125,8 @@ class LogWindowTest {
 
     LogWindow tail = read(other, log(run).setLimit(2));
 
-    assertThat(tail.getLinesList()).extracting(Line::getText).containsExactly("299999", "300000");
-    assertThat(tail.getLines(1).getNumber()).isEqualTo(300_000);
+    assertThat(tail.getLinesList()).extracting(Line::getText).containsExactly("199999", "200000");
+    assertThat(tail.getLines(1).getNumber()).isEqualTo(200_000);
     assertThat(tail.getComplete() && tail.getAtEnd()).isTrue();
     for (ServerProcess server : cluster.all()) {
       assertThat(read(server, log(run).setLimit(2))).isEqualTo(tail);

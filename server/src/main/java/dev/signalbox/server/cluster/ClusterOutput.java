@@ -72,7 +72,9 @@ public final class ClusterOutput implements OutputSource {
     this.own = own;
     this.parts = parts;
     this.runs = new RecentRuns(node::find);
-    this.local = new LocalOutputs(own, parts, System::nanoTime);
+    this.local =
+        new LocalOutputs(
+            own, parts, System::nanoTime, Thread.ofVirtual().name("output-index")::start);
     this.copies = new OutputCopies(own, parts, local);
     var here = new ClusterQueries.Here(own, local, this::store);
     this.queries = new ClusterQueries(cluster, node, channels, here);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ClusterQueries implements OutputQueries {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterQueries.class);
 
-  /** A server may have to build an index first. It continues with that after the deadline. */
+  /** A large output without an index takes a while if its frames are small. */
   private static final long QUERY_MS_MAX = 10_000;
 
   /** Copies an output to this server. */

@@ -1,5 +1,6 @@
 package dev.signalbox.server.output;
 
+import com.google.common.primitives.Bytes;
 import dev.signalbox.server.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,8 +24,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The file {@code .index} has a record of fixed size for each checkpoint, and {@code .open} has
  * the lines that were unfinished there. Neither is synced. Checksums detect torn writes and a
- * changed output, and the index is then rebuilt. Checkpoints that cannot be written stay in memory,
- * so a full disk only makes reading slower.
+ * changed output, and the index is then rebuilt. One thread writes the files. A reader adds the
+ * checkpoints that they lack in memory, so it never waits for that thread, and works on a full
+ * disk.
  */
 final class Checkpoints implements AutoCloseable {
   static final String INDEX_SUFFIX = ".index";
@@ -56,6 +59,7 @@ final class Checkpoints implements AutoCloseable {
   private @Nullable FileChannel index;
   private @Nullable FileChannel texts;
   private int saved;
+  private boolean writing;
 
   /** An index in memory. */
   Checkpoints(FileChannel frames) {
@@ -63,20 +67,31 @@ final class Checkpoints implements AutoCloseable {
   }
 
   /**
-   * Uses the index files, and creates them if they are missing. Only one thread at a time may call
-   * this and {@link #add} for the same files.
+   * Uses the index files if they can be opened.
    *
    * @param base their path without the suffix
    */
-  void attach(Path base) {
+  void openForReading(Path base) {
     try {
-      Files.createDirectories(base.getParent());
-      texts = open(Path.of(base + TEXT_SUFFIX));
-      index = open(Path.of(base + INDEX_SUFFIX));
-      saved = Math.toIntExact(index.size() / RECORD_BYTES);
+      texts = FileChannel.open(Path.of(base + TEXT_SUFFIX));
+      index = FileChannel.open(Path.of(base + INDEX_SUFFIX));
+      saved = records(index);
     } catch (IOException e) {
       LOG.debug("event=output-index-not-opened path={} reason=\"{}\"", base, e.toString());
     }
+  }
+
+  /** Uses the index files, creates them if necessary, and saves new checkpoints in them. */
+  void openForWriting(Path base) throws IOException {
+    Files.createDirectories(base.getParent());
+    texts = open(Path.of(base + TEXT_SUFFIX));
+    index = open(Path.of(base + INDEX_SUFFIX));
+    saved = records(index);
+    writing = true;
+  }
+
+  private static int records(FileChannel index) throws IOException {
+    return Math.toIntExact(index.size() / RECORD_BYTES);
   }
 
   /** Like the output, the files are readable only by their owner. */
@@ -84,8 +99,7 @@ final class Checkpoints implements AutoCloseable {
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-        java.nio.file.attribute.PosixFilePermissions.asFileAttribute(
-            java.nio.file.attribute.PosixFilePermissions.fromString("rw-------")));
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
   }
 
   static void delete(Path base) throws IOException {
@@ -117,7 +131,8 @@ final class Checkpoints implements AutoCloseable {
             : Slice.of(
                 Disk.read(
                     Objects.requireNonNull(texts), record.getLong(TEXT_OFFSET_AT), textBytes));
-    if (contentChecksum(state.offset(), text) != record.getInt(CONTENT_CHECKSUM_AT)) {
+    if (number <= saved
+        && contentChecksum(state.offset(), text) != record.getInt(CONTENT_CHECKSUM_AT)) {
       throw new StaleException(number);
     }
     state.appendOpenText(Track.STDOUT, text.range(0, stdoutBytes));
@@ -141,37 +156,27 @@ final class Checkpoints implements AutoCloseable {
   void add(LineSplitter state) throws IOException {
     Slice stdout = state.openText(Track.STDOUT);
     Slice stderr = state.openText(Track.STDERR);
-    Slice text = Slice.of(com.google.common.primitives.Bytes.concat(stdout.copy(), stderr.copy()));
+    Slice text = Slice.of(Bytes.concat(stdout.copy(), stderr.copy()));
     ByteBuffer record = ByteBuffer.allocate(RECORD_BYTES);
     state.writeCounters(record);
-    record
-        .putInt(STDOUT_BYTES_AT, stdout.length())
-        .putInt(STDERR_BYTES_AT, stderr.length())
-        .putInt(CONTENT_CHECKSUM_AT, contentChecksum(state.offset(), text));
-    if (unsaved.isEmpty() && save(record, text)) {
-      saved++;
+    record.putInt(STDOUT_BYTES_AT, stdout.length()).putInt(STDERR_BYTES_AT, stderr.length());
+    if (writing) {
+      save(record.putInt(CONTENT_CHECKSUM_AT, contentChecksum(state.offset(), text)), text);
     } else {
       unsaved.add(new Unsaved(record, text));
     }
   }
 
-  private boolean save(ByteBuffer record, Slice text) {
-    if (index == null || texts == null) {
-      return false;
+  private void save(ByteBuffer record, Slice text) throws IOException {
+    if (text.length() > 0) {
+      long end = Disk.append(Objects.requireNonNull(texts), text.bytes(), 0);
+      record.putLong(TEXT_OFFSET_AT, end - text.length());
     }
-    try {
-      if (text.length() > 0) {
-        record.putLong(TEXT_OFFSET_AT, Disk.append(texts, text.bytes(), 0) - text.length());
-      }
-      record.putInt(RECORD_CHECKSUM_AT, recordChecksum(record)).clear();
-      while (record.hasRemaining()) {
-        index.write(record, (long) saved * RECORD_BYTES + record.position());
-      }
-      return true;
-    } catch (IOException e) {
-      LOG.debug("event=output-index-not-written reason=\"{}\"", e.toString());
-      return false;
+    record.putInt(RECORD_CHECKSUM_AT, recordChecksum(record)).clear();
+    while (record.hasRemaining()) {
+      Objects.requireNonNull(index).write(record, (long) saved * RECORD_BYTES + record.position());
     }
+    saved++;
   }
 
   private static int recordChecksum(ByteBuffer record) {

@@ -22,6 +22,9 @@ public final class FrameCursor {
   /** Enough for the row count of a rows frame, or the place of a row piece. */
   private static final int PEEK_BYTES = 10;
 
+  /** After a skipped body, the next one is probably skipped too. */
+  private static final int SHORT_READ_AHEAD_BYTES = 64;
+
   private final Source source;
   private final long size;
   private final int readAheadBytes;
@@ -51,7 +54,7 @@ public final class FrameCursor {
     if (size - offset < FrameCodec.HEADER_BYTES) {
       return false;
     }
-    int at = load(FrameCodec.HEADER_BYTES);
+    int at = load(offset, FrameCodec.HEADER_BYTES);
     ByteReader header = new ByteReader(buffer, at, FrameCodec.HEADER_BYTES);
     int length = header.i32();
     kind = header.u8();
@@ -101,41 +104,48 @@ public final class FrameCursor {
    */
   public Frame frame() throws IOException {
     int length = (int) (end - offset);
-    int at = load(length);
+    int at = load(offset, length);
     return FrameCodec.read(new ByteReader(buffer, at + LENGTH_BYTES, length - LENGTH_BYTES));
   }
 
   /** The body of the current frame, valid until the cursor is used again. */
   Slice body() throws IOException {
     int length = (int) (end - offset);
-    int at = load(length);
+    int at = load(offset, length);
     return new Slice(buffer, at + FrameCodec.HEADER_BYTES, at + length);
   }
 
   /** The number that the body of the current frame starts with. */
   long firstNumber() throws IOException {
     int count = (int) Math.min(end - offset - FrameCodec.HEADER_BYTES, PEEK_BYTES);
-    int at = load(FrameCodec.HEADER_BYTES + count);
+    int at = load(offset, FrameCodec.HEADER_BYTES + count);
     return new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, count).varint();
   }
 
-  /** Buffers the first bytes of the current frame, and returns their index. */
-  private int load(int count) throws IOException {
-    long available = bufferOffset + buffered - offset;
+  /** The last byte of the current frame. */
+  byte lastByte() throws IOException {
+    int at = load(end - 1, 1);
+    return buffer[at];
+  }
+
+  /** Buffers a range of the output, and returns its index. */
+  private int load(long from, int count) throws IOException {
+    long available = from < bufferOffset ? 0 : bufferOffset + buffered - from;
     if (available >= count) {
-      return (int) (offset - bufferOffset);
+      return (int) (from - bufferOffset);
     }
     int reused = (int) Math.max(0, available);
-    int wanted = (int) Math.min((long) count + readAheadBytes, size - offset);
+    int ahead = available < 0 ? SHORT_READ_AHEAD_BYTES : readAheadBytes;
+    int wanted = (int) Math.min((long) count + ahead, size - from);
     byte[] target = buffer.length < wanted ? new byte[wanted] : buffer;
     System.arraycopy(buffer, buffered - reused, target, 0, reused);
     ByteBuffer into = ByteBuffer.wrap(target, reused, wanted - reused);
-    source.fill(offset + reused, into);
+    source.fill(from + reused, into);
     buffer = target;
-    bufferOffset = offset;
+    bufferOffset = from;
     buffered = into.position();
     if (buffered < count) {
-      throw new EOFException("an output of " + size + " bytes ends at " + (offset + buffered));
+      throw new EOFException("an output of " + size + " bytes ends at " + (from + buffered));
     }
     return 0;
   }

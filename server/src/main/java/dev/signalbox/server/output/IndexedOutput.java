@@ -20,6 +20,7 @@ final class IndexedOutput {
   private final FrameCursor.Source source;
   private final Checkpoints checkpoints;
   private final long size;
+  private final long unindexedBytes;
 
   /** The state after the last whole frame. */
   private final LineSplitter end;
@@ -27,19 +28,26 @@ final class IndexedOutput {
   private String finalNotice;
   private boolean finished;
 
-  /** Adds the checkpoints that are missing. */
-  IndexedOutput(FileChannel frames, Checkpoints checkpoints) throws IOException {
+  /**
+   * Adds the checkpoints that are missing.
+   *
+   * @param countedBytesMax if more than this is not indexed, its lines get no numbers
+   */
+  IndexedOutput(FileChannel frames, Checkpoints checkpoints, long countedBytesMax)
+      throws IOException {
     this.source = (offset, into) -> Disk.fill(frames, offset, into);
     this.checkpoints = checkpoints;
     this.end = checkpoints.resume(checkpoints.count() - 1);
     this.size = frames.size();
     FrameCursor cursor = cursor(end);
     long checkpoint = end.offset();
-    while (cursor.next() && end.apply(cursor, LineSplitter.Sink.NONE)) {
+    this.unindexedBytes = size - checkpoint;
+    boolean skim = unindexedBytes > countedBytesMax;
+    while (cursor.next() && (skim ? end.skim(cursor) : end.apply(cursor, LineSplitter.Sink.NONE))) {
       if (end.offset() - checkpoint >= STRIDE_BYTES) {
         checkpoints.add(end);
         checkpoint = end.offset();
-        if (checkpoints.count() % 64 == 0) {
+        if (checkpoints.count() % (skim ? 4096 : 64) == 0) {
           letOthersRun();
         }
       }
@@ -71,6 +79,11 @@ final class IndexedOutput {
 
   long size() {
     return size;
+  }
+
+  /** How much of the output came after the last saved checkpoint. */
+  long unindexedBytes() {
+    return unindexedBytes;
   }
 
   /** The counters and the open lines at the end. */

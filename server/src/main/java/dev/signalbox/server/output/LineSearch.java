@@ -14,7 +14,7 @@ public final class LineSearch {
   /** The time per byte grows with the size of the compiled expression. */
   private static final long EXPANDED_SIZE_MAX = 4_000;
 
-  private static final Pattern REPEAT = Pattern.compile("^\\{(\\d{1,4})(?:,(\\d{0,4}))?\\}");
+  private static final Pattern REPEAT = Pattern.compile("^\\{0*(\\d{1,4})(?:,0*(\\d{0,4}))?\\}");
   private static final String OPERATORS = "\\.+*?()|[]{}^$";
 
   /** The UTF-8 bytes as Latin-1 characters, which lets the JDK's vectorised search find them. */

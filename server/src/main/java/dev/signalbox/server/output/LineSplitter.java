@@ -71,7 +71,10 @@ final class LineSplitter {
   }
 
   private long offset;
+
+  /** Negative after a frame was skimmed, because line numbers are then unknown. */
   private long lines;
+
   private long rows;
 
   /** By track: the position of its last item, or -1. */
@@ -148,6 +151,24 @@ final class LineSplitter {
     }
     offset = frame.end();
     return more;
+  }
+
+  /**
+   * Like {@link #apply} without a sink, but gives up line numbers. Most log frames end with a line
+   * feed, and then nothing else of them is read.
+   */
+  boolean skim(FrameCursor frame) throws IOException {
+    boolean stdout = frame.kind() == FrameCodec.KIND_STDOUT;
+    if (!(stdout || frame.kind() == FrameCodec.KIND_STDERR) || frame.lastByte() != '\n') {
+      return apply(frame, Sink.NONE);
+    }
+    int stream = (stdout ? Track.STDOUT : Track.STDERR).ordinal();
+    open[stream].clear();
+    openNumber[stream] = 0;
+    last[stream] = frame.end() - 1;
+    lines = Long.MIN_VALUE;
+    offset = frame.end();
+    return true;
   }
 
   /**
@@ -248,10 +269,10 @@ final class LineSplitter {
 
   private boolean emit(Track stream, long position, Slice text, Ending ending, Sink sink) {
     int index = stream.ordinal();
-    long number = openNumber[index] > 0 ? openNumber[index] : ++lines;
+    long number = openNumber[index] != 0 ? openNumber[index] : ++lines;
     openNumber[index] = ending == Ending.CONTINUES ? number : 0;
     last[index] = position;
     return position < sink.start()
-        || sink.accept(new Piece(position, stream, text, number, ending));
+        || sink.accept(new Piece(position, stream, text, Math.max(0, number), ending));
   }
 }

@@ -11,10 +11,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,19 +29,16 @@ public final class LocalOutputs {
   private static final long SEARCH_NS_MAX = 250_000_000;
   private static final int RANGE_BYTES_MAX = 2 * 1024 * 1024;
   private static final long INDEX_PAUSE_MS = 2;
-  private static final int LOCKS = 64;
+
+  /** A query that finds more than this without an index does not take the time to count lines. */
+  private static final long COUNTED_BYTES_MAX = 2 * 1024 * 1024;
 
   private record Output(RunId run, int task, int attempt) {}
-
-  private interface Reader<T> {
-    T read(IndexedOutput output) throws IOException;
-  }
 
   private final OutputStore own;
   private final OutputStore parts;
   private final LongSupplier nanoTime;
-  private final List<ReentrantLock> locks =
-      IntStream.range(0, LOCKS).mapToObj(_ -> new ReentrantLock(true)).toList();
+  private final Executor background;
 
   /** The outputs that a thread is indexing, and whether they have grown since it last looked. */
   private final ConcurrentHashMap<Output, Boolean> indexing = new ConcurrentHashMap<>();
@@ -51,7 +47,9 @@ public final class LocalOutputs {
    * @param own whole outputs, those that are written here, and all indexes
    * @param parts partial copies
    */
-  public LocalOutputs(OutputStore own, OutputStore parts, LongSupplier nanoTime) {
+  public LocalOutputs(
+      OutputStore own, OutputStore parts, LongSupplier nanoTime, Executor background) {
+    this.background = background;
     this.own = own;
     this.parts = parts;
     this.nanoTime = nanoTime;
@@ -61,7 +59,7 @@ public final class LocalOutputs {
   public void grown(RunId run, int task, int attempt, long bytes) {
     Output output = new Output(run, task, attempt);
     if (bytes >= INDEXED_BYTES_MIN && indexing.put(output, true) == null) {
-      Thread.ofVirtual().name("index-" + run).start(() -> index(output));
+      background.execute(() -> index(output));
     }
   }
 
@@ -69,13 +67,11 @@ public final class LocalOutputs {
     try {
       do {
         indexing.put(output, false);
-        try (FileChannel frames = open(output)) {
-          var _ = read(output, frames, IndexedOutput::size);
-        }
+        update(output);
         Thread.sleep(INDEX_PAUSE_MS);
       } while (!indexing.remove(output, false));
     } catch (IOException e) {
-      // The next query builds the index, or reports the error.
+      // Queries work without the index, and start another try.
       indexing.remove(output);
       LOG.debug("event=output-not-indexed run={} reason=\"{}\"", output.run(), e.toString());
     } catch (InterruptedException e) {
@@ -98,7 +94,28 @@ public final class LocalOutputs {
             .setData(UnsafeByteOperations.unsafeWrap(data))
             .build();
       }
-      return read(output, frames, indexed -> answer(request, indexed));
+      try {
+        return answer(request, output, frames, frames.size() >= INDEXED_BYTES_MIN);
+      } catch (Checkpoints.StaleException e) {
+        discardIndex(output);
+        return answer(request, output, frames, false);
+      }
+    }
+  }
+
+  private QueryOutputResponse answer(
+      QueryOutputRequest request, Output output, FileChannel frames, boolean useIndex)
+      throws IOException {
+    try (Checkpoints checkpoints = new Checkpoints(frames)) {
+      if (useIndex) {
+        checkpoints.openForReading(base(output));
+      }
+      IndexedOutput indexed = new IndexedOutput(frames, checkpoints, COUNTED_BYTES_MAX);
+      QueryOutputResponse response = answer(request, indexed);
+      if (indexed.unindexedBytes() >= INDEXED_BYTES_MIN) {
+        grown(output.run(), output.task(), output.attempt(), indexed.size());
+      }
+      return response;
     }
   }
 
@@ -141,44 +158,27 @@ public final class LocalOutputs {
     return FileChannel.open(Path.of("/dev/null"));
   }
 
-  private <T> T read(Output output, FileChannel frames, Reader<T> reader) throws IOException {
-    try {
-      return read(output, frames, reader, false);
+  private void update(Output output) throws IOException {
+    try (FileChannel frames = open(output);
+        Checkpoints checkpoints = new Checkpoints(frames)) {
+      checkpoints.openForWriting(base(output));
+      var _ = new IndexedOutput(frames, checkpoints, Long.MAX_VALUE);
     } catch (Checkpoints.StaleException e) {
-      LOG.info("event=output-index-rebuilt run={} task={}", output.run(), output.task());
-      return read(output, frames, reader, true);
+      discardIndex(output);
+    }
+    if (size(output.run(), output.task(), output.attempt()) < 0) {
+      // Retention has just deleted the output, and will not come back for its index.
+      Checkpoints.delete(base(output));
     }
   }
 
-  private <T> T read(Output output, FileChannel frames, Reader<T> reader, boolean rebuild)
-      throws IOException {
-    try (Checkpoints checkpoints = new Checkpoints(frames)) {
-      return reader.read(
-          frames.size() < INDEXED_BYTES_MIN
-              ? new IndexedOutput(frames, checkpoints)
-              : update(output, frames, checkpoints, rebuild));
-    }
+  private void discardIndex(Output output) throws IOException {
+    LOG.info("event=output-index-discarded run={} task={}", output.run(), output.task());
+    Checkpoints.delete(base(output));
   }
 
-  private IndexedOutput update(
-      Output output, FileChannel frames, Checkpoints checkpoints, boolean rebuild)
-      throws IOException {
-    Path base = own.base(output.run(), output.task(), output.attempt());
-    ReentrantLock lock = locks.get(Math.floorMod(output.hashCode(), LOCKS));
-    lock.lock();
-    try {
-      if (rebuild) {
-        Checkpoints.delete(base);
-      }
-      checkpoints.attach(base);
-      if (size(output.run(), output.task(), output.attempt()) < 0) {
-        // Retention has just deleted the output, and will not come back for its index.
-        Checkpoints.delete(base);
-      }
-      return new IndexedOutput(frames, checkpoints);
-    } finally {
-      lock.unlock();
-    }
+  private Path base(Output output) {
+    return own.base(output.run(), output.task(), output.attempt());
   }
 
   /** How much of an output is here; -1 if there is no file. */

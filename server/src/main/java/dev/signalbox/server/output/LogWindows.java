@@ -217,7 +217,8 @@ final class LogWindows {
         return false;
       }
       // A search must not hide that a part of the log is missing.
-      boolean reportsLoss = piece.position() >= output.end().offset() && piece.number() == 0;
+      boolean reportsLoss =
+          piece.position() >= output.end().offset() && piece.track() == Track.NOTICE;
       if (!reportsLoss && !(tracks.contains(piece.track()) && search.matches(piece.text()))) {
         return true;
       }

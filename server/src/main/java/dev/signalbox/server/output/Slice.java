@@ -12,6 +12,7 @@ record Slice(byte[] bytes, int from, int to) {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long LINE_FEEDS = 0x0a0a0a0a0a0a0a0aL;
+  private static final long LOWEST_BITS = 0x0101010101010101L;
   private static final long LOW_BITS = 0x7f7f7f7f7f7f7f7fL;
 
   static Slice of(byte[] bytes) {
@@ -62,7 +63,9 @@ record Slice(byte[] bytes, int from, int to) {
     int count = 0;
     int at = from;
     for (; at + Long.BYTES <= to; at += Long.BYTES) {
-      count += Long.bitCount(lineFeeds(at));
+      // Adds the eight flags. Long.bitCount is slow with the C1 compiler, which a local server
+      // uses.
+      count += (int) ((lineFeeds(at) >>> 7) * LOWEST_BITS >>> 56);
     }
     for (; at < to; at++) {
       count += bytes[at] == '\n' ? 1 : 0;

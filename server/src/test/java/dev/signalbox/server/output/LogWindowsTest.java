@@ -43,6 +43,7 @@ class LogWindowsTest {
 
   @TempDir Path dir;
   private OutputFixture output;
+  private boolean numbersAreOptional;
 
   @BeforeEach
   void open() {
@@ -132,9 +133,11 @@ class LogWindowsTest {
   }
 
   /** Reports only the first difference, because the lists have megabytes. */
-  private static void assertLines(List<Line> actual, List<Line> expected) {
+  private void assertLines(List<Line> actual, List<Line> expected) {
     for (int i = 0; i < Math.min(actual.size(), expected.size()); i++) {
-      Line line = actual.get(i).toBuilder().clearPosition().build();
+      boolean uncounted = numbersAreOptional && actual.get(i).getNumber() == 0;
+      long number = (uncounted ? expected : actual).get(i).getNumber();
+      Line line = actual.get(i).toBuilder().clearPosition().setNumber(number).build();
       if (!line.equals(expected.get(i))) {
         assertThat(line).as("line %d", i).isEqualTo(expected.get(i));
       }
@@ -147,7 +150,18 @@ class LogWindowsTest {
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void windowsGiveEveryLineOnceInBothDirectionsFromAnyPosition(int seed) throws IOException {
     Random random = new Random(seed);
-    output.append(frames(random, seed == 1 ? 40 : 800));
+    output.append(frames(random, seed == 1 ? 40 : 500));
+    if (seed % 2 == 0) {
+      output.buildIndex();
+    }
+    if (seed > 3) {
+      // So much without an index is skimmed.
+      output.append(
+          Collections.nCopies(
+              3, new Frame.Rows(List.of(List.of(Value.Text.of("x".repeat(800_000)))))));
+      output.append(frames(random, 200));
+      numbersAreOptional = true;
+    }
     List<Line> model = LogModel.lines(output.frames, true);
     List<Line> all = forwards(log().setLimit(5000), "start", true);
     assertLines(all, model);
@@ -193,6 +207,7 @@ class LogWindowsTest {
       int end = Math.min(file.size(), at + random.nextInt(60_000));
       output.appendBytes(Arrays.copyOfRange(file.array(), at, end));
       at = end;
+      output.buildIndex();
       do {
         window = output.read(log().setFrom(window.getNext()), false);
         lines.addAll(window.getLinesList());
@@ -261,10 +276,7 @@ class LogWindowsTest {
   @Test
   void tailReadsOnlyTheEndOfAnOutputThatWasIndexedAsItGrew() throws Exception {
     appendMegabytes(2, "123456789\n");
-    output.outputs.grown(OutputFixture.RUN, 0, 1, Files.size(output.file()));
-    while (!Files.exists(output.index()) || Files.size(output.index()) == 0) {
-      Thread.sleep(5);
-    }
+    output.buildIndex();
     // A reader that walked the file would stop here.
     overwrite(output.file(), 0, 100_000);
 
@@ -273,28 +285,51 @@ class LogWindowsTest {
     assertThat(tail.getLines(0).getNumber()).isEqualTo(200_000);
   }
 
+  private Line lastLine() throws IOException {
+    return output.read(log().setLimit(1), true).getLines(0);
+  }
+
   @Test
-  void damagedStaleOrUnwritableIndexGivesTheSameLines() throws IOException {
+  void largeOutputWithoutAnIndexIsReadAtOnceAndGetsLineNumbersLater() throws IOException {
+    appendMegabytes(3, "123456789\n");
+
+    Line uncounted = lastLine();
+    output.runBackgroundWork();
+
+    assertThat(uncounted.getNumber()).isZero();
+    assertThat(lastLine()).isEqualTo(uncounted.toBuilder().setNumber(300_000).build());
+  }
+
+  @Test
+  void damagedOrStaleIndexIsRebuilt() throws IOException {
     appendMegabytes(1, "123456789\n");
-    LogWindow expected = output.read(log(), true);
+    output.buildIndex();
+    byte[] index = Files.readAllBytes(output.index());
 
     overwrite(output.index(), 0, 400);
-    assertThat(output.read(log(), true)).isEqualTo(expected);
+    assertThat(lastLine().getNumber()).isEqualTo(100_000);
+    output.runBackgroundWork();
+    assertThat(output.index()).hasBinaryContent(index);
 
     Files.delete(output.file());
     appendMegabytes(2, "1234\n");
-    expected = output.read(log().setLimit(1), true);
-    assertThat(expected.getLines(0).getNumber()).isEqualTo(400_000);
+    assertThat(lastLine().getNumber()).isEqualTo(400_000);
+  }
 
-    Files.delete(output.index());
-    Files.createDirectory(output.index());
-    assertThat(output.read(log().setLimit(1), true)).isEqualTo(expected);
+  @Test
+  void indexThatCannotBeWrittenIsNotNeeded() throws IOException {
+    appendMegabytes(1, "123456789\n");
+    Files.createSymbolicLink(output.index(), dir.resolve("missing/index"));
+
+    output.buildIndex();
+
+    assertThat(lastLine().getNumber()).isEqualTo(100_000);
   }
 
   @Test
   void retentionDeletesTheIndex() throws IOException {
     appendMegabytes(1, "no line feed");
-    output.read(log(), true);
+    output.buildIndex();
     assertThat(output.index()).isNotEmptyFile();
 
     output.store.delete(new long[] {OutputFixture.RUN.value()}, 5_000);

@@ -16,8 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
 /** One attempt's output in a directory. Its clock is always late, so a search takes many calls. */
 public final class OutputFixture implements OutputQueries {
@@ -26,13 +28,18 @@ public final class OutputFixture implements OutputQueries {
   final OutputStore store;
   final LocalOutputs outputs;
   final List<Frame> frames = new ArrayList<>();
+  private final Queue<Runnable> background = new ArrayDeque<>();
   private long nowNs;
   private long rangeBytes;
 
   public OutputFixture(Path dir) {
     store = new OutputStore(dir.resolve("own"));
     outputs =
-        new LocalOutputs(store, new OutputStore(dir.resolve("parts")), () -> nowNs += 60_000_000);
+        new LocalOutputs(
+            store,
+            new OutputStore(dir.resolve("parts")),
+            () -> nowNs += 60_000_000,
+            background::add);
   }
 
   public static Frame out(String text) {
@@ -45,6 +52,18 @@ public final class OutputFixture implements OutputQueries {
 
   Path file() throws IOException {
     return store.file(RUN, 0, 1);
+  }
+
+  void runBackgroundWork() {
+    while (!background.isEmpty()) {
+      background.remove().run();
+    }
+  }
+
+  /** Reports the output's growth, as its writer does. */
+  void buildIndex() throws IOException {
+    outputs.grown(RUN, 0, 1, Files.size(file()));
+    runBackgroundWork();
   }
 
   Path index() {
