@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.LogWindow;
 import dev.signalbox.api.v1.OutputServiceGrpc;
 import dev.signalbox.api.v1.ReadLogRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** The end of a log of 1 GB compared with that of a tiny log, and the speed of a search. */
@@ -15,6 +16,7 @@ final class LogTails {
   private static final int WARM_UP_LINES = 50_000;
   private static final int WARM_UP_CALLS = 300;
   private static final int TINY_RUNS = 9;
+  private static final int REPEATS = 51;
   private static final int REGEX_CALLS = 8;
   private static final long POLL_MS = 20;
 
@@ -49,6 +51,7 @@ final class LogTails {
     finished(large);
     figures.add(tail("log_tail_remote", large, tiny, false));
     figures.add(tail("log_tail", large, tiny, true));
+    figures.add(repeated(large, tiny.getFirst()));
     var search = ReadLogRequest.newBuilder().setRun(large).setSearch("request failed");
     figures.add(search("log_search", search.clone(), 300));
     figures.add(search("log_search_fold", search.clone().setIgnoreCase(true), 300));
@@ -94,10 +97,27 @@ final class LogTails {
 
   /** One call for the large log, and the median for the tiny ones under the same load. */
   private Figure tail(String name, String large, List<String> tiny, boolean holder) {
-    double[] tinyMs =
-        tiny.stream().mapToDouble(run -> tailMs(server(run, holder), run)).sorted().toArray();
-    double baseline = tinyMs[tinyMs.length / 2];
-    double ms = tailMs(server(large, holder), large);
+    double baseline =
+        median(tiny.stream().mapToDouble(run -> tailMs(server(run, holder), run)).toArray());
+    return figure(name, tailMs(server(large, holder), large), baseline);
+  }
+
+  /** Medians, which vary less than a first call does. */
+  private Figure repeated(String large, String tiny) {
+    double[] largeMs = new double[REPEATS];
+    double[] tinyMs = new double[REPEATS];
+    for (int i = 0; i < REPEATS; i++) {
+      largeMs[i] = tailMs(server(large, true), large);
+      tinyMs[i] = tailMs(server(tiny, true), tiny);
+    }
+    return figure("log_tail_median", median(largeMs), median(tinyMs));
+  }
+
+  private static double median(double[] values) {
+    return Arrays.stream(values).sorted().toArray()[values.length / 2];
+  }
+
+  private static Figure figure(String name, double ms, double baseline) {
     return new Figure(name, ms, "ms", baseline, "a log of 200 lines", "<= 2x", ms <= 2 * baseline);
   }
 

@@ -65,7 +65,7 @@ record Slice(byte[] bytes, int from, int to) {
     for (; at + Long.BYTES <= to; at += Long.BYTES) {
       // Adds the eight flags. Long.bitCount is slow with the C1 compiler, which a local server
       // uses.
-      count += (int) ((lineFeeds(at) >>> 7) * LOWEST_BITS >>> 56);
+      count += (int) (((lineFeeds(at) >>> 7) * LOWEST_BITS) >>> 56);
     }
     for (; at < to; at++) {
       count += bytes[at] == '\n' ? 1 : 0;

@@ -296,8 +296,13 @@ final class OutputService {
     ResultRows rows = rows(target, result.getId(), call.client());
     String task = target.run().taskSpec(target.task()).name();
     String name = "%s-%s-%d.csv".formatted(target.run().id(), task, result.getStatement());
-    if (out.put(ExportChunk.newBuilder().setFileName(name).build())) {
-      new CsvExport(out).write(result, rows);
+    try {
+      if (out.put(ExportChunk.newBuilder().setFileName(name).build())) {
+        new CsvExport(out).write(result, rows);
+      }
+    } finally {
+      // Releases the memory that was reserved for a long row.
+      call.client().served();
     }
   }
 }
