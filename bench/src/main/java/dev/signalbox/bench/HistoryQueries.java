@@ -9,11 +9,11 @@ import dev.signalbox.api.v1.RunStatisticsGrpc;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -35,14 +35,7 @@ final class HistoryQueries {
     Path large = given == null ? filled(LARGE) : Path.of(given);
     Path tiny = filled(TINY);
     try {
-      measure(tiny); // Warms up this JVM.
-      Map<String, Double> tinyMs = measure(tiny);
-      List<Figure> figures = new ArrayList<>();
-      measure(large)
-          .forEach(
-              (name, ms) ->
-                  figures.add(figure(name, ms, Objects.requireNonNull(tinyMs.get(name)))));
-      return figures;
+      return compare(large, tiny);
     } finally {
       BenchServer.delete(tiny);
       if (given == null) {
@@ -68,34 +61,49 @@ final class HistoryQueries {
     return directory;
   }
 
-  /**
-   * The first overview one second after a start, the first use of all filters, and then the median
-   * of each call.
-   */
-  private static Map<String, Double> measure(Path directory) throws Exception {
-    BenchServer server = BenchServer.start(directory);
+  /** Alternates between the servers, so that other load on the machine affects both alike. */
+  private static List<Figure> compare(Path large, Path tiny) throws Exception {
+    List<Figure> figures = new ArrayList<>();
+    BenchServer warmUp = BenchServer.start(tiny);
+    overview(warmUp).values().forEach(Runnable::run);
+    runList(warmUp).values().forEach(Runnable::run);
+    warmUp.stop();
+    BenchServer small = BenchServer.start(tiny);
+    BenchServer big = BenchServer.start(large);
     try {
-      Map<String, Double> times = new LinkedHashMap<>();
-      times.put("ready", server.readyMs());
+      figures.add(figure("ready", big.readyMs(), small.readyMs()));
       Thread.sleep(1_000);
-      Map<String, Runnable> overview = overview(server);
-      times.put("first", ms(() -> overview.values().forEach(Runnable::run)));
-      Map<String, Runnable> calls = new LinkedHashMap<>(overview);
-      Map<String, Runnable> lists = runList(server);
-      times.put("first_lists", ms(() -> lists.values().forEach(Runnable::run)));
-      calls.putAll(lists);
-      calls.forEach(
-          (name, call) ->
-              times.put(
-                  name,
-                  DoubleStream.generate(() -> ms(call))
-                      .limit(ROUNDS)
-                      .sorted()
-                      .toArray()[ROUNDS / 2]));
-      return times;
+      figures.add(figure("first", onceMs(overview(big)), onceMs(overview(small))));
+      figures.add(figure("first_lists", onceMs(runList(big)), onceMs(runList(small))));
+      figures.addAll(medians(overview(big), overview(small)));
+      figures.addAll(medians(runList(big), runList(small)));
+      return figures;
     } finally {
-      server.stop();
+      small.stop();
+      big.stop();
     }
+  }
+
+  /** The mean time of the calls. */
+  private static double onceMs(Map<String, Runnable> calls) {
+    return ms(() -> calls.values().forEach(Runnable::run)) / calls.size();
+  }
+
+  private static List<Figure> medians(Map<String, Runnable> large, Map<String, Runnable> tiny) {
+    List<Figure> figures = new ArrayList<>();
+    large.forEach(
+        (name, call) -> {
+          double[] largeMs = new double[ROUNDS];
+          double[] tinyMs = new double[ROUNDS];
+          for (int round = 0; round < ROUNDS; round++) {
+            largeMs[round] = ms(call);
+            tinyMs[round] = ms(Objects.requireNonNull(tiny.get(name)));
+          }
+          Arrays.sort(largeMs);
+          Arrays.sort(tinyMs);
+          figures.add(figure(name, largeMs[ROUNDS / 2], tinyMs[ROUNDS / 2]));
+        });
+    return figures;
   }
 
   private static Map<String, Runnable> overview(BenchServer server) {
