@@ -30,12 +30,13 @@ final class OriginCheck {
   }
 
   /**
-   * Checks a request. Another site may only make the browser open a page: a step of a login, or any
-   * page once the user is logged in. A GET changes nothing, and that site cannot read the response.
+   * Checks a request. Another site may only make the browser open a page: the web UI, a step of a
+   * login, or any page once the user is logged in. A GET changes nothing, and that site cannot read
+   * the response.
    *
-   * @param login whether the route is a step of a login
+   * @param linkable whether the route is the web UI or a step of a login
    */
-  void check(Exchange request, boolean login) {
+  void check(Exchange request, boolean linkable) {
     // Only HTTP/1.0 clients, such as health checks, can omit it. Browsers never do.
     Optional<String> host = request.header("Host");
     // A rebound name would fail the TLS handshake.
@@ -50,7 +51,7 @@ final class OriginCheck {
     boolean opensPage =
         request.header("Sec-Fetch-Mode").equals(Optional.of("navigate"))
             && request.header("Sec-Fetch-Dest").equals(Optional.of("document"));
-    if (reads && opensPage && (login || cookie)) {
+    if (reads && opensPage && (linkable || cookie)) {
       return;
     }
     checkSite(host, origin, fetchSite);

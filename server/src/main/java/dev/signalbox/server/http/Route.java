@@ -9,6 +9,7 @@ import dev.signalbox.server.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param answer the form of a successful response
  */
 record Route(Operation operation, HttpRoute rule, Message prototype, Answer answer, Work work) {
+  private static final Set<String> FULL_NAMES = Set.of("job", "queue", "secret", "variable");
+
   /**
    * The form of a successful response.
    *
@@ -42,6 +45,11 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
   /** Whether it is a step of a login in a browser, which responds with a redirect. */
   boolean isBrowserLogin() {
     return rule.getId().equals(BrowserLogins.START) || rule.getId().equals(BrowserLogins.FINISH);
+  }
+
+  /** Whether it serves the web UI, which reads the path and the query itself. */
+  boolean isWebPage() {
+    return operation.name().equals(Operation.WEB_UI);
   }
 
   String method() {
@@ -119,6 +127,10 @@ record Route(Operation operation, HttpRoute rule, Message prototype, Answer answ
       return Optional.empty();
     }
     String value = actual.substring(before.length(), actual.length() - after.length());
-    return value.indexOf('/') < 0 && value.indexOf(':') < 0 ? Optional.of(value) : Optional.empty();
+    // A proxy that strips a prefix may decode the %2F of a full name.
+    long slashesMax = FULL_NAMES.contains(variable()) ? 1 : 0;
+    return value.chars().filter(c -> c == '/').count() <= slashesMax && value.indexOf(':') < 0
+        ? Optional.of(value)
+        : Optional.empty();
   }
 }

@@ -29,6 +29,7 @@ final class Router {
   private final Supplier<List<Route>> routes;
   private final Answers answers;
   private final RequestReader requests;
+  private final WebPages web;
 
   Router(
       OriginCheck origins,
@@ -41,6 +42,7 @@ final class Router {
     this.pages = pages;
     this.routes = routes;
     this.answers = answers;
+    this.web = new WebPages(answers);
     this.requests = new RequestReader(new Bodies(dispatcher.gate()));
   }
 
@@ -62,7 +64,8 @@ final class Router {
       if (!exchange.hasBody()) {
         exchange.received();
       }
-      origins.check(exchange, route.filter(Route::isBrowserLogin).isPresent());
+      origins.check(
+          exchange, route.filter(each -> each.isBrowserLogin() || each.isWebPage()).isPresent());
       if (!routed) {
         throw Gate.starting();
       }
@@ -87,7 +90,7 @@ final class Router {
           client.leave();
         });
     try (PageShare.Call _ = pages.get().open()) {
-      Message request = requests.read(route, exchange);
+      Message request = route.isWebPage() ? route.prototype() : requests.read(route, exchange);
       call.received(request);
       exchange.onResult(result -> call.handled(result, Status.OK));
       // The request has its own thread, so blocking work stays on it.
@@ -122,7 +125,9 @@ final class Router {
   }
 
   private Stream<Route> at(String path) {
-    return routes.get().stream().filter(route -> route.match(path).isPresent());
+    return web.route(path)
+        .map(Stream::of)
+        .orElseGet(() -> routes.get().stream().filter(route -> route.match(path).isPresent()));
   }
 
   private ServiceException noRoute(Exchange exchange) {

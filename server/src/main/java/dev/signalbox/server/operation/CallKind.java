@@ -13,7 +13,7 @@ public enum CallKind {
   CHUNK,
   /** Needs no credentials, as the steps of a login do. */
   PUBLIC,
-  /** A probe, or a call of a server or worker. */
+  /** A probe, a file of the web UI, or a call of a server or worker. */
   INTERNAL;
 
   private static final List<String> READ_VERBS = List.of("Get", "List", "Watch", "Health");
@@ -23,7 +23,9 @@ public enum CallKind {
       case PERMISSION_VIEW -> READ;
       case PERMISSION_SERVER, PERMISSION_WORKER -> INTERNAL;
       case PERMISSION_PUBLIC ->
-          operation.isProbe() ? INTERNAL : isLoginOptions(operation) ? READ : PUBLIC;
+          operation.isProbe() || operation.name().equals(Operation.WEB_UI)
+              ? INTERNAL
+              : isLoginOptions(operation) ? READ : PUBLIC;
       default -> reads(operation) ? READ : isChunked(operation.rpc()) ? CHUNK : CHANGE;
     };
   }

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Operation(
     String name, OperationRule rule, Descriptors.@Nullable MethodDescriptor rpc) {
+  /** The name of the operation that serves the pages and files of the web UI. */
+  public static final String WEB_UI = "/ui";
+
   /** An RPC of our .proto files. */
   public static Operation of(Descriptors.MethodDescriptor rpc) {
     return new Operation(

@@ -76,7 +76,8 @@ record RunComparisons(RunFinder runs, Caller caller) {
     }
     Submission old = whole(base);
     Submission now = whole(run);
-    if (old.priority() != now.priority() || !old.spec().equals(now.spec())) {
+    // Priorities are left out, because backfills have their own.
+    if (!old.spec().equals(now.spec())) {
       comparison.addAllDefinition(Diffs.of(definition(old), definition(now)));
     }
     return comparison.build();
@@ -86,7 +87,7 @@ record RunComparisons(RunFinder runs, Caller caller) {
     JobSpec job = submission.spec();
     JobSpec shown = job.withTasks(job.tasks().stream().map(RunMessages::redacted).toList());
     Assets assets = runs.replica().jobs().knownAssets(job).apply(job.assets());
-    return new Diffs.Definition(JobWriter.yaml(shown, submission.priority()), assets);
+    return new Diffs.Definition(JobWriter.yaml(shown, 0), assets);
   }
 
   /** A retry of some tasks has only those, so the run that it retried has the whole job. */

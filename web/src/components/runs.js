@@ -1,0 +1,81 @@
+// Runs in lists and as bars.
+import { duration, elapsedMs, plural } from '../core/format.js';
+import { html } from '../core/html.js';
+import { href } from '../core/router.js';
+import { FullName, Tag } from './layout.js';
+import { labelOf, State, StateIcon, toneOf } from './state.js';
+import { Elapsed, Time, useNow } from './time.js';
+
+const BARS = 30;
+
+/**
+ * @param {string | undefined} id
+ * @param {import('../core/router.js').Params} [params]
+ */
+export const runHref = (id, params) => href(`runs/${id}`, params);
+
+/** @param {{ run: Api.Run }} props */
+export const Late = ({ run }) => run.late && html`<${Tag} tone="warn">Late<//>`;
+
+/** @type {import('./table.js').Column<Api.Run>[]} */
+export const RUN_COLUMNS = [
+  ['State', (run) => html`<${State} state=${run.state} />`, 'tight state-cell'],
+  [
+    'Run',
+    (run) =>
+      html`<a class="name" href=${runHref(run.id)}><${FullName} name=${run.name} /> <span class="id">${run.id}</span></a>
+        <${Late} run=${run} />
+        ${run.message && html`<div class="note" title=${run.message}>${run.message}</div>`}`,
+    'grow',
+  ],
+  ['Cause', (run) => html`${run.cause}${run.startedBy && html`<div class="note">${run.startedBy}</div>`}`, 'wide'],
+  ['Created', (run) => html`<${Time} time=${run.createTime} />`, 'number'],
+  ['Duration', (run) => html`<${Elapsed} span=${run} />`, 'number wide'],
+];
+
+/** @param {{ runs: Api.Run[] }} props */
+export const RunList = ({ runs }) =>
+  html`<ul class="run-list">
+    ${runs.map(
+      (run) => html`<li key=${run.id}><a href=${runHref(run.id)}>
+        <${StateIcon} state=${run.state} labelled />
+        <span class="text">
+          <span class="name"><${FullName} name=${run.name} /> <span class="id">${run.id}</span></span> <${Late} run=${run} />
+          ${run.message && html`<span class="note">${run.message}</span>`}
+        </span>
+        <span class="muted when">
+          ${run.state === 'RUNNING' ? html`<${Elapsed} span=${run} />` : html`<${Time} time=${run.endTime ?? run.createTime} />`}
+        </span>
+      </a></li>`,
+    )}
+  </ul>`;
+
+/**
+ * @param {Api.Run} run
+ * @param {number} nowMs
+ */
+export function describeRun(run, nowMs) {
+  const ms = elapsedMs(run, nowMs);
+  return `${run.id}: ${labelOf(run.state)}${ms === undefined ? '' : `, ${duration(ms)}`}`;
+}
+
+/**
+ * The latest runs, oldest first. Height is duration; the pattern and colour are the state.
+ * @param {{ runs: Api.Run[] }} props newest first
+ */
+export function RunBars({ runs }) {
+  const nowMs = useNow();
+  const longestMs = Math.max(1, ...runs.map((run) => elapsedMs(run, nowMs) ?? 0));
+  const failed = runs.filter((run) => run.state === 'FAILED').length;
+  return html`<span class="hidden">${plural(runs.length, 'run')}, ${failed} failed</span>
+    <div class="run-bars" aria-hidden="true">
+      ${Array.from({ length: BARS }, (_, at) => {
+        const run = runs[BARS - 1 - at];
+        if (!run) return html`<span></span>`;
+        const height = `${25 + (75 * (elapsedMs(run, nowMs) ?? 0)) / longestMs}%`;
+        return html`<a href=${runHref(run.id)} tabindex="-1" title=${describeRun(run, nowMs)}>
+          <span class="bar tone-${toneOf(run.state)}" style=${{ height }}></span>
+        </a>`;
+      })}
+    </div>`;
+}

@@ -1,0 +1,118 @@
+// The calls of the public API that the UI uses. docs/reference/rpcs.md describes them.
+import { get, post, remove } from './http.js';
+
+/**
+ * @template T
+ * @typedef {import('./http.js').Call<T>} Call
+ */
+
+const part = encodeURIComponent;
+
+export const api = {
+  /** @type {(query: Api.ListRequest) => Call<Api.ListResponse>} */
+  listRuns: (query) => get('runs', query),
+  /** @type {(query: Api.ListRequest) => Call<Api.RunCounts>} */
+  countRuns: (query) => get('runs:count', query),
+  /** @type {(query: Api.ActivityRequest) => Call<Api.RunActivity>} */
+  activity: (query) => get('runs:activity', query),
+  /** @type {(jobs: string[]) => Call<Api.RecentRunsResponse>} */
+  recentRuns: (jobs) => post('runs:recent', { jobs }),
+  /** @type {(query: Api.GetGridRequest) => Call<Api.TaskGrid>} */
+  grid: (query) => get('runs:grid', query),
+  /** @type {(request: Api.RunRequest) => Call<Api.Job>} */
+  submit: (request) => post('runs', request),
+  /** @type {(request: Api.FetchRequest) => Call<Api.FetchResponse>} */
+  fetchOutput: (request) => post('fetch', request),
+  /** @type {(run: string) => Call<Api.InputResponse>} */
+  closeInput: (run) => post(`runs/${part(run)}:input`, { end: true }),
+  /** @type {(run: string, reason: string) => Call<Api.Run>} */
+  cancel: (run, reason) => post(`runs/${part(run)}:cancel`, { reason }),
+  /** @type {(run: string) => Call<Api.Run>} */
+  getRun: (run) => get(`runs/${part(run)}`),
+  /** @type {(run: string) => Call<Api.RunSummary>} */
+  summary: (run) => get(`runs/${part(run)}/summary`),
+  /** @type {(run: string) => Call<Api.WhyResponse>} */
+  why: (run) => get(`runs/${part(run)}/why`),
+  /** @type {(run: string) => Call<Api.TaskGraph>} */
+  runGraph: (run) => get(`runs/${part(run)}/graph`),
+  /** @type {(run: string) => Call<Api.RunComparison>} */
+  compare: (run) => get(`runs/${part(run)}/comparison`),
+  /** @type {(run: string) => Call<Api.RunAssets>} */
+  assets: (run) => get(`runs/${part(run)}/assets`),
+  /** @type {(run: string, query: Api.ListTasksRequest) => Call<Api.ListTasksResponse>} */
+  tasks: (run, query) => get(`runs/${part(run)}/tasks`, query),
+  /** @type {(run: string, query: Api.ListArtifactsRequest) => Call<Api.ListArtifactsResponse>} */
+  artifacts: (run, query) => get(`runs/${part(run)}/artifacts`, query),
+  /** @type {(run: string, query: Api.ReadLogRequest) => Call<Api.LogWindow>} */
+  lines: (run, query) => get(`runs/${part(run)}/lines`, query),
+  /** @type {(run: string, query: Api.ListResultsRequest) => Call<Api.ListResultsResponse>} */
+  results: (run, query) => get(`runs/${part(run)}/results`, query),
+  /** @type {(run: string, query: Api.ReadRowsRequest) => Call<Api.RowWindow>} */
+  rows: (run, query) => get(`runs/${part(run)}/rows`, query),
+  /** @type {(query: Api.ListJobsRequest) => Call<Api.ListJobsResponse>} */
+  listJobs: (query) => get('jobs', query),
+  /** @type {(job: string, version?: number) => Call<Api.KeptJob>} */
+  getJob: (job, version) => get(`jobs/${part(job)}`, { version }),
+  /** @type {(job: string) => Call<Api.TaskGraph>} */
+  jobGraph: (job) => get(`jobs/${part(job)}:graph`),
+  /** @type {(job: string, from: number, to: number) => Call<Api.JobDiff>} */
+  jobDiff: (job, from, to) => get(`jobs/${part(job)}:diff`, { from, to }),
+  /** @type {(job: string) => Call<Api.SchedulePreview>} */
+  schedule: (job) => get(`jobs/${part(job)}:schedule`),
+  /** @type {(job: string, action: 'pause' | 'resume') => Call<Api.KeptJob>} */
+  controlJob: (job, action) => post(`jobs/${part(job)}:${action}`),
+  /** @type {(job: string, request: Api.BackfillRequest) => Call<Api.Backfill>} */
+  backfill: (job, request) => post(`jobs/${part(job)}:backfill`, request),
+  /** @type {(job: string) => Call<Api.ListBackfillsResponse>} */
+  backfills: (job) => get('backfills', { job }),
+  /** @type {(id: string, action: string) => Call<Api.Backfill>} */
+  controlBackfill: (id, action) => post(`backfills/${part(id)}:${action}`),
+  /** @type {(after: string) => Call<Api.Changes>} */
+  changes: (after) => get('changes', { after }),
+  /** @type {() => Call<Api.ServerInfo>} */
+  server: () => get('server'),
+  /** @type {() => Call<Api.ClusterInfo>} */
+  cluster: () => get('cluster'),
+  /** @type {(id: string, action: 'drain' | 'undrain') => Call<Api.ClusterInfo>} */
+  controlNode: (id, action) => post(`cluster:${action}`, { id }),
+  /** @type {() => Call<Api.ListNamespacesResponse>} */
+  namespaces: () => get('namespaces'),
+  /** @type {(query: Api.ListQueuesRequest) => Call<Api.ListQueuesResponse>} */
+  queues: (query) => get('queues', query),
+  /** @type {(request: Api.SetQueueRequest) => Call<Api.Queue>} */
+  setQueue: (request) => post('queues', request),
+  /** @type {() => Call<Api.ListArmadaJobSetsResponse>} */
+  armadaJobSets: () => get('armada/sets'),
+  /** @type {(namespace: string) => Call<Api.ListDataSourcesResponse>} */
+  dataSources: (namespace) => get('dataSources', { namespace }),
+  /** @type {(kind: string, query: Api.ListValuesRequest) => Call<Api.ListValuesResponse>} */
+  values: (kind, query) => get(kind, query),
+  /** @type {(kind: string, request: Api.SetValueRequest) => Call<Api.SharedValue>} */
+  setValue: (kind, request) => post(kind, request),
+  /** @type {(kind: string, name: string) => Call<Api.SharedValue>} */
+  deleteValue: (kind, name) => remove(`${kind}/${part(name)}`),
+  /** @type {(query: Api.ListTokensRequest) => Call<Api.ListTokensResponse>} */
+  tokens: (query) => get('auth/tokens', query),
+  /** @type {(request: Api.CreateTokenRequest) => Call<Api.NewToken>} */
+  createToken: (request) => post('auth/tokens', request),
+  /** @type {(id: string) => Call<Api.TokenInfo>} */
+  revokeToken: (id) => remove(`auth/tokens/${part(id)}`),
+  /** @type {(query: Api.ListAuditRequest) => Call<Api.ListAuditResponse>} */
+  audit: (query) => get('audit', query),
+  /** @type {() => Call<Api.TokenInfo>} */
+  whoAmI: () => get('auth/whoami'),
+  /** @type {() => Call<Api.LoginOptions>} */
+  loginOptions: () => get('auth/options'),
+  /** @type {(token: string) => Call<Api.TokenInfo>} */
+  login: (token) => ({ ...post('auth:login'), headers: { Authorization: `Bearer ${token}` } }),
+  /** @type {() => Call<Api.TokenInfo>} */
+  logout: () => post('auth:logout'),
+};
+
+/**
+ * The URL of a file of a run.
+ * @param {string} run
+ * @param {'logs' | 'rows:export' | 'artifacts:download'} route
+ * @param {object} query
+ */
+export const downloadUrl = (run, route, query) => get(`runs/${part(run)}/${route}`, query).url;

@@ -1,0 +1,81 @@
+const numbers = new Intl.NumberFormat('en');
+
+/** @param {number | string | undefined} value 64-bit numbers are strings in JSON */
+export const count = (value) => numbers.format(Number(value ?? 0));
+
+/**
+ * @param {number | string | undefined} value
+ * @param {string} noun
+ */
+export const plural = (value, noun) => `${count(value)} ${noun}${Number(value) === 1 ? '' : 's'}`;
+
+/** @param {number} ms */
+export function duration(ms) {
+  if (ms < 999.5) return `${Math.max(0, Math.round(ms))} ms`;
+  if (ms < 9950) return `${(ms / 1000).toFixed(1)} s`;
+  const seconds = Math.round(ms / 1000);
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(minutes / 60);
+  /** @type {(large: string, small: number, unit: string) => string} */
+  const join = (large, small, unit) => (small ? `${large} ${small} ${unit}` : large);
+  if (seconds < 60) return `${seconds} s`;
+  if (minutes < 60) return join(`${minutes} min`, seconds % 60, 's');
+  return hours < 24 ? join(`${hours} h`, minutes % 60, 'min') : join(`${Math.floor(hours / 24)} d`, hours % 24, 'h');
+}
+
+/** @param {string | undefined} text a duration in JSON, such as `1.5s` */
+export const durationMs = (text) => Number.parseFloat(text ?? '0') * 1000;
+
+/**
+ * @param {number} timeMs
+ * @param {number} nowMs
+ */
+export function relativeTime(timeMs, nowMs) {
+  const seconds = Math.abs(timeMs - nowMs) / 1000;
+  if (seconds < 2) return 'now';
+  const [size, unit] =
+    seconds < 60 ? [1, 's'] : seconds < 3600 ? [60, 'min'] : seconds < 172_800 ? [3600, 'h'] : [86_400, 'd'];
+  const text = `${Math.floor(seconds / size)} ${unit}`;
+  return timeMs > nowMs ? `in ${text}` : `${text} ago`;
+}
+
+/** @type {Map<string, Intl.DateTimeFormat>} */
+const timeFormats = new Map();
+
+/**
+ * Such as `2026-01-31 12:00:00`.
+ * @param {string | number | undefined} time
+ * @param {string} [timeZone] the browser's by default
+ */
+export function dateTime(time, timeZone = '') {
+  if (time === undefined) return '';
+  let format = timeFormats.get(timeZone);
+  if (!format) {
+    // Swedish is the locale whose dates look like ISO 8601.
+    format = new Intl.DateTimeFormat('sv', {
+      dateStyle: 'short',
+      timeStyle: 'medium',
+      timeZone: timeZone || undefined,
+    });
+    timeFormats.set(timeZone, format);
+  }
+  return format.format(new Date(time));
+}
+
+/** @param {number | string | undefined} value */
+export function bytes(value) {
+  const size = Number(value ?? 0);
+  const power = Math.min(4, Math.floor(Math.log2(size || 1) / 10));
+  return power ? `${(size / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB` : `${size} B`;
+}
+
+/**
+ * How long something has run; undefined if it never started.
+ * @param {{ startTime?: string, endTime?: string }} span
+ * @param {number} nowMs
+ */
+export const elapsedMs = ({ startTime, endTime }, nowMs) =>
+  startTime ? Math.max(0, (endTime ? Date.parse(endTime) : nowMs) - Date.parse(startTime)) : undefined;
+
+/** @param {string} base64 */
+export const decodeBase64 = (base64) => Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));

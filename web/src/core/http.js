@@ -1,0 +1,110 @@
+import { queryString, serverRoot } from './router.js';
+import { Store, sleep } from './store.js';
+
+/**
+ * An API call that has not been sent. `response` only carries the type.
+ * @template T
+ * @typedef {{ method: string, url: string, body?: object, headers?: Record<string, string>, response?: T }} Call
+ */
+
+const READ_TIMEOUT_MS = 70_000;
+const WRITE_TRIES = 6;
+
+/** Has the server's message once it has rejected the browser's credentials. */
+export const loginRequired = new Store(/** @type {string | null} */ (null));
+
+export class ApiError extends Error {
+  /**
+   * @param {number} status 0 if there was no response
+   * @param {Api.Error} error
+   */
+  constructor(status, error) {
+    super(error.message);
+    this.status = status;
+    this.code = error.code ?? '';
+    /** The same call may succeed later. */
+    this.transient = [0, 429, 502, 503, 504].includes(status);
+  }
+}
+
+/** @param {unknown} thrown */
+export const asApiError = (thrown) =>
+  thrown instanceof ApiError ? thrown : new ApiError(0, { message: 'The server is not responding.' });
+
+/** @type {(path: string, query?: object) => Call<any>} */
+export const get = (path, query = {}) => ({ method: 'GET', url: `${serverRoot}v1/${path}${queryString(query)}` });
+
+/** @type {(path: string, body?: object) => Call<any>} */
+export const post = (path, body) => ({ ...get(path), method: 'POST', body });
+
+/** @type {(path: string) => Call<any>} */
+export const remove = (path) => ({ ...get(path), method: 'DELETE' });
+
+/**
+ * Sends a call, and returns its response if that is a success.
+ * @param {Call<unknown>} call
+ * @param {AbortSignal} signal
+ */
+export async function open({ method, url, body, headers }, signal) {
+  const response = await fetch(url, {
+    method,
+    signal,
+    body: body && JSON.stringify(body),
+    headers: { ...(body && { 'Content-Type': 'application/json' }), ...headers },
+  });
+  if (response.ok) return response;
+  // A proxy's error page is not JSON.
+  const error = await response
+    .json()
+    .catch(() => ({ message: `The server responded with status ${response.status}.` }));
+  if (response.status === 401 && !headers?.Authorization) loginRequired.set(error.message ?? '');
+  throw new ApiError(response.status, error);
+}
+
+/**
+ * @template T
+ * @param {Call<T>} call
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<T>}
+ */
+export async function send(call, signal) {
+  const timeout = AbortSignal.timeout(READ_TIMEOUT_MS);
+  try {
+    return await (await open(call, signal ? AbortSignal.any([signal, timeout]) : timeout)).json();
+  } catch (thrown) {
+    throw asApiError(thrown);
+  }
+}
+
+/**
+ * Sends an idempotent call, and repeats it for about as long as an election takes.
+ * @template T
+ * @param {Call<T>} call
+ * @returns {Promise<T>}
+ */
+export async function sendWithRetries(call) {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await send(call);
+    } catch (thrown) {
+      const { transient, status } = asApiError(thrown);
+      if (!transient || status === 429 || tries === WRITE_TRIES) throw thrown;
+      await sleep(400 * tries);
+    }
+  }
+}
+
+/**
+ * Returns a function that adds a request id. Equal requests get the same id, so a repeated click starts nothing twice.
+ * @returns {<T extends object>(request: T) => T & { requestId: string }}
+ */
+export function requestIds() {
+  /** @type {Map<string, string>} */
+  const ids = new Map();
+  return (request) => {
+    const key = JSON.stringify(request);
+    const requestId = ids.get(key) ?? `ui-${crypto.getRandomValues(new Uint32Array(4)).join('-')}`;
+    ids.set(key, requestId);
+    return { ...request, requestId };
+  };
+}

@@ -1,0 +1,178 @@
+// Places the tasks of a graph in columns from left to right. docs/adr/0024-the-web-ui.md says why no library does it.
+
+export const NODE_HEIGHT = 44;
+const ROW_GAP = 14;
+const EDGE_GAP = 8;
+const COLUMN_GAP = 44;
+const SWEEPS = 6;
+
+/**
+ * A node, or the place where the edges from a node cross a later column.
+ * @typedef {{ height: number, y: number, before: Slot[], after: Slot[] }} Slot
+ */
+
+/**
+ * @param {number[][]} needs
+ * @returns {number[]} each node after the nodes that it needs
+ */
+function sorted(needs) {
+  /** @type {number[][]} */
+  const dependents = needs.map(() => []);
+  for (const [node, list] of needs.entries()) for (const need of list) dependents[need].push(node);
+  const missing = needs.map((list) => list.length);
+  const order = [...needs.keys()].filter((node) => !missing[node]);
+  for (const node of order) for (const next of dependents[node]) if (--missing[next] === 0) order.push(next);
+  // Collapsing a group can close a cycle.
+  return order.concat([...needs.keys()].filter((node) => missing[node] > 0));
+}
+
+/**
+ * Drops the dependencies that others imply, such as those of a final task that needs every task.
+ * @param {number[][]} needs
+ * @param {number[]} order
+ */
+function reduced(needs, order) {
+  /** @type {bigint[]} */
+  const ancestors = [];
+  /** @type {number[][]} */
+  const direct = [];
+  for (const node of order) {
+    const earlier = needs[node].filter((need) => direct[need]);
+    const implied = earlier.reduce((set, need) => set | ancestors[need], 0n);
+    direct[node] = earlier.filter((need) => !((implied >> BigInt(need)) & 1n));
+    ancestors[node] = direct[node].reduce((set, need) => set | (1n << BigInt(need)), implied);
+  }
+  return direct;
+}
+
+/**
+ * The earliest column for each node. A node that needs nothing moves next to its first dependent.
+ * @param {number[][]} needs
+ * @param {number[]} order
+ */
+function columnsOf(needs, order) {
+  const columns = needs.map(() => 0);
+  const latest = needs.map(() => Number.POSITIVE_INFINITY);
+  for (const node of order) {
+    for (const need of needs[node]) columns[node] = Math.max(columns[node], columns[need] + 1);
+    for (const need of needs[node]) latest[need] = Math.min(latest[need], columns[node] - 1);
+  }
+  return columns.map((column, node) => (needs[node].length || !Number.isFinite(latest[node]) ? column : latest[node]));
+}
+
+/**
+ * Moves a column's slots as near to their neighbours' mean height as they can be without overlapping.
+ * @param {Slot[]} column
+ * @param {(slot: Slot) => Slot[]} neighbours
+ */
+function settle(column, neighbours) {
+  for (const slot of column) {
+    const others = neighbours(slot);
+    if (others.length) slot.y = others.reduce((sum, other) => sum + other.y, 0) / others.length;
+  }
+  column.sort((a, b) => a.y - b.y);
+  // Slots that would overlap form a block, which is centred on their wishes.
+  /** @type {{ sum: number, size: number }[]} */
+  const blocks = [];
+  let stacked = 0;
+  const offsets = column.map((slot) => {
+    stacked += slot.height;
+    const offset = stacked - slot.height / 2;
+    const block = { sum: slot.y - offset, size: 1 };
+    for (let last = blocks.at(-1); last && last.sum / last.size >= block.sum / block.size; last = blocks.at(-1)) {
+      block.sum += last.sum;
+      block.size += last.size;
+      blocks.pop();
+    }
+    blocks.push(block);
+    return offset;
+  });
+  let at = 0;
+  for (const { sum, size } of blocks)
+    for (const end = at + size; at < end; at++) column[at].y = sum / size + offsets[at];
+}
+
+/**
+ * @param {number[][]} allNeeds for each node, the nodes that it depends on
+ * @param {number[]} widths
+ * @returns {{ boxes: { x: number, y: number, width: number }[], edges: string, width: number, height: number }}
+ *   `edges` is an SVG path
+ */
+export function layOut(allNeeds, widths) {
+  const order = sorted(allNeeds);
+  const needs = reduced(allNeeds, order);
+  const columnOf = columnsOf(needs, order);
+  /** @type {Slot[][]} */
+  const columns = [];
+  /** @type {number[]} */
+  const columnWidths = [];
+  /** @type {(column: number, height: number) => Slot} */
+  const addSlot = (column, height) => {
+    const slot = { height, y: 0, before: [], after: [] };
+    columns[column] ??= [];
+    columns[column].push(slot);
+    return slot;
+  };
+  /** @type {(from: Slot, to: Slot) => Slot} */
+  const connect = (from, to) => {
+    from.after.push(to);
+    to.before.push(from);
+    return to;
+  };
+  // A node's slot, and then the crossings that all of its edges share.
+  const tracks = columnOf.map((column) => [addSlot(column, NODE_HEIGHT + ROW_GAP)]);
+  for (const [node, column] of columnOf.entries()) {
+    columnWidths[column] = Math.max(columnWidths[column] ?? 0, widths[node]);
+    for (const need of needs[node]) {
+      const track = tracks[need];
+      const span = column - columnOf[need];
+      while (track.length < span)
+        track.push(connect(track[track.length - 1], addSlot(columnOf[need] + track.length, EDGE_GAP)));
+      connect(track[span - 1], tracks[node][0]);
+    }
+  }
+
+  for (const column of columns) settle(column, (slot) => slot.before);
+  for (let sweep = 0; sweep < SWEEPS; sweep++) {
+    for (const column of [...columns].reverse()) settle(column, (slot) => slot.after);
+    for (const column of columns) settle(column, (slot) => slot.before);
+  }
+  return drawing(
+    columns,
+    columnWidths,
+    tracks.map(([slot], node) => ({ slot, column: columnOf[node] })),
+  );
+}
+
+/**
+ * @param {Slot[][]} columns
+ * @param {number[]} columnWidths
+ * @param {{ slot: Slot, column: number }[]} nodes
+ */
+function drawing(columns, columnWidths, nodes) {
+  const slots = columns.flat();
+  const top = slots.reduce((least, slot) => Math.min(least, slot.y - slot.height / 2), Number.POSITIVE_INFINITY);
+  for (const slot of slots) slot.y = Math.round(slot.y - top);
+  const lefts = [0];
+  let edges = '';
+  for (const [at, column] of columns.entries()) {
+    const right = lefts[at] + columnWidths[at];
+    lefts.push(right + COLUMN_GAP);
+    const middle = right + COLUMN_GAP / 2;
+    for (const { y, after, height } of column) {
+      if (height === EDGE_GAP) edges += `M${lefts[at]} ${y}H${right}`;
+      for (const next of after)
+        edges += `M${right} ${y}C${middle} ${y} ${middle} ${next.y} ${right + COLUMN_GAP} ${next.y}`;
+    }
+  }
+  return {
+    boxes: nodes.map(({ slot, column }) => ({
+      x: lefts[column],
+      y: slot.y - NODE_HEIGHT / 2,
+      width: columnWidths[column],
+    })),
+    edges,
+    width: Math.max(0, lefts[columns.length] - COLUMN_GAP),
+    height: slots.reduce((most, slot) => Math.max(most, slot.y + slot.height / 2), 0),
+  };
+}

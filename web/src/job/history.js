@@ -1,0 +1,92 @@
+// A job's runs side by side: their durations above a grid of tasks and runs.
+import { Card, Empty, loaded } from '../components/layout.js';
+import { describeRun, RUN_COLUMNS, runHref } from '../components/runs.js';
+import { labelOf, State, StateIcon, stateOf, toneOf } from '../components/state.js';
+import { table, usePages } from '../components/table.js';
+import { useNow } from '../components/time.js';
+import { api } from '../core/api.js';
+import { dateTime, duration, elapsedMs, plural } from '../core/format.js';
+import { html } from '../core/html.js';
+import { onRuns, useQuery } from '../core/query.js';
+import { href, hrefWith, useLocation } from '../core/router.js';
+
+const COLUMNS = 30;
+const RUNS_LISTED = 5;
+
+/**
+ * @param {Api.Run} run
+ * @param {string | undefined} task
+ * @param {Api.TaskGrid_Cell} cell
+ */
+function drawCell(run, task, cell) {
+  if (!cell.state) return html`<td></td>`;
+  const tries = (cell.attempts ?? 0) > 1 ? `, ${plural(cell.attempts, 'attempt')}` : '';
+  const label = `${task} in ${run.id}: ${labelOf(stateOf(cell))}${cell.durationMs ? `, ${duration(Number(cell.durationMs))}` : ''}${tries}`;
+  return html`<td><a class=${tries ? 'retried' : ''} href=${runHref(run.id, { task: cell.task || task })} title=${label} aria-label=${label} tabindex="-1">
+    <${StateIcon} state=${stateOf(cell)} />
+  </a></td>`;
+}
+
+/** @param {HTMLElement | null} element */
+const showNewest = (element) => element?.scrollTo(element.scrollWidth, 0);
+
+/** @param {{ runs: Api.Run[], rows: Api.TaskGrid_Row[] }} props newest run first */
+function Grid({ runs, rows }) {
+  const nowMs = useNow();
+  const durations = runs.map((run) => elapsedMs(run, nowMs) ?? 0);
+  const longestMs = Math.max(1, ...durations);
+  const successes = durations.filter((_, at) => runs[at].state === 'SUCCEEDED').sort((a, b) => a - b);
+  const medianMs = successes[successes.length >> 1];
+  const columns = Array.from({ length: COLUMNS }, (_, at) => COLUMNS - 1 - at);
+  return html`<div class="grid" tabindex="0" ref=${showNewest}><table style=${{ '--median': medianMs ? `${(100 * medianMs) / longestMs}%` : '-1px' }}>
+    <thead><tr>
+      <th scope="col">Duration<small>longest ${duration(longestMs)}</small>${medianMs !== undefined && html`<small>median success ${duration(medianMs)}</small>`}</th>
+      ${columns.map((at) => {
+        const run = runs[at];
+        if (!run) return html`<td></td>`;
+        const label = `${describeRun(run, nowMs)}, ${dateTime(run.scheduledTime ?? run.createTime)}`;
+        return html`<th scope="col"><a href=${runHref(run.id)} title=${label}>
+          <span class="hidden">${label}</span><span class="bar tone-${toneOf(run.state)}" style=${{ height: `${(100 * durations[at]) / longestMs}%` }}></span>
+        </a></th>`;
+      })}
+    </tr></thead>
+    <tbody>
+      ${rows.map(({ task, cells = [] }) => html`<tr key=${task}><th scope="row" title=${task}>${task}</th>${columns.map((at) => drawCell(runs[at], task, cells[at] ?? {}))}</tr>`)}
+    </tbody>
+  </table></div>`;
+}
+
+/** @param {{ rows: Api.TaskGrid_Row[] }} props */
+function Legend({ rows }) {
+  const cells = rows.flatMap((row) => row.cells ?? []);
+  const states = [...new Set(cells.map(stateOf))].filter(Boolean).sort();
+  return html`<div class="card-footer legend">
+    ${states.map((state) => html`<${State} state=${state} />`)}
+    ${cells.some((cell) => (cell.attempts ?? 0) > 1) && html`<span class="retried">Retried</span>`}
+  </div>`;
+}
+
+/** @param {{ job: Api.KeptJob }} props */
+export function History({ job: { name = '' } }) {
+  const before = useLocation().query.get('before') ?? '';
+  const pages = usePages();
+  const query = useQuery(
+    api.grid({ name, before, pageToken: pages.token }),
+    onRuns((run) => run.name === name),
+  );
+  return loaded(query, ({ runs = [], rows = [], olderRuns, nextPageToken }) => {
+    if (!runs.length) {
+      return html`<${Card}><${Empty} title="This job has not run yet" command="signalbox run ${name}">Use the Start button, or run:<//><//>`;
+    }
+    const actions = html`${olderRuns && html`<a class="button" href=${hrefWith({ before: runs.at(-1)?.id })} onClick=${pages.reset}>Older</a>`}
+      ${before && html`<a class="button" href=${hrefWith({ before: null })} onClick=${pages.reset}>Latest</a>`}`;
+    const buttons = pages.buttons(nextPageToken);
+    return html`<${Card} title=${html`Tasks by run <span class="count">${runs.at(-1)?.id} to ${runs[0].id}</span>`} actions=${actions}>
+        <${Grid} runs=${runs} rows=${rows} /><${Legend} rows=${rows} />
+        ${buttons && html`<div class="card-footer row"><span class="muted">More tasks</span>${buttons}</div>`}
+      <//>
+      <${Card} title="Runs" actions=${html`<a href=${href('runs', { name })}>View all</a>`}>
+        ${table(runs.slice(0, RUNS_LISTED), (run) => run.id, RUN_COLUMNS)}
+      <//>`;
+  });
+}

@@ -1,0 +1,75 @@
+import { Button, confirmChange } from '../components/dialog.js';
+import { Card, Empty, loaded } from '../components/layout.js';
+import { State } from '../components/state.js';
+import { ACTIONS, table } from '../components/table.js';
+import { Time } from '../components/time.js';
+import { api } from '../core/api.js';
+import { count, dateTime } from '../core/format.js';
+import { html } from '../core/html.js';
+import { sendWithRetries } from '../core/http.js';
+import { onTopic, useQuery } from '../core/query.js';
+import { href } from '../core/router.js';
+import { canOn } from '../core/session.js';
+import { tickColumns } from './backfill.js';
+
+/** @type {Record<string, Record<string, string>>} */
+const CONTROLS = {
+  RUNNING: {
+    Pause: 'Its running runs continue, and no further run starts.',
+    Cancel: 'Its remaining times will not run.',
+  },
+  PAUSED: { Resume: 'It continues with its remaining times.', Cancel: 'Its remaining times will not run.' },
+};
+
+/** @param {Api.Backfill} backfill */
+function controls({ id = '', state = '', job }) {
+  return Object.entries((canOn('runner', job) && CONTROLS[state]) || {}).map(([verb, text]) => {
+    const onSubmit = () => sendWithRetries(api.controlBackfill(id, verb.toLowerCase()));
+    const ask = () =>
+      confirmChange({
+        title: `${verb} backfill ${id}`,
+        action: `${verb} the backfill`,
+        danger: verb === 'Cancel',
+        text,
+        onSubmit,
+      });
+    return html`<${Button} onClick=${ask}>${verb}…<//> `;
+  });
+}
+
+/** @param {{ job: Api.KeptJob }} props */
+export function Schedule({ job: { name = '', schedule, paused } }) {
+  const preview = useQuery(schedule ? api.schedule(name) : null, onTopic('jobs'));
+  const backfills = useQuery(api.backfills(name), onTopic('backfills')).data?.backfills ?? [];
+  if (!schedule)
+    return html`<${Card}><${Empty} title="This job has no schedule" command='schedule: "0 3 * * *"'>Add one to its job file:<//><//>`;
+  return html`${
+    backfills.length > 0 &&
+    html`<${Card} title="Backfills">
+      ${table(backfills, ({ id }) => id, [
+        ['State', ({ state }) => html`<${State} state=${state} />`, 'tight state-cell'],
+        [
+          'Backfill',
+          ({ id, message }) =>
+            html`<a class="name" href=${href('runs', { backfill: id })}>${id}</a>${message && html`<div class="note" title=${message}>${message}</div>`}`,
+          'grow',
+        ],
+        ['Started', ({ begun, runs }) => `${count(begun)} of ${count(runs)}`, 'number'],
+        ['Failed', ({ failures }) => count(failures), 'number wide'],
+        ['Created', ({ createTime }) => html`<${Time} time=${createTime} />`, 'number wide'],
+        [ACTIONS, controls, 'tight'],
+      ])}
+    <//>`
+  }
+    <${Card} title=${html`Next scheduled times <span class="count">${preview.data?.timeZone}${paused && ', once the job is resumed'}</span>`}>
+      ${loaded(preview, ({ ticks = [], timeZone }) =>
+        ticks.length
+          ? table(ticks, ({ time }) => time, [
+              ...tickColumns(timeZone),
+              ['Your time', ({ time }) => dateTime(time), 'wide'],
+              ['Due', ({ time }) => html`<${Time} time=${time} />`, 'number'],
+            ])
+          : html`<${Empty} title="The schedule has no further times" />`,
+      )}
+    <//>`;
+}

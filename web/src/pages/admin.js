@@ -1,0 +1,16 @@
+import { html } from '../core/html.js';
+import { AuditLog } from './audit.js';
+import { TabbedPage } from './cluster.js';
+import { Tokens } from './tokens.js';
+import { Secrets, Variables } from './values.js';
+
+/** @param {{ tab: string }} props */
+export function AdminPage({ tab }) {
+  const tabs = [
+    ['', 'Variables', Variables],
+    ['secrets', 'Secrets', Secrets],
+    ['tokens', 'Tokens', Tokens],
+    ['audit', 'Audit log', AuditLog],
+  ];
+  return html`<${TabbedPage} title="Admin" tab=${tab} tabs=${tabs} />`;
+}

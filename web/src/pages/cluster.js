@@ -1,0 +1,185 @@
+import { useState } from 'preact/hooks';
+import { Button, confirmChange, DialogForm, openDialog } from '../components/dialog.js';
+import { Field } from '../components/fields.js';
+import { Card, Empty, FullName, loaded, Notice, PageHeader, Tabs, Tag } from '../components/layout.js';
+import { State } from '../components/state.js';
+import { ACTIONS, Pager, table } from '../components/table.js';
+import { Time } from '../components/time.js';
+import { api } from '../core/api.js';
+import { count, duration, durationMs } from '../core/format.js';
+import { html } from '../core/html.js';
+import { sendWithRetries } from '../core/http.js';
+import { onRuns, useQuery } from '../core/query.js';
+import { href, useLocation } from '../core/router.js';
+import { can, canOn } from '../core/session.js';
+
+const SILENCE_MS_MAX = 5000;
+const POLL_MS = 2000;
+
+/**
+ * What is wrong with a server; empty if nothing is.
+ * @param {Api.ClusterInfo_Member} member
+ */
+function problemOf({ silent, refusal, lacksRuns, leads }) {
+  if (durationMs(silent) > SILENCE_MS_MAX) return `Unreachable for ${duration(durationMs(silent))}`;
+  if (silent === undefined && !leads) return 'Unknown: there is no leader';
+  return refusal || (lacksRuns ? 'Copying earlier runs' : '');
+}
+
+/** @param {Api.ClusterInfo} cluster */
+export function healthOf({ members = [], workers = [], warnings = [] }) {
+  if (!members.some((member) => member.leads)) return { tone: 'bad', label: 'No leader' };
+  if (members.some(problemOf) || !workers.length) return { tone: 'warn', label: 'Degraded' };
+  return warnings.length ? { tone: 'warn', label: 'Warning' } : { tone: 'ok', label: 'Healthy' };
+}
+
+/** @param {{ used?: number, total?: number }} props */
+const Usage = ({ used = 0, total = 0 }) =>
+  html`<span class="usage"><span class="meter wide" aria-hidden="true"><span style=${{ width: `${Math.min(100, (100 * used) / (total || 1))}%` }}></span></span>${count(used)} of ${count(total)}</span>`;
+
+/** @param {Api.ClusterInfo_Worker} worker */
+function drainButton({ id = '', drained }) {
+  const verb = drained ? 'Undrain' : 'Drain';
+  const text = drained ? 'It gets new tasks again.' : 'It gets no new tasks. Its running tasks continue.';
+  const onSubmit = () => sendWithRetries(api.controlNode(id, drained ? 'undrain' : 'drain'));
+  return (
+    can('admin', '*') &&
+    html`<${Button} onClick=${() => confirmChange({ title: `${verb} ${id}`, action: verb, text, onSubmit })}>${verb}…<//>`
+  );
+}
+
+function Servers() {
+  const self = useQuery(api.server(), POLL_MS).data?.node;
+  return loaded(
+    useQuery(api.cluster(), POLL_MS),
+    ({ members = [], workers = [], warnings = [], outlook, upgrade }) => html`
+    ${[upgrade, ...warnings].map((text) => text && html`<${Notice}>${text}<//>`)}
+    <${Card} title="Servers">
+      ${table(members, ({ id }) => id, [
+        [
+          'Server',
+          ({ id, address }) =>
+            html`<span class="name">${id}</span> ${id === self && html`<${Tag}>This server<//>`}<div class="note">${address}</div>`,
+        ],
+        ['Role', ({ leads, votes }) => (leads ? html`<${Tag} tone="busy">Leader<//>` : votes ? 'Voter' : 'Non-voter')],
+        [
+          'Health',
+          (member) =>
+            html`<${State} state=${problemOf(member) ? 'LOST' : 'SUCCEEDED'} label=${problemOf(member) || 'Healthy'} />`,
+          'text',
+        ],
+        ['Entries behind', ({ behind }) => (behind === undefined ? '—' : count(behind)), 'number wide'],
+        ['Version', ({ build }) => build?.version ?? '—', 'number wide'],
+      ])}
+      <div class="card-footer muted">${outlook}</div>
+    <//>
+    <${Card} title="Workers">
+      ${
+        workers.length
+          ? table(workers, ({ id }) => id, [
+              [
+                'Worker',
+                ({ id, drained }) =>
+                  html`<span class="name">${id}</span> ${drained && html`<${Tag} tone="warn">Drained<//>`}`,
+              ],
+              ['Tasks and slots', ({ running, slots }) => html`<${Usage} used=${running} total=${slots} />`],
+              ['Labels', ({ labels = [] }) => labels.map((label) => html`<${Tag}>${label}<//> `), 'text wide'],
+              ['Version', ({ build }) => build?.version ?? '—', 'number wide'],
+              [ACTIONS, drainButton, 'tight'],
+            ])
+          : html`<${Empty} title="No worker is connected" command="signalbox worker --join HOST:7070">Tasks wait until one is. Start one with:<//>`
+      }
+    <//>`,
+  );
+}
+
+/** @param {{ queue?: Api.Queue }} props */
+function QueueForm({ queue }) {
+  const [name, setName] = useState(queue?.name ?? '');
+  const [limit, setLimit] = useState(String(queue?.concurrency ?? 1));
+  const onSubmit = () => sendWithRetries(api.setQueue({ name: name.trim(), concurrency: Number(limit) }));
+  return html`<${DialogForm} title=${queue ? `Edit ${name}` : 'New queue'} action="Save" onSubmit=${onSubmit}>
+    ${!queue && html`<${Field} label="Name" required value=${name} onValue=${setName} help="Such as etl, or team-a/etl in a namespace." />`}
+    <${Field} label="Concurrent runs" type="number" required min="1" max="1000000" value=${limit} onValue=${setLimit} />
+  <//>`;
+}
+
+function Queues() {
+  const query = useQuery(api.queues({ pageSize: 100, pageToken: useLocation().query.get('page') ?? '' }), onRuns());
+  /** @param {Api.Queue} [queue] */
+  const edit = (queue) => openDialog(html`<${QueueForm} queue=${queue} />`);
+  return html`<${Card} title="Queues" actions=${can('editor') && html`<${Button} icon="plus" onClick=${() => edit()}>New queue<//>`}>
+    ${loaded(query, ({ queues = [], nextPageToken }) =>
+      queues.length
+        ? html`${table(queues, ({ name }) => name, [
+            [
+              'Queue',
+              ({ name }) =>
+                html`<a class="name" href=${href('runs', { queue: name })}><${FullName} name=${name} /></a>`,
+              'text',
+            ],
+            ['Running', ({ running, concurrency }) => html`<${Usage} used=${running} total=${concurrency} />`],
+            [
+              'Queued',
+              ({ name, waiting }) =>
+                waiting ? html`<a href=${href('runs', { queue: name, state: 'QUEUED' })}>${count(waiting)}</a>` : '0',
+              'number',
+            ],
+            [
+              ACTIONS,
+              (queue) =>
+                canOn('editor', queue.name) &&
+                html`<${Button} aria-label="Edit ${queue.name}" onClick=${() => edit(queue)}>Edit<//>`,
+              'tight',
+            ],
+          ])}<${Pager} next=${nextPageToken} />`
+        : html`<${Empty} title="There are no queues">A queue limits how many runs execute at a time.<//>`,
+    )}
+  <//>`;
+}
+
+function Armada() {
+  const query = useQuery(api.armadaJobSets(), POLL_MS);
+  if (query.error?.status === 404) {
+    return html`<${Card}><${Empty} title="Armada is not configured" command="signalbox server --armada.target HOST:50051">Signalbox can cache the states of Armada's jobs for its clients.<//><//>`;
+  }
+  return html`<${Card} title="Armada job sets">
+    ${loaded(query, ({ sets = [] }) =>
+      sets.length
+        ? table(sets, ({ queue, jobSet }) => `${queue}/${jobSet}`, [
+            [
+              'Job set',
+              ({ jobSet, queue }) => html`<span class="name">${jobSet}</span><div class="note">queue ${queue}</div>`,
+              'text',
+            ],
+            [
+              'Status',
+              ({ problem, asOf }) =>
+                html`<${State} state=${problem ? 'LOST' : 'SUCCEEDED'} label=${problem || 'Current'} />${asOf && html`<div class="note">as of <${Time} time=${asOf} /></div>`}`,
+              'text',
+            ],
+            ['Jobs', ({ jobs }) => count(jobs), 'number'],
+            ['Unfinished', ({ liveJobs }) => count(liveJobs), 'number'],
+          ])
+        : html`<${Empty} title="No job set is cached">A job set appears once a client has asked for it.<//>`,
+    )}
+  <//>`;
+}
+
+/**
+ * A page whose tabs are the paths below it.
+ * @param {{ title: string, tab: string, tabs: [path: string, label: string, view: unknown][] }} props
+ */
+export function TabbedPage({ title, tab, tabs }) {
+  const current = tabs.find(([path]) => path === tab) ?? tabs[0];
+  const items = tabs.map((each) => [
+    each[1],
+    href([title.toLowerCase(), each[0]].filter(Boolean).join('/')),
+    each === current,
+  ]);
+  return html`<${PageHeader} title=${title} /><${Tabs} label=${title} items=${items} /><${current[2]} />`;
+}
+
+/** @param {{ tab: string }} props */
+export const ClusterPage = ({ tab }) =>
+  html`<${TabbedPage} title="Cluster" tab=${tab} tabs=${[['', 'Servers and workers', Servers], ['queues', 'Queues', Queues], ['armada', 'Armada', Armada]]} />`;

@@ -1,0 +1,65 @@
+// What a run was given and what it has produced: its definition, assets and artifacts.
+import { Card, Code, Empty, loaded } from '../components/layout.js';
+import { table, usePages } from '../components/table.js';
+import { api, downloadUrl } from '../core/api.js';
+import { bytes, decodeBase64 } from '../core/format.js';
+import { html } from '../core/html.js';
+import { onRun, useQuery } from '../core/query.js';
+
+/** @param {{ id: string }} props */
+function Artifacts({ id }) {
+  const pages = usePages();
+  return loaded(
+    useQuery(api.artifacts(id, { pageToken: pages.token }), onRun(id)),
+    ({ artifacts = [], nextPageToken }) => {
+      const buttons = pages.buttons(nextPageToken);
+      return html`${table(artifacts, ({ task, path }) => `${task}/${path}`, [
+        [
+          'File',
+          ({ task, path }) =>
+            html`<a download href=${downloadUrl(id, 'artifacts:download', { task, path })}>${path}</a>`,
+          'text',
+        ],
+        ['Task', ({ task }) => task],
+        ['Size', ({ size }) => bytes(size), 'number'],
+      ])}${buttons && html`<div class="card-footer row">${buttons}</div>`}`;
+    },
+  );
+}
+
+/** @param {Api.Asset} asset */
+function contentOf({ content = '', archive }) {
+  try {
+    if (!archive)
+      return html`<${Code} text=${new TextDecoder('utf-8', { fatal: true }).decode(decodeBase64(content))} />`;
+  } catch {
+    // It is not text.
+  }
+  return html`<p class="padded muted">This file is large or binary. Get it with <code>signalbox assets</code>.</p>`;
+}
+
+/** @param {{ id: string }} props */
+const Assets = ({ id }) =>
+  loaded(useQuery(api.assets(id)), ({ assets = [] }) =>
+    assets.map(
+      (asset, at) => html`<details class="asset" open=${at === 0}>
+        <summary>${asset.name} <span class="count">${bytes(asset.size)}</span></summary>${contentOf(asset)}
+      </details>`,
+    ),
+  );
+
+/** @param {import('./summary.js').RunProps} props */
+export const Files = ({ run, summary: { hasArtifacts, hasAssets } }) =>
+  html`${hasArtifacts && html`<${Card} title="Artifacts"><${Artifacts} id=${run.id} /><//>`}
+    ${hasAssets && html`<${Card} title=${html`Assets <span class="count">as compiled for this run</span>`}><${Assets} id=${run.id} /><//>`}
+    ${!hasArtifacts && !hasAssets && html`<${Card}><${Empty} title="This run has no artifacts or assets" /><//>`}`;
+
+/** @param {{ run: Api.Run }} props */
+export const Definition = ({ run }) =>
+  html`<${Card} title=${html`Definition <span class="count">with defaults and hooks applied</span>`}>
+    ${loaded(useQuery(api.getRun(run.id ?? '')), ({ definition }) =>
+      definition
+        ? html`<${Code} text=${JSON.stringify(JSON.parse(definition), null, 2)} />`
+        : html`<${Empty} title="The definition is too large to show at once">Each task's page has its own part.<//>`,
+    )}
+  <//>`;

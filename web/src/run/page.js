@@ -1,0 +1,92 @@
+import { Button, confirmChange } from '../components/dialog.js';
+import { Card, Empty, Facts, FullName, loaded, PageHeader, Tabs } from '../components/layout.js';
+import { Late, runHref } from '../components/runs.js';
+import { isLive, State } from '../components/state.js';
+import { Elapsed, Time } from '../components/time.js';
+import { api } from '../core/api.js';
+import { dateTime } from '../core/format.js';
+import { html } from '../core/html.js';
+import { sendWithRetries } from '../core/http.js';
+import { onRun, useQuery } from '../core/query.js';
+import { href, useLocation } from '../core/router.js';
+import { canOn } from '../core/session.js';
+import { Definition, Files } from './files.js';
+import { openRetryForm } from './retry.js';
+import { Changes, Summary } from './summary.js';
+import { Tasks } from './tasks.js';
+import { Timeline } from './timeline.js';
+
+const TABS = {
+  summary: 'Summary',
+  tasks: 'Tasks and logs',
+  timeline: 'Timeline',
+  files: 'Files',
+  changes: 'Changes',
+  definition: 'Definition',
+};
+
+/** @param {{ run: Api.Run }} props */
+function Actions({ run }) {
+  const { id = '', name } = run;
+  const cancel = () =>
+    confirmChange({
+      title: `Cancel ${id}`,
+      action: 'Cancel the run',
+      danger: true,
+      text: `This stops the running tasks of ${name}. Cleanup tasks still run.`,
+      onSubmit: () => sendWithRetries(api.cancel(id, '')),
+    });
+  if (!canOn('runner', name)) return null;
+  return isLive(run.state)
+    ? html`<${Button} icon="stop" onClick=${cancel}>Cancel…<//>`
+    : html`<${Button} icon="retry" kind=${run.state === 'FAILED' ? 'primary' : ''} onClick=${() => openRetryForm(run)}>Retry…<//>`;
+}
+
+/** @param {{ run: Api.Run }} props */
+function Header({ run }) {
+  const jobUrl = run.jobVersion ? href(`jobs/${run.name}`) : href('runs', { name: run.name });
+  const backfill =
+    run.backfill && html`<a href=${href('runs', { backfill: run.backfill })}>backfill ${run.backfill}</a>`;
+  const retry = run.retryOf && html`<a href=${runHref(run.retryOf)} title=${run.retryNote}>retry of ${run.retryOf}</a>`;
+  const facts = [
+    [run.startTime ? 'Started' : 'Created', html`<${Time} time=${run.startTime ?? run.createTime} />`],
+    ['Duration', run.startTime && html`<${Elapsed} span=${run} />`],
+    ['Cause', retry || backfill || run.cause],
+    ['Started by', run.startedBy],
+    ['Scheduled for', dateTime(run.scheduledTime)],
+    [
+      'Version',
+      run.jobVersion &&
+        html`<a href=${href(`jobs/${run.name}`, { tab: 'versions', version: run.jobVersion })}>${run.jobVersion}</a>`,
+    ],
+    ['Queue', html`<a href=${href('runs', { queue: run.queue })}>${run.queue}</a>`],
+  ];
+  return html`<${PageHeader} title="${run.name} ${run.id}" actions=${html`<${Actions} run=${run} />`}
+    heading=${html`<a href=${jobUrl}><${FullName} name=${run.name} /></a> <span class="id">${run.id}</span>`}
+    badges=${html`<${State} pill state=${run.state} /><${Late} run=${run} />`}><${Facts} items=${facts} /><//>`;
+}
+
+/** @param {{ id: string }} props */
+export function RunPage({ id }) {
+  const { query } = useLocation();
+  const summary = useQuery(api.summary(id), onRun(id));
+  const tab = Object.keys(TABS).find((name) => name === query.get('tab')) ?? (query.has('task') ? 'tasks' : 'summary');
+  if (summary.error?.status === 404) {
+    return html`<${PageHeader} title="Run not found" /><${Card}><${Empty} title=${summary.error.message}><a href=${href('runs')}>Show all runs</a><//><//>`;
+  }
+  return loaded(summary, (data) => {
+    const { run = {} } = data;
+    const tabs = Object.entries(TABS)
+      .filter(([name]) => name !== 'files' || data.hasArtifacts || data.hasAssets)
+      .map(([name, label]) => [label, runHref(run.id, { tab: name === 'summary' ? '' : name }), name === tab]);
+    const view = {
+      summary: Summary,
+      tasks: Tasks,
+      timeline: Timeline,
+      files: Files,
+      changes: Changes,
+      definition: Definition,
+    }[tab];
+    return html`<${Header} run=${run} /><${Tabs} label="Run" items=${tabs} /><${view} run=${run} summary=${data} />`;
+  });
+}

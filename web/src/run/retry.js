@@ -1,0 +1,53 @@
+import { useState } from 'preact/hooks';
+import { DialogForm, openDialog } from '../components/dialog.js';
+import { Field } from '../components/fields.js';
+import { runHref } from '../components/runs.js';
+import { api } from '../core/api.js';
+import { html } from '../core/html.js';
+import { requestIds, sendWithRetries } from '../core/http.js';
+import { useQuery } from '../core/query.js';
+import { navigate } from '../core/router.js';
+import { ParameterField } from '../job/start.js';
+
+/** @type {(run: Api.Run, task?: string) => void} */
+export const openRetryForm = (run, task) => openDialog(html`<${RetryForm} run=${run} task=${task} />`);
+
+/** @param {{ run: Api.Run, task?: string }} props */
+function RetryForm({ run, task }) {
+  const { id = '', name = '', params = {} } = run;
+  const [scope, setScope] = useState(task ? 'from' : run.state === 'SUCCEEDED' ? 'all' : 'unfinished');
+  const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
+  const [withId] = useState(requestIds);
+  const declared = useQuery(run.jobVersion ? api.getJob(name) : null).data;
+  const graph = useQuery(task ? api.runGraph(id) : null);
+  // A generated task can only be retried through the task that generated it.
+  const origin = graph.data?.nodes?.find((node) => node.name === task)?.group || task;
+  const scopes = [
+    task && ['from', `${origin} and the tasks after it`],
+    task && ['only', `Only ${origin}`],
+    run.state !== 'SUCCEEDED' && ['unfinished', 'The tasks that did not succeed'],
+    ['all', 'All tasks'],
+  ].filter(Boolean);
+
+  async function submit() {
+    const changed = Object.fromEntries(Object.entries(edits).filter(([key, value]) => value !== params[key]));
+    const retryOptions =
+      origin && ['from', 'only'].includes(scope) ? { tasks: [origin], downstream: scope === 'from' } : {};
+    const request = withId({ retry: id, unfinished: scope === 'unfinished', params: changed, retryOptions });
+    navigate(runHref((await sendWithRetries(api.submit(request))).id));
+  }
+
+  // The window and the values of tasks and variables are derived, not given.
+  const editable = Object.keys(params)
+    .filter((key) => !/^window_(start|end|date)$|\./.test(key))
+    .sort();
+  return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!!task && !graph.data} onSubmit=${submit}>
+    <${Field} label="Tasks to run" value=${scope} options=${scopes} onValue=${setScope}
+      help="The retry is a new run with the same definition. It reuses the outputs of the tasks that do not run again." />
+    ${editable.map((key) => {
+      const parameter = declared?.version === run.jobVersion && declared?.parameters?.find((each) => each.name === key);
+      return html`<${ParameterField} key=${key} parameter=${parameter || { name: key, default: '' }} value=${edits[key] ?? params[key]}
+        onValue=${(/** @type {string} */ value) => setEdits({ ...edits, [key]: value })} />`;
+    })}
+  <//>`;
+}

@@ -1,0 +1,125 @@
+// The first view of a run: its failure, what it waits for, or its result.
+import { Button } from '../components/dialog.js';
+import { Card, Diff, Empty, Facts, loaded } from '../components/layout.js';
+import { runHref } from '../components/runs.js';
+import { isLive, StateIcon } from '../components/state.js';
+import { table } from '../components/table.js';
+import { Time } from '../components/time.js';
+import { api } from '../core/api.js';
+import { plural } from '../core/format.js';
+import { html } from '../core/html.js';
+import { onRun, useQuery } from '../core/query.js';
+import { canOn } from '../core/session.js';
+import { Graph } from '../graph/view.js';
+import { LogTail } from '../log/view.js';
+import { Results } from '../sql/results.js';
+import { openRetryForm } from './retry.js';
+
+const REASONS_LISTED_MAX = 6;
+const TASKS_SHOWN_MAX = 2;
+
+/** @typedef {{ run: Api.Run, summary: Api.RunSummary }} RunProps */
+
+/** @param {{ run: Api.Run, task: Api.Task }} props */
+export const RetryFromTask = ({ run, task }) =>
+  !isLive(run.state) &&
+  canOn('runner', run.name) &&
+  html`<${Button} icon="retry" onClick=${() => openRetryForm(run, task.name)}>Retry from here…<//>`;
+
+/** @param {{ run: Api.Run, task: Api.Task }} props */
+function Failure({ run, task }) {
+  const last = task.attempts?.at(-1);
+  const actions = html`<a class="button" href=${runHref(run.id, { task: task.name, view: 'log' })}>Full log</a><${RetryFromTask} run=${run} task=${task} />`;
+  const tries = (last?.number ?? 0) > 1 && html`<span class="count">after ${plural(last?.number, 'attempt')}</span>`;
+  return html`<${Card} tone="bad" title=${html`<${StateIcon} state="FAILED" />Task ${task.name} failed ${tries}`} actions=${actions}>
+    <pre class="padded message">${task.message || last?.message}</pre>
+    ${last && html`<${LogTail} quiet run=${run.id} task=${task.name} attempt=${last.number} />`}
+  <//>`;
+}
+
+/** @param {{ run: Api.Run, task: Api.Task }} props */
+function Output({ run, task }) {
+  const source = { run: run.id, task: task.name, attempt: task.attempts?.at(-1)?.number };
+  const values = Object.entries(task.values ?? {});
+  const title = html`<${StateIcon} state=${task.state} labelled />${task.kind === 'sql' ? 'Result' : 'Output'} of ${task.name}`;
+  const live = isLive(task.state);
+  return html`<${Card} title=${title} actions=${html`<a href=${runHref(run.id, { task: task.name })}>Open ${task.name}</a>`}>
+    ${values.length > 0 && html`<${Facts} stacked items=${values} />`}
+    ${task.kind === 'sql' ? html`<${Results} onlyTables ...${source} />` : html`<${LogTail} key=${live} live=${live} quiet=${values.length > 0} ...${source} />`}
+  <//>`;
+}
+
+/**
+ * Why a run, or some of its tasks, cannot go on yet.
+ * @param {{ run: string, task?: string }} props
+ */
+export function Waiting({ run, task }) {
+  const reasons = (useQuery(api.why(run), 2000).data?.reasons ?? []).filter(
+    (reason) => !task || !reason.task || reason.task === task,
+  );
+  return html`<ul class="reasons">
+    ${reasons.slice(0, REASONS_LISTED_MAX).map(
+      (reason) => html`<li>
+        ${reason.task && html`<a href=${runHref(run, { task: reason.task })}>${reason.task}</a>: `}${reason.text}
+        ${reason.until && html` <span class="muted">(<${Time} time=${reason.until} />)</span>`}
+      </li>`,
+    )}
+    ${reasons.length > REASONS_LISTED_MAX && html`<li class="muted">and ${reasons.length - REASONS_LISTED_MAX} more</li>`}
+  </ul>`;
+}
+
+/** @param {{ run: Api.Run, quiet?: boolean }} props `quiet` shows nothing if there is no earlier success */
+export function Changes({ run, quiet }) {
+  const query = useQuery(api.compare(run.id ?? ''));
+  if (quiet && !query.data?.base) return null;
+  return loaded(query, ({ base, params = [], variables = [], definition = [] }) => {
+    if (!base)
+      return html`<${Card}><${Empty} title="No earlier run of ${run.name} has succeeded">There is nothing to compare this run with.<//><//>`;
+    const values = [
+      // The window follows from the tick.
+      ...params
+        .filter(({ name = '' }) => !/^window_(start|end|date)$/.test(name))
+        .map((change) => ({ ...change, kind: 'Parameter' })),
+      ...variables.map((change) => ({ ...change, kind: 'Variable' })),
+    ];
+    const unset = html`<i class="muted">not set</i>`;
+    return html`<${Card} title="Changes since the last success" actions=${html`<a href=${runHref(base.id)}>${base.id}, <${Time} time=${base.endTime} /></a>`}>
+      ${
+        values.length > 0 &&
+        table(values, ({ kind, name }) => kind + name, [
+          [
+            'Parameter',
+            ({ kind, name }) =>
+              html`<span class="name">${name}</span> ${kind === 'Variable' && html`<span class="muted">variable</span>`}`,
+          ],
+          [`In ${base.id}`, ({ before }) => before ?? unset, 'text'],
+          [`In ${run.id}`, ({ after }) => after ?? unset, 'text'],
+        ])
+      }
+      ${definition.length ? html`<${Diff} lines=${definition} />` : html`<p class="padded muted">The job's definition is the same.</p>`}
+    <//>`;
+  });
+}
+
+/** @param {RunProps} props */
+export function Summary({ run, summary: { failures = [], results = [], taskCounts = {} } }) {
+  const id = run.id ?? '';
+  const graph = useQuery(api.runGraph(id), onRun(id));
+  const params = Object.entries(run.params ?? {}).sort();
+  const moreFailures = (taskCounts.FAILED ?? 0) - TASKS_SHOWN_MAX;
+  const stopped = run.message && !failures.length && ['FAILED', 'CANCELLED'].includes(run.state ?? '');
+  const live = isLive(run.state);
+  const outputs = (failures.length ? [] : results.slice(0, live ? 1 : TASKS_SHOWN_MAX)).map(
+    (task) => html`<${Output} key="${task.name} ${task.attempts?.at(-1)?.number}" run=${run} task=${task} />`,
+  );
+  return html`
+    ${failures.slice(0, TASKS_SHOWN_MAX).map((task) => html`<${Failure} key=${task.name} run=${run} task=${task} />`)}
+    ${failures.length > TASKS_SHOWN_MAX && html`<p><a href=${runHref(id, { tab: 'tasks', state: 'FAILED' })}>${plural(moreFailures, 'more task')} failed</a></p>`}
+    ${stopped && html`<${Card} tone=${run.state === 'FAILED' ? 'bad' : ''} title="Why it stopped"><pre class="padded message">${run.message}</pre><//>`}
+    ${live && html`<div class="waiting"><${Card} title="Why it waits"><${Waiting} run=${id} /><//></div>`}
+    ${!live && outputs}
+    ${loaded(graph, ({ nodes = [] }) => nodes.length > 1 && html`<${Graph} tasks=${nodes} taskHref=${(/** @type {string} */ task) => runHref(id, { task })} />`)}
+    ${live && outputs}
+    ${run.state === 'FAILED' && html`<${Changes} quiet run=${run} />`}
+    ${params.length > 0 && html`<${Card} title="Parameters"><${Facts} stacked items=${params} /><//>`}`;
+}

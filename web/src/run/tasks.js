@@ -1,0 +1,143 @@
+// A run's tasks, and for one of them its attempts with their logs and results.
+import { useEffect } from 'preact/hooks';
+import { Filter } from '../components/fields.js';
+import { Card, Code, Empty, Facts, loaded, Tabs } from '../components/layout.js';
+import { runHref } from '../components/runs.js';
+import { isLive, labelOf, State, StateIcon, stateOf } from '../components/state.js';
+import { usePages } from '../components/table.js';
+import { Elapsed, Time } from '../components/time.js';
+import { api } from '../core/api.js';
+import { html } from '../core/html.js';
+import { onRun, useQuery } from '../core/query.js';
+import { hrefWith, setParams, useLocation } from '../core/router.js';
+import { LogViewer } from '../log/view.js';
+import { Results } from '../sql/results.js';
+import { RetryFromTask, Waiting } from './summary.js';
+
+const FILTERED_FROM_TASKS = 12;
+const NEEDS_LISTED_MAX = 8;
+const OF_ATTEMPT = { line: null, q: null, regex: null, stream: null };
+
+/** @param {{ id: string, selected: string, states: string[], search: string }} props */
+function TaskList({ id, selected, states, search }) {
+  const pages = usePages();
+  const query = useQuery(api.tasks(id, { states, search, pageToken: pages.token }), onRun(id));
+  return loaded(query, ({ tasks = [], nextPageToken }) => {
+    const buttons = pages.buttons(nextPageToken);
+    return html`<nav class="task-list" aria-label="Tasks">
+        ${tasks.map(
+          (
+            task,
+          ) => html`<a key=${task.name} href=${hrefWith({ ...OF_ATTEMPT, tab: null, task: task.name, attempt: null, view: null })}
+            aria-current=${task.name === selected ? 'page' : undefined} title=${task.name}>
+            <${StateIcon} state=${stateOf(task)} labelled /><span>${task.name}</span>
+            ${task.attempts?.at(-1)?.startTime && html`<small><${Elapsed} span=${task.attempts.at(-1)} /></small>`}
+          </a>`,
+        )}
+        ${!tasks.length && html`<p class="padded muted">No task matches.</p>`}
+      </nav>
+      ${buttons && html`<div class="card-footer row">${buttons}</div>`}`;
+  });
+}
+
+/**
+ * @param {string} id
+ * @param {Api.Task} task
+ * @param {Api.Attempt | undefined} attempt
+ */
+function factsOf(id, { needs = [] }, attempt) {
+  const links = needs
+    .slice(0, NEEDS_LISTED_MAX)
+    .map((task, at) => html`${at > 0 && ', '}<a href=${runHref(id, { task })}>${task}</a>`);
+  return [
+    ['Started', attempt?.startTime && html`<${Time} time=${attempt.startTime} />`],
+    ['Duration', attempt?.startTime && html`<${Elapsed} span=${attempt} />`],
+    ['Exit code', attempt?.exitCode?.toString()],
+    ['Signal', attempt?.signal],
+    ['Worker', attempt?.worker],
+    [
+      'Needs',
+      needs.length > 0 && html`${links}${needs.length > links.length && ` and ${needs.length - links.length} more`}`,
+    ],
+  ];
+}
+
+/** @param {{ run: Api.Run, task: Api.Task, definition?: string }} props */
+function TaskDetail({ run, task, definition }) {
+  const { query } = useLocation();
+  const { id = '' } = run;
+  const { attempts = [], name } = task;
+  const attempt = attempts.find(({ number }) => String(number) === query.get('attempt')) ?? attempts.at(-1);
+  const values = Object.entries(task.values ?? {});
+  const views = [task.kind === 'sql' && 'results', 'log', values.length > 0 && 'outputs', 'definition'].filter(
+    (view) => view !== false,
+  );
+  const view = views.find((each) => each === (query.has('line') ? 'log' : query.get('view'))) ?? views[0];
+  const source = { key: attempt?.number, run: id, task: name, attempt: attempt?.number };
+  const message = attempt === attempts.at(-1) ? task.message || attempt?.message : attempt?.message;
+  const attemptTabs = attempts.map((each) => [
+    html`<${StateIcon} state=${each.state} labelled />Attempt ${each.number}`,
+    hrefWith({ ...OF_ATTEMPT, task: name, attempt: each.number }),
+    each === attempt,
+  ]);
+  const viewTabs = views.map((each) => [
+    labelOf(each.toUpperCase()),
+    hrefWith({ ...OF_ATTEMPT, task: name, view: each }),
+    each === view,
+  ]);
+  function content() {
+    if (view === 'definition') return html`<${Code} text=${definition} />`;
+    if (view === 'outputs') return html`<${Facts} stacked items=${values} />`;
+    if (!attempt)
+      return html`<${Empty} title=${isLive(task.state) ? 'This task has not started yet' : 'This task has no attempt, and so no log'} />`;
+    return html`<${view === 'log' ? LogViewer : Results} ...${source} />`;
+  }
+  return html`<${Card} title=${html`${name} <${State} pill state=${stateOf(task)} />`} actions=${html`<${RetryFromTask} run=${run} task=${task} />`}>
+    <div class="padded stack">
+      ${attempts.length > 1 && html`<${Tabs} kind="segments" label="Attempts" items=${attemptTabs} />`}
+      ${message && html`<pre class="message">${message}</pre>`}
+      <${Facts} items=${factsOf(id, task, attempt)} />
+    </div>
+    ${['WAITING', 'READY'].includes(task.state ?? '') && html`<${Waiting} run=${id} task=${name} />`}
+    <${Tabs} label="Task" items=${viewTabs} />${content()}
+  <//>`;
+}
+
+/** @param {{ run: Api.Run, name: string }} props */
+function OneTask({ run, name }) {
+  const { id = '' } = run;
+  return loaded(useQuery(api.tasks(id, { name }), onRun(id)), ({ tasks, definition }) =>
+    tasks
+      ? html`<${TaskDetail} run=${run} task=${tasks[0]} definition=${definition} />`
+      : html`<${Card}><${Empty} title="This run has no task ${name}" /><//>`,
+  );
+}
+
+/** @param {import('./summary.js').RunProps} props */
+export function Tasks({ run, summary: { failures = [], results = [], taskCounts = {} } }) {
+  const { query } = useLocation();
+  const { id = '' } = run;
+  const total = Object.values(taskCounts).reduce((sum, tasks) => sum + tasks, 0);
+  const notable = query.get('task') ?? (failures[0] ?? results[0])?.name;
+  const first = useQuery(notable ? null : api.tasks(id, { pageSize: 1 })).data?.tasks?.[0]?.name;
+  const name = notable ?? first;
+  // The selection must not move while the user reads a log.
+  useEffect(() => {
+    if (name && !query.has('task')) setParams({ task: name, tab: null }, true);
+  }, [name, query]);
+  const filter = { states: query.getAll('state'), search: query.get('find') ?? '' };
+  const states = [
+    ['', 'Any state'],
+    ...Object.entries(taskCounts).map(([state, tasks]) => [state, `${labelOf(state)} (${tasks})`]),
+  ];
+  return html`<div class=${total > 1 ? 'tasks' : ''}>
+    ${
+      total > 1 &&
+      html`<${Card}>
+        ${(total >= FILTERED_FROM_TASKS || filter.states.length > 0) && html`<div class="toolbar row"><${Filter} name="find" label="Find a task" /><${Filter} name="state" label="Task state" options=${states} /></div>`}
+        <${TaskList} key=${JSON.stringify(filter)} id=${id} selected=${name} ...${filter} />
+      <//>`
+    }
+    ${name && html`<${OneTask} key=${name} run=${run} name=${name} />`}
+  </div>`;
+}

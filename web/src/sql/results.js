@@ -1,0 +1,108 @@
+// The results of a SQL attempt, as they arrive.
+import { useState } from 'preact/hooks';
+import { Button, DialogForm, openDialog } from '../components/dialog.js';
+import { Icon } from '../components/icon.js';
+import { Code, loaded, Notice } from '../components/layout.js';
+import { usePages } from '../components/table.js';
+import { api, downloadUrl } from '../core/api.js';
+import { count, duration, durationMs, plural } from '../core/format.js';
+import { html } from '../core/html.js';
+import { useQuery } from '../core/query.js';
+import { Chart } from './chart.js';
+import { kindsOf, textOf } from './values.js';
+
+const PAGE_ROWS = 100;
+const CELL_CHARS_MAX = 160;
+const POLL_MS = 200;
+
+/** @typedef {import('../log/view.js').Source} Source */
+/** @typedef {Api.ListResultsResponse_Result} Result */
+
+/**
+ * @param {Api.Value} value
+ * @param {string | undefined} column
+ */
+function cell(value, column) {
+  const text = textOf(value);
+  if (value.null) return html`<i class="muted">NULL</i>`;
+  if (text.length <= CELL_CHARS_MAX) return text;
+  const showAll = () => openDialog(html`<${DialogForm} title=${column || 'Value'}><${Code} text=${text} /><//>`);
+  return html`${text.slice(0, CELL_CHARS_MAX)}… <${Button} kind="link" onClick=${showAll}>Show all<//>`;
+}
+
+/** @param {{ source: Source, result: Result, growing: boolean }} props */
+function Rows({ source: { run, task, attempt }, result, growing }) {
+  const pages = usePages();
+  // A page is shorter if its rows are large.
+  const [firstRows] = useState([0]);
+  const [settled, setSettled] = useState(false);
+  const query = useQuery(
+    api.rows(run, { task, attempt, result: result.id, pageSize: PAGE_ROWS, pageToken: pages.token }),
+    growing && !settled ? POLL_MS : undefined,
+  );
+  const { columns = [] } = result;
+  return loaded(query, ({ rows = [], nextPageToken }) => {
+    const first = firstRows[pages.number] ?? 0;
+    if (!query.outdated) firstRows[pages.number + 1] = first + rows.length;
+    if (settled !== (rows.length === PAGE_ROWS && !query.outdated)) setSettled(!settled);
+    const kinds = kindsOf(columns, rows);
+    const buttons = pages.buttons(query.outdated ? pages.token : nextPageToken);
+    return html`<div class="table data" tabindex="0"><table>
+        <thead><tr>${columns.map(({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>${name}<small>${type}</small></th>`)}</tr></thead>
+        <tbody>${rows.map(({ values = [] }) => html`<tr>${values.map((value, at) => html`<td class=${kinds[at]}>${cell(value, columns[at]?.name)}</td>`)}</tr>`)}</tbody>
+      </table></div>
+      ${buttons && html`<div class="card-footer row"><span class="muted">${rows.length > 0 && `Rows ${count(first + 1)} to ${count(first + rows.length)}`}</span>${buttons}</div>`}`;
+  });
+}
+
+/** @param {{ source: Source, result: Result, complete: boolean, open: boolean }} props */
+function Statement({ source, result, complete, open }) {
+  const [view, setView] = useState('');
+  const { end, id, statement } = result;
+  const rows = Number(end?.rows ?? 0);
+  const outcome = end
+    ? `${rows >= 0 && !end.error ? `${plural(rows, 'row')} · ` : ''}${duration(durationMs(end.duration))}`
+    : complete
+      ? 'interrupted: rows may be missing'
+      : 'running…';
+  const shown = view || (open ? 'table' : '');
+  const { run, task, attempt } = source;
+  return html`<div class="statement">
+    <div class="toolbar row">
+      <strong>Statement ${statement}</strong><span class="muted">${outcome}</span>
+      ${
+        id &&
+        html`<div class="actions">
+          ${shown !== 'table' && html`<${Button} icon="table" onClick=${() => setView('table')}>Table<//>`}
+          ${shown !== 'chart' && rows > 0 && html`<${Button} icon="chart" onClick=${() => setView('chart')}>Chart<//>`}
+          ${end && !end.error && html`<a class="button" download href=${downloadUrl(run, 'rows:export', { task, attempt, result: id })}><${Icon} name="download" />Export CSV</a>`}
+        </div>`
+      }
+    </div>
+    ${end?.error && html`<${Notice} tone="bad"><pre>${end.error}</pre><//>`}
+    ${id && shown === 'table' && html`<${Rows} source=${source} result=${result} growing=${!end && !complete} />`}
+    ${shown === 'chart' && html`<${Chart} source=${source} result=${result} />`}
+  </div>`;
+}
+
+/** Of a long program, only the last results are open at first. */
+const OPEN_RESULTS = 3;
+
+/** @param {Source & { onlyTables?: boolean }} props `onlyTables` omits statements that return no rows */
+export function Results({ onlyTables, ...source }) {
+  const pages = usePages();
+  const [complete, setComplete] = useState(false);
+  const { run, task, attempt } = source;
+  const query = useQuery(api.results(run, { task, attempt, pageToken: pages.token }), complete ? undefined : POLL_MS);
+  if (query.data?.complete && !complete) setComplete(true);
+  return loaded(query, ({ results = [], nextPageToken }) => {
+    const tables = results.filter((result) => result.id);
+    const buttons = pages.buttons(nextPageToken);
+    return html`${(onlyTables && tables.length ? tables : results).map(
+      (result) =>
+        html`<${Statement} key="${result.statement} ${result.id}" source=${source} result=${result} complete=${complete} open=${tables.slice(-OPEN_RESULTS).includes(result)} />`,
+    )}
+      ${!results.length && html`<p class="padded muted">${complete ? 'No statement has run.' : 'Running…'}</p>`}
+      ${buttons && html`<div class="card-footer row"><span class="muted">More statements</span>${buttons}</div>`}`;
+  });
+}
