@@ -2,6 +2,8 @@ package dev.signalbox.server.cluster;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.KeepOutputRequest;
+import dev.signalbox.api.members.v1.QueryOutputRequest;
+import dev.signalbox.api.members.v1.QueryOutputResponse;
 import dev.signalbox.api.members.v1.ReadOutputRequest;
 import dev.signalbox.api.members.v1.ReadOutputResponse;
 import dev.signalbox.core.level.Feature;
@@ -57,7 +59,7 @@ public final class ClusterOutput implements OutputSource {
   private final OutputCopies copies;
   private final RecentRuns runs;
   private final LocalOutputs local;
-  private final OutputQueries queries;
+  private final ClusterQueries queries;
 
   /**
    * @param own outputs of attempts that ran here, and whole copies of others
@@ -297,6 +299,10 @@ public final class ClusterOutput implements OutputSource {
   }
 
   // ---- for other members ---------------------------------------------------------------------
+
+  QueryOutputResponse answer(QueryOutputRequest request) throws IOException {
+    return queries.answer(request);
+  }
 
   ReadOutputResponse read(ReadOutputRequest request) throws IOException {
     RunId run = new RunId(request.getRun());

@@ -139,8 +139,8 @@ final class ClusterQueries implements OutputQueries {
         .queryOutput(request);
   }
 
-  @Override
-  public QueryOutputResponse answer(QueryOutputRequest request) throws IOException {
+  /** Answers another server, without asking a third. */
+  QueryOutputResponse answer(QueryOutputRequest request) throws IOException {
     return request.getPartial() || isCurrent(request)
         ? here.outputs().query(request)
         : QueryOutputResponse.newBuilder().setSize(size(request)).build();

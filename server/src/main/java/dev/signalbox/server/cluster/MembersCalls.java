@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.AdmitResponse;
 import dev.signalbox.api.members.v1.KeepOutputResponse;
+import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.ProposeRequest;
@@ -64,6 +65,7 @@ public final class MembersCalls {
     add(table, MembersGrpc.getDescribeMethod(), request -> cluster.described());
     add(table, MembersGrpc.getRenewMethod(), cluster::renew);
     add(table, MembersGrpc.getReadOutputMethod(), outputs::read);
+    add(table, MemberOutputsGrpc.getQueryOutputMethod(), outputs::answer);
     add(
         table,
         MembersGrpc.getKeepOutputMethod(),

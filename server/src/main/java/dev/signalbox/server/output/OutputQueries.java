@@ -5,6 +5,7 @@ import dev.signalbox.api.members.v1.QueryOutputResponse;
 import java.io.IOException;
 
 /** Answers a query about an output on the server that has the file, without copying the file. */
+@FunctionalInterface
 public interface OutputQueries {
   /**
    * May read a disk, and wait for another server.
@@ -12,7 +13,4 @@ public interface OutputQueries {
    * @throws OutputAway if the attempt has ended, and its output is unreachable
    */
   QueryOutputResponse query(QueryOutputRequest request) throws IOException;
-
-  /** Answers another server's query, without asking a third. */
-  QueryOutputResponse answer(QueryOutputRequest request) throws IOException;
 }

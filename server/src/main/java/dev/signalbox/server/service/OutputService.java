@@ -1,6 +1,5 @@
 package dev.signalbox.server.service;
 
-import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.QueryOutputRequest;
 import dev.signalbox.api.v1.ExportChunk;
 import dev.signalbox.api.v1.ExportRowsRequest;
@@ -66,8 +65,6 @@ final class OutputService {
         OutputServiceGrpc.getReadRowsMethod(),
         (call, request) -> call.offload(() -> readRows(call, request)));
     table.streaming(OutputServiceGrpc.getExportRowsMethod(), this::exportRows);
-    table.blocking(
-        MemberOutputsGrpc.getQueryOutputMethod(), (_, request) -> output.queries().answer(request));
   }
 
   /**

@@ -101,9 +101,4 @@ public final class OutputFixture implements OutputQueries {
     rangeBytes += response.getData().size();
     return response;
   }
-
-  @Override
-  public QueryOutputResponse answer(QueryOutputRequest request) throws IOException {
-    return query(request);
-  }
 }
