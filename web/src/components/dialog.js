@@ -45,6 +45,14 @@ function Modal({ children }) {
  */
 export function DialogForm({ title, action, danger, disabled, onSubmit, children }) {
   const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error }} */ ({}));
+  // Fields may appear after the dialog has opened. The first one then gets the focus.
+  const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+  const hadFields = useRef(false);
+  useLayoutEffect(() => {
+    const field = form.current?.querySelector('.field :is(input, select, textarea)');
+    if (field instanceof HTMLElement && !hadFields.current) field.focus();
+    hadFields.current = !!field;
+  });
   /** @param {Event} event */
   async function submit(event) {
     event.preventDefault();
@@ -59,7 +67,7 @@ export function DialogForm({ title, action, danger, disabled, onSubmit, children
       setState({ error: asApiError(thrown) });
     }
   }
-  return html`<form onSubmit=${submit}>
+  return html`<form ref=${form} onSubmit=${submit}>
     <h2 id="dialog-title">${title}</h2>
     <div class="dialog-body">${children}<${Problem} error=${state.error} /></div>
     <div class="dialog-footer">
