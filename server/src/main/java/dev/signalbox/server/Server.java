@@ -348,7 +348,8 @@ final class Server implements AutoCloseable {
         settings().ownWorker(),
         () -> cluster.advertise().orElseGet(listeners::grpcAddress).toString(),
         cluster.join().stream().map(Address::toString).toList(),
-        settings().shared());
+        settings().shared(),
+        () -> web.get().uiUrl());
   }
 
   private void serve(Listeners listeners, Gate gate) throws IOException {

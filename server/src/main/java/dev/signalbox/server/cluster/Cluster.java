@@ -59,7 +59,8 @@ public final class Cluster implements OtherMembers {
       Command.RegisterWorker worker,
       Supplier<String> address,
       List<String> seeds,
-      Map<String, String> settings) {
+      Map<String, String> settings,
+      Supplier<String> uiUrl) {
     String id() {
       return worker.worker().value();
     }
@@ -162,7 +163,10 @@ public final class Cluster implements OtherMembers {
   }
 
   RenewRequest ownRenewal() {
-    return renewal(self.worker(), Builds.OWN).putAllSettings(self.settings()).build();
+    return renewal(self.worker(), Builds.OWN)
+        .putAllSettings(self.settings())
+        .setUiUrl(self.uiUrl().get())
+        .build();
   }
 
   /** Returns when the leader knows. Synchronized, so that no earlier renewal arrives after it. */

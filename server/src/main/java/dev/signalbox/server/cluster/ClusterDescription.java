@@ -41,7 +41,10 @@ public final class ClusterDescription {
           .findFirst()
           .ifPresent(each -> tell(member, each, last));
       Conditions.Condition condition = conditions.of(member.getId());
-      member.setRefusal(condition.refusal()).setLacksRuns(condition.lacksRuns());
+      member
+          .setRefusal(condition.refusal())
+          .setLacksRuns(condition.lacksRuns())
+          .setUiUrl(condition.uiUrl());
     }
     List<String> silent = voters(info, member -> !answers(member));
     List<String> full = voters(info, member -> answers(member) && !member.getRefusal().isEmpty());

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /** What members tell the one that leads about themselves. Thread-safe. */
 final class Conditions {
-  private static final Condition GOOD = new Condition("", false, false, Map.of(), 0);
+  private static final Condition GOOD = new Condition("", false, false, Map.of(), "", 0);
   private static final long LATELY_NS = 3_000_000_000L;
 
   /**
@@ -31,6 +31,7 @@ final class Conditions {
       boolean lacksRuns,
       boolean stopping,
       Map<String, String> settings,
+      String uiUrl,
       long toldNs) {}
 
   private final Map<String, Condition> told = new ConcurrentHashMap<>();
@@ -43,6 +44,7 @@ final class Conditions {
             renewal.getLacksRuns(),
             renewal.getStopping(),
             renewal.getSettingsMap(),
+            renewal.getUiUrl(),
             System.nanoTime()));
   }
 
