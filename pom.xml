@@ -30,6 +30,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <playwright.version>1.64.0</playwright.version>
     <!-- A fixed time makes the jars reproducible: the AOT caches are named by their hash. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- One per module, because modules build in parallel. ./dev build merges them into target/dist/lib. -->

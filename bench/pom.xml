@@ -9,5 +9,7 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId></dependency>
     <!-- Its scripted Armada. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId></dependency>
+    <!-- Drives the system's Chromium for the benchmark `web`. -->
+    <dependency><groupId>com.microsoft.playwright</groupId><artifactId>playwright</artifactId><version>${playwright.version}</version></dependency>
   </dependencies>
 </project>

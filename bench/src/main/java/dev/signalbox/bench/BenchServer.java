@@ -92,6 +92,11 @@ final class BenchServer implements AutoCloseable {
     return address;
   }
 
+  /** The web UI's address, with a slash at its end. */
+  String uiUrl() throws IOException {
+    return "http://" + Files.readAllLines(dataDir.resolve("server.address")).get(1) + "/ui/";
+  }
+
   Path dataDir() {
     return dataDir;
   }

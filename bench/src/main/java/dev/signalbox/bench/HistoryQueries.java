@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * filled already.
  */
 final class HistoryQueries {
-  private static final int LARGE = 5_000_000;
+  private static final int LARGE = Integer.getInteger("signalbox.historyRuns", 5_000_000);
   private static final int TINY = 1_000;
   private static final int ROUNDS = 21;
   private static final double CALL_MS_MAX = 20;
@@ -30,12 +30,22 @@ final class HistoryQueries {
 
   private HistoryQueries() {}
 
+  /** Measures something in the data directories of two stopped servers. */
+  @FunctionalInterface
+  interface Comparison {
+    List<Figure> compare(Path large, Path tiny) throws Exception;
+  }
+
   static List<Figure> all() throws Exception {
+    return withHistories(HistoryQueries::compare);
+  }
+
+  static List<Figure> withHistories(Comparison comparison) throws Exception {
     String given = System.getenv("SIGNALBOX_BENCH_HISTORY");
     Path large = given == null ? filled(LARGE) : Path.of(given);
     Path tiny = filled(TINY);
     try {
-      return compare(large, tiny);
+      return comparison.compare(large, tiny);
     } finally {
       BenchServer.delete(tiny);
       if (given == null) {

@@ -89,7 +89,7 @@ final class Jobs {
     }
   }
 
-  private static TaskSpec.Builder task(String name) {
+  static TaskSpec.Builder task(String name) {
     return TaskSpec.newBuilder().setName(name).setCommand(Command.newBuilder().addArgv("true"));
   }
 

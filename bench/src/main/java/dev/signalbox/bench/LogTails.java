@@ -10,7 +10,7 @@ import java.util.List;
 
 /** The end of a log of 1 GB compared with that of a tiny log, and the speed of a search. */
 final class LogTails {
-  private static final long LINES = Long.getLong("signalbox.logLines", 10_000_000);
+  static final long LINES = Long.getLong("signalbox.logLines", 10_000_000);
   private static final int LINE_BYTES = 100;
   private static final int WINDOW_LINES = 200;
   private static final int WARM_UP_LINES = 50_000;
@@ -59,14 +59,18 @@ final class LogTails {
     return figures;
   }
 
-  private String start(long lines) {
+  /** A shell command that writes a log. */
+  static String script(long lines) {
     String line = "INFO request served from the cache ".repeat(3).substring(0, LINE_BYTES - 1);
-    String script = "yes '%s' | head -c %d".formatted(line, lines * LINE_BYTES);
+    return "yes '%s' | head -c %d".formatted(line, lines * LINE_BYTES);
+  }
+
+  private String start(long lines) {
     return cluster
         .servers()
         .getFirst()
         .blocking()
-        .run(BenchServer.command("default", "sh", "-c", script))
+        .run(BenchServer.command("default", "sh", "-c", script(lines)))
         .getId();
   }
 
@@ -113,7 +117,7 @@ final class LogTails {
     return figure("log_tail_median", median(largeMs), median(tinyMs));
   }
 
-  private static double median(double[] values) {
+  static double median(double[] values) {
     return Arrays.stream(values).sorted().toArray()[values.length / 2];
   }
 

@@ -89,6 +89,7 @@ public final class Main {
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", SqlPrograms::rows);
     all.put("log-tail", LogTails::all);
+    all.put("web", WebUi::all);
     all.put("state_scaling", StateScaling::all);
     all.put("splitter_scaling", SplitterScaling::worst);
     return all;
