@@ -65,6 +65,7 @@ aot_work() { # WORK GRPC HTTP
     "${run[@]}" list "${server[@]}"
   done
   curl -fsS -m 5 "http://$3/v1/server" -o /dev/null
+  curl -fsS -m 5 "http://$3/ui/" -o /dev/null
 }
 
 aot_end() { # WORK SIGNAL; the keeper last: it has the server as its client

@@ -2,7 +2,10 @@ import { useEffect } from 'preact/hooks';
 import { Store, useStore } from './store.js';
 
 /** The URL of the UI's files. Other URLs derive from it, so the UI works below any path. */
-export const assets = new URL('..', import.meta.url);
+export const assets = new URL(
+  '.',
+  /** @type {HTMLScriptElement} */ (document.querySelector('script[type=module]')).src,
+);
 export const uiRoot = new URL('../..', assets).pathname;
 export const serverRoot = new URL('../../..', assets).pathname;
 

@@ -6,19 +6,23 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 
-/** The files of the web UI, which the build copies from {@code web/src} to the class path. */
+/** The files of the web UI as they are served. The build copies their sources to the class path. */
 final class WebFiles {
   static final String INDEX = "index.html";
 
@@ -57,7 +61,25 @@ final class WebFiles {
         files.put(root.relativize(file).toString(), Files.readAllBytes(file));
       }
     }
-    return new WebFiles(files);
+    return new WebFiles(joined(files));
+  }
+
+  /** Replaces the UI's own modules with one script, and its stylesheets with one. */
+  private static SortedMap<String, byte[]> joined(SortedMap<String, byte[]> sources) {
+    Function<String, String> text =
+        name ->
+            new String(Objects.requireNonNull(sources.get(name), name), StandardCharsets.UTF_8)
+                .replace("\r\n", "\n");
+    SortedMap<String, byte[]> files = new TreeMap<>(sources);
+    files.keySet().removeIf(name -> !name.startsWith("lib/") && name.matches(".*\\.(js|css)"));
+    String styles =
+        sources.keySet().stream()
+            .filter(name -> name.startsWith("styles/") && name.endsWith(".css"))
+            .map(text)
+            .collect(Collectors.joining());
+    files.put("main.js", ModuleLinker.link("main.js", text).getBytes(StandardCharsets.UTF_8));
+    files.put("styles/main.css", styles.getBytes(StandardCharsets.UTF_8));
+    return files;
   }
 
   /** A hash of all files. It is part of their URLs, so browsers can cache them without a limit. */

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Serves the web UI: its files below {@code /ui/assets/VERSION/}, and the same HTML for every other
@@ -99,15 +98,11 @@ final class WebPages {
     String assets =
         (depth == 0 ? "./" : "../".repeat(depth)) + "assets/" + files.get().version() + "/";
     String importMap = IMPORT_MAP.replace("@", assets);
-    String head =
-        "<script type=\"importmap\">"
-            + importMap
-            + "</script>"
-            + files.get().names().map(name -> link(assets, name)).collect(Collectors.joining());
     String page =
         new String(files.get().content(WebFiles.INDEX).orElseThrow(), StandardCharsets.UTF_8)
             .replace("ASSETS/", assets)
-            .replace("<!-- modules and styles -->", head);
+            .replace(
+                "<!-- import map -->", "<script type=\"importmap\">" + importMap + "</script>");
     exchange.setHeader("Content-Security-Policy", policy(importMap));
     // With no-referrer, a browser may send "Origin: null" with the page's own requests.
     exchange.setHeader("Referrer-Policy", "same-origin");
@@ -123,15 +118,5 @@ final class WebPages {
         + Base64.getEncoder().encodeToString(hash)
         + "'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
         + " form-action 'none'; frame-ancestors 'none'";
-  }
-
-  /** Naming all modules lets the browser load them at once, instead of import by import. */
-  private static String link(String assets, String name) {
-    boolean onDemand = name.startsWith("lib/") && !name.endsWith(".module.js");
-    String relation =
-        name.endsWith(".js") ? "modulepreload" : name.endsWith(".css") ? "stylesheet" : "";
-    return onDemand || relation.isEmpty()
-        ? ""
-        : "<link rel=\"" + relation + "\" href=\"" + assets + name + "\">";
   }
 }
