@@ -6,24 +6,32 @@ const EDGE_GAP = 8;
 const COLUMN_GAP = 44;
 const SWEEPS = 6;
 
+/** Edges beyond this many crossings take the shortest way, behind the nodes. */
+const CROSSINGS_MAX = 30_000;
+
 /**
  * A node, or the place where the edges from a node cross a later column.
- * @typedef {{ height: number, y: number, before: Slot[], after: Slot[] }} Slot
+ * @typedef {{ column: number, height: number, y: number, before: Slot[], after: Slot[] }} Slot
  */
 
 /**
+ * Puts each node after the nodes that it needs. Collapsing a group can close a cycle, one edge of which is ignored.
  * @param {number[][]} needs
- * @returns {number[]} each node after the nodes that it needs
  */
 function sorted(needs) {
-  /** @type {number[][]} */
-  const dependents = needs.map(() => []);
-  for (const [node, list] of needs.entries()) for (const need of list) dependents[need].push(node);
-  const missing = needs.map((list) => list.length);
-  const order = [...needs.keys()].filter((node) => !missing[node]);
-  for (const node of order) for (const next of dependents[node]) if (--missing[next] === 0) order.push(next);
-  // Collapsing a group can close a cycle.
-  return order.concat([...needs.keys()].filter((node) => missing[node] > 0));
+  const order = [];
+  /** For each visited node, how many of its needs have been visited. @type {number[]} */
+  const visited = [];
+  for (const root of needs.keys()) {
+    const path = root in visited ? [] : [root];
+    for (let node = path.at(-1); node !== undefined; node = path.at(-1)) {
+      visited[node] ??= 0;
+      const need = needs[node][visited[node]++];
+      if (need === undefined) order.push(...path.splice(-1));
+      else if (!(need in visited)) path.push(need);
+    }
+  }
+  return order;
 }
 
 /**
@@ -46,18 +54,23 @@ function reduced(needs, order) {
 }
 
 /**
- * The earliest column for each node. A node that needs nothing moves next to its first dependent.
+ * The earliest column for each node, unless a later one shortens more edges than it lengthens.
  * @param {number[][]} needs
  * @param {number[]} order
  */
 function columnsOf(needs, order) {
   const columns = needs.map(() => 0);
   const latest = needs.map(() => Number.POSITIVE_INFINITY);
-  for (const node of order) {
-    for (const need of needs[node]) columns[node] = Math.max(columns[node], columns[need] + 1);
-    for (const need of needs[node]) latest[need] = Math.min(latest[need], columns[node] - 1);
+  const dependents = needs.map(() => 0);
+  for (const node of order) for (const need of needs[node]) columns[node] = Math.max(columns[node], columns[need] + 1);
+  for (const node of [...order].reverse()) {
+    if (dependents[node] > needs[node].length) columns[node] = latest[node];
+    for (const need of needs[node]) {
+      latest[need] = Math.min(latest[need], columns[node] - 1);
+      dependents[need]++;
+    }
   }
-  return columns.map((column, node) => (needs[node].length || !Number.isFinite(latest[node]) ? column : latest[node]));
+  return columns;
 }
 
 /**
@@ -108,7 +121,7 @@ export function layOut(allNeeds, widths) {
   const columnWidths = [];
   /** @type {(column: number, height: number) => Slot} */
   const addSlot = (column, height) => {
-    const slot = { height, y: 0, before: [], after: [] };
+    const slot = { column, height, y: 0, before: [], after: [] };
     columns[column] ??= [];
     columns[column].push(slot);
     return slot;
@@ -121,14 +134,15 @@ export function layOut(allNeeds, widths) {
   };
   // A node's slot, and then the crossings that all of its edges share.
   const tracks = columnOf.map((column) => [addSlot(column, NODE_HEIGHT + ROW_GAP)]);
+  let crossings = 0;
   for (const [node, column] of columnOf.entries()) {
     columnWidths[column] = Math.max(columnWidths[column] ?? 0, widths[node]);
     for (const need of needs[node]) {
       const track = tracks[need];
       const span = column - columnOf[need];
-      while (track.length < span)
+      while (track.length < span && crossings++ < CROSSINGS_MAX)
         track.push(connect(track[track.length - 1], addSlot(columnOf[need] + track.length, EDGE_GAP)));
-      connect(track[span - 1], tracks[node][0]);
+      connect(track[Math.min(span, track.length) - 1], tracks[node][0]);
     }
   }
 
@@ -140,35 +154,34 @@ export function layOut(allNeeds, widths) {
   return drawing(
     columns,
     columnWidths,
-    tracks.map(([slot], node) => ({ slot, column: columnOf[node] })),
+    tracks.map(([slot]) => slot),
   );
 }
 
 /**
  * @param {Slot[][]} columns
  * @param {number[]} columnWidths
- * @param {{ slot: Slot, column: number }[]} nodes
+ * @param {Slot[]} nodes
  */
 function drawing(columns, columnWidths, nodes) {
   const slots = columns.flat();
   const top = slots.reduce((least, slot) => Math.min(least, slot.y - slot.height / 2), Number.POSITIVE_INFINITY);
   for (const slot of slots) slot.y = Math.round(slot.y - top);
   const lefts = [0];
+  for (const [at, width] of columnWidths.entries()) lefts.push(lefts[at] + width + COLUMN_GAP);
   let edges = '';
-  for (const [at, column] of columns.entries()) {
-    const right = lefts[at] + columnWidths[at];
-    lefts.push(right + COLUMN_GAP);
-    const middle = right + COLUMN_GAP / 2;
-    for (const { y, after, height } of column) {
-      if (height === EDGE_GAP) edges += `M${lefts[at]} ${y}H${right}`;
-      for (const next of after)
-        edges += `M${right} ${y}C${middle} ${y} ${middle} ${next.y} ${right + COLUMN_GAP} ${next.y}`;
+  for (const { column, y, after, height } of slots) {
+    const right = lefts[column] + columnWidths[column];
+    if (height === EDGE_GAP) edges += `M${lefts[column]} ${y}H${right}`;
+    for (const next of after) {
+      const middle = (right + lefts[next.column]) / 2;
+      edges += `M${right} ${y}C${middle} ${y} ${middle} ${next.y} ${lefts[next.column]} ${next.y}`;
     }
   }
   return {
-    boxes: nodes.map(({ slot, column }) => ({
+    boxes: nodes.map(({ y, column }) => ({
       x: lefts[column],
-      y: slot.y - NODE_HEIGHT / 2,
+      y: y - NODE_HEIGHT / 2,
       width: columnWidths[column],
     })),
     edges,

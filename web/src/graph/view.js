@@ -1,4 +1,4 @@
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { Button, IconButton } from '../components/dialog.js';
 import { Card } from '../components/layout.js';
 import { labelOf, StateIcon, stateOf, toneOf } from '../components/state.js';
@@ -7,13 +7,15 @@ import { html } from '../core/html.js';
 import { hrefWith, setParams, useLocation } from '../core/router.js';
 import { collapse } from './groups.js';
 import { layOut, NODE_HEIGHT } from './layout.js';
+import { useViewport } from './viewport.js';
 
 const NAME_CHARS_MAX = 28;
 const CHAR_WIDTH = 7.3;
 const MARGIN = 16;
 
-/** The first view is never smaller than this, so that its names can be read. */
-const READABLE_ZOOM = 0.72;
+/** A larger graph draws only the nodes near the view, and no text where it is too small to read. */
+const DRAWN_NODES_MAX = 1200;
+const TEXT_ZOOM_MIN = 0.3;
 
 /** @param {string} name */
 const shortened = (name) =>
@@ -35,7 +37,8 @@ function detailOf({ task, size }) {
 function drawNode(node, { x, y, width }, url) {
   const state = stateOf(node.task);
   const left = state ? 33 : 12;
-  return html`<${url ? 'a' : 'g'} key=${node.name} href=${url} class="node tone-${toneOf(state)}" transform="translate(${x} ${y})">
+  return html`<${url ? 'a' : 'g'} key=${node.name} href=${url} class="node tone-${toneOf(state)}"
+    transform="translate(${x} ${y})">
     <title>${node.name}${state && `: ${labelOf(state)}`}</title>
     ${node.size > 1 && html`<rect x="4" y="4" width=${width} height=${NODE_HEIGHT} rx="8" />`}
     <rect width=${width} height=${NODE_HEIGHT} rx="8" />
@@ -45,72 +48,68 @@ function drawNode(node, { x, y, width }, url) {
   <//>`;
 }
 
-/** @param {PointerEvent} event */
-function pan(event) {
-  if (event.pointerType === 'mouse' && event.buttons === 1) {
-    /** @type {Element} */ (event.currentTarget).scrollBy(-event.movementX, -event.movementY);
-  }
+/**
+ * @param {import('./groups.js').Shown} node
+ * @param {{ x: number, y: number, width: number }} box
+ */
+const drawBox = ({ name, task }, box) =>
+  html`<g key=${name} class="node tone-${toneOf(stateOf(task))}"><rect ...${box} height=${NODE_HEIGHT} /></g>`;
+
+/**
+ * The index of the node to show first: one that has failed by itself, or else a running one.
+ * @param {import('./groups.js').Shown[]} nodes
+ * @param {string} [group] the group that was opened last
+ */
+function notableOf(nodes, group) {
+  const candidates = nodes.filter(({ task }) => group && task.group === group);
+  const among = candidates.length ? candidates : nodes;
+  /** @param {string} state */
+  const find = (state) => among.find(({ task, size }) => task.state === state && (task.attempts || size > 1));
+  return nodes.indexOf(find('FAILED') ?? find('RUNNING') ?? among[0]);
+}
+
+/** @param {import('./groups.js').Shown[]} nodes */
+function useLayout(nodes) {
+  // A change of state only recolours the graph.
+  const shape = JSON.stringify([
+    nodes.map(({ needs }) => needs),
+    nodes.map(({ name }) => Math.max(128, 46 + Math.ceil(shortened(name).length * CHAR_WIDTH))),
+  ]);
+  return useMemo(() => layOut(.../** @type {[number[][], number[]]} */ (JSON.parse(shape))), [shape]);
 }
 
 /** @param {{ tasks: Api.TaskGraph_Node[], taskHref?: (name: string) => string }} props */
 export function Graph({ tasks, taskHref }) {
-  const { query } = useLocation();
-  const expanded = query.getAll('expand');
+  const expanded = useLocation().query.getAll('expand');
   const nodes = collapse(tasks, expanded);
-  // A change of state only recolours the graph.
-  const shape = JSON.stringify(
-    nodes.map(({ name, needs }) => [needs, Math.max(128, 46 + Math.ceil(shortened(name).length * CHAR_WIDTH))]),
-  );
-  const layout = useMemo(() => {
-    const parts = /** @type {[number[], number][]} */ (JSON.parse(shape));
-    return layOut(
-      parts.map(([needs]) => needs),
-      parts.map(([, width]) => width),
-    );
-  }, [shape]);
-  const [width, height] = [layout.width + 2 * MARGIN, layout.height + 2 * MARGIN];
-  const view = useRef(/** @type {HTMLElement | null} */ (null));
-  const [zoom, setZoom] = useState(0);
-  const notable = ['FAILED', 'RUNNING']
-    .map((state) => nodes.findIndex(({ task }) => task.state === state))
-    .find((at) => at >= 0);
-  const start = layout.boxes[notable ?? 0];
-  /** The point of the graph to centre after the next render. */
-  const centre = useRef(/** @type {number[] | null} */ (start ? [start.x + start.width / 2, start.y] : null));
+  const { boxes, edges, ...size } = useLayout(nodes);
+  const [width, height] = [size.width + 2 * MARGIN, size.height + 2 * MARGIN];
+  const notable = notableOf(nodes, expanded.at(-1));
+  const { x = 0, y = 0, width: boxWidth = 0 } = boxes[notable] ?? {};
+  const failed = tasks.some(({ state }) => state === 'FAILED');
+  const focus = [MARGIN + x + boxWidth / 2, MARGIN + y + NODE_HEIGHT / 2];
+  const { zoom, zoomTo, fitting, isNear, props } = useViewport(width, `${failed} ${expanded}`, focus);
+  const large = nodes.length > DRAWN_NODES_MAX;
 
-  const fitting = () => Math.min(1, ((view.current?.clientWidth ?? 0) - 1) / width);
-  useLayoutEffect(() => {
-    const element = view.current;
-    if (!zoom) return setZoom(Math.max(READABLE_ZOOM, fitting()));
-    const [x, y] = centre.current ?? [];
-    if (element && centre.current)
-      element.scrollTo(x * zoom - element.clientWidth / 2, y * zoom - element.clientHeight / 2);
-    centre.current = null;
-  });
-  /** @param {number} next */
-  function zoomTo(next) {
-    const { scrollLeft, scrollTop, clientWidth, clientHeight } = /** @type {HTMLElement} */ (view.current);
-    centre.current = [(scrollLeft + clientWidth / 2) / zoom, (scrollTop + clientHeight / 2) / zoom];
-    setZoom(Math.min(2, Math.max(0.02, next)));
+  /** @type {(node: import('./groups.js').Shown, at: number) => unknown} */
+  function draw(node, at) {
+    if (large && !isNear(boxes[at])) return [];
+    if (large && zoom < TEXT_ZOOM_MIN) return drawBox(node, boxes[at]);
+    const url = node.size > 1 ? hrefWith({ expand: [...expanded, node.name] }) : taskHref?.(node.name);
+    return drawNode(node, boxes[at], url);
   }
-
-  const actions = html`${expanded.length > 0 && html`<${Button} onClick=${() => setParams({ expand: null })}>Collapse groups<//>`}
+  const title = html`Graph <span class="count">${plural(tasks.length, 'task')}</span>`;
+  const actions = html`
+    ${expanded.length > 0 && html`<${Button} onClick=${() => setParams({ expand: null })}>Collapse groups<//>`}
     <${IconButton} icon="minus" label="Zoom out" onClick=${() => zoomTo(zoom / 1.4)} />
     <${IconButton} icon="plus" label="Zoom in" onClick=${() => zoomTo(zoom * 1.4)} />
     <${IconButton} icon="fit" label="Fit to width" onClick=${() => zoomTo(fitting())} />`;
-  return html`<${Card} title=${html`Graph <span class="count">${plural(tasks.length, 'task')}</span>`} actions=${actions}>
-    <div class="graph" ref=${view} tabindex="0" role="group" aria-label="Tasks and their dependencies" onPointerMove=${pan}>
+  return html`<${Card} title=${title} actions=${actions}>
+    <div class="graph" tabindex="0" role="group" aria-label="Tasks and their dependencies" ...${props}>
       ${
         zoom > 0 &&
         html`<svg width=${width * zoom} height=${height * zoom} viewBox="${-MARGIN} ${-MARGIN} ${width} ${height}">
-          <path class="edges" d=${layout.edges} />
-          ${nodes.map((node, at) =>
-            drawNode(
-              node,
-              layout.boxes[at],
-              node.size > 1 ? hrefWith({ expand: [...expanded, node.name] }) : taskHref?.(node.name),
-            ),
-          )}
+          <path class="edges" d=${edges} />${nodes.flatMap(draw)}
         </svg>`
       }
     </div>

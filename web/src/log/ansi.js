@@ -43,16 +43,21 @@ function indexed(index) {
  * @param {string} parameters
  */
 function restyle(before, parameters) {
-  const codes = parameters.replace('2::', '2:').split(/[;:]/).map(Number);
+  const codes = parameters
+    .replaceAll('2::', '2:')
+    .replace(/(^|;)4:(\d)/g, (_, start, shape) => start + (shape === '0' ? 24 : 4))
+    .split(/[;:]/)
+    .map(Number);
   let style = before;
   for (let code = codes.shift(); code !== undefined; code = codes.shift()) {
     const [tens, ones] = [Math.floor(code / 10), code % 10];
     const target = tens === 3 || tens === 9 ? 'colour' : tens === 4 || tens === 10 ? 'background' : '';
     if (code === 0) style = {};
-    else if (!target || ones === 9) style = { ...style, ...SWITCHES[code] };
-    else if (ones < 8) style = { ...style, [target]: ones };
-    else
-      style = { ...style, [target]: codes.shift() === 5 ? indexed(codes.shift() ?? 0) : nearest(codes.splice(0, 3)) };
+    else if (ones === 8 && tens >= 3 && tens <= 5) {
+      const colour = codes.shift() === 5 ? indexed(codes.shift() ?? 0) : nearest(codes.splice(0, 3));
+      // 58 is the colour of underlines.
+      if (target) style = { ...style, [target]: colour };
+    } else style = { ...style, ...(target && ones < 8 ? { [target]: ones } : SWITCHES[code]) };
   }
   return style;
 }
@@ -63,6 +68,16 @@ function classesOf({ colour, background, ...switches }) {
   if (background) names.push(`ansi-${background} inverse`);
   else if (colour !== undefined) names.push(`ansi-${colour}`);
   return names.join(' ');
+}
+
+/**
+ * Removes the last character, which a spinner is about to overwrite.
+ * @param {Piece[]} pieces
+ */
+function erase(pieces) {
+  const last = pieces.pop();
+  const text = last?.text.slice(0, -1);
+  if (last && text) pieces.push({ ...last, text });
 }
 
 /**
@@ -88,6 +103,7 @@ export function parseLine(line, start) {
     add(line.slice(at, match.index));
     at = match.index + match[0].length;
     if (match[0] === '\r') returned = true;
+    else if (match[0] === '\b') erase(pieces);
     else if (match[1] !== undefined) style = restyle(style, match[1]);
   }
   add(line.slice(at));

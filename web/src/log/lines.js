@@ -12,15 +12,31 @@ function marked(text, search) {
 }
 
 /**
- * The link in the gutter has no text of its own, so copying lines copies only the log.
+ * The only text of a line's element is the line and its line feed.
  * @param {import('./window.js').Line} line
  * @param {{ url?: string, current?: boolean, search?: string }} options
  */
-export function drawLine({ position, number, stream, notice, pieces }, { url, current, search = '' }) {
-  const classes = `line ${stream === 'STDERR' ? 'stderr' : ''} ${notice ? 'from-server' : ''} ${current ? 'current' : ''}`;
+export function drawLine({ position, number, stream, notice, continues, pieces }, { url, current, search = '' }) {
+  const classes = ['line', stream === 'STDERR' && 'stderr', notice && 'from-server', current && 'current'];
   const label = Number(number) ? number : '#';
-  return html`<div key=${position} class=${classes}>
-    ${url ? html`<a class="gutter" href=${url} tabindex="-1" data-number=${label} aria-label="Link to line ${label}"></a>` : html`<span class="gutter"></span>`}
-    <span class="text">${pieces.map(({ text, classes }) => (classes ? html`<span class=${classes}>${marked(text, search)}</span>` : marked(text, search)))}${pieces.length ? '' : '\n'}</span>
+  const gutter = url
+    ? html`<a class="gutter" href=${url} tabindex="-1" data-number=${label} aria-label="Link to line ${label}"></a>`
+    : html`<span class="gutter"></span>`;
+  const spans = pieces.map(({ text, classes }) =>
+    classes ? html`<span class=${classes}>${marked(text, search)}</span>` : marked(text, search),
+  );
+  return html`<div key=${position} class=${classes.filter(Boolean).join(' ')}>
+    ${gutter}<span class="text">${spans}${!continues && '\n'}</span>
   </div>`;
+}
+
+/**
+ * Copies the text of the selected lines. Browsers would add line breaks between their elements.
+ * @param {ClipboardEvent} event
+ */
+export function copyLines(event) {
+  const range = getSelection()?.getRangeAt(0);
+  if (!range || !(/** @type {Element} */ (event.currentTarget).contains(range.commonAncestorContainer))) return;
+  event.clipboardData?.setData('text/plain', range.toString());
+  event.preventDefault();
 }

@@ -10,15 +10,20 @@ import { html } from '../core/html.js';
 import { useQuery } from '../core/query.js';
 import { setParams, useLocation } from '../core/router.js';
 import { useStore } from '../core/store.js';
-import { drawLine } from './lines.js';
+import { copyLines, drawLine } from './lines.js';
+import { useScrolling } from './scrolling.js';
 import { LogWindow, parseLines } from './window.js';
 
-/** More lines are read when the user is this near to an end of the window. */
-const NEAR_PX = 600;
 const TAIL_LINES = 12;
 const STREAMS = [['', 'Both streams'], 'stdout', 'stderr'];
 
 /** @typedef {{ run: string, task: string, attempt: number }} Source */
+
+/**
+ * Text without a line feed has no position yet.
+ * @type {(source: Source, line: Api.LogWindow_Line) => string | undefined}
+ */
+const lineHref = ({ run, task, attempt }, { position }) => position && runHref(run, { task, attempt, line: position });
 
 /**
  * The last lines of a log.
@@ -27,13 +32,17 @@ const STREAMS = [['', 'Both streams'], 'stdout', 'stderr'];
 export function LogTail({ run, task, attempt, live, quiet }) {
   const { data, error } = useQuery(api.lines(run, { task, attempt, limit: TAIL_LINES }), live ? 1000 : undefined);
   const lines = parseLines([...(data?.lines ?? []), ...(data?.pending ?? [])]);
+  const view = useRef(/** @type {HTMLElement | null} */ (null));
+  const end = data?.next;
+  useLayoutEffect(() => void (end && view.current?.scrollTo(0, view.current.scrollHeight)), [end]);
   if (!lines.length)
     return error
       ? html`<${Problem} error=${error} />`
       : data && !quiet && html`<p class="padded muted">The log is empty.</p>`;
-  return html`<div class="log tail" tabindex="0" role="group" aria-label="End of the log of ${task}">
-    ${lines.map((line) => drawLine(line, { url: runHref(run, { task, attempt, line: line.position }) }))}
-  </div>`;
+  /** @param {import('./window.js').Line} line */
+  const draw = (line) => drawLine(line, { url: lineHref({ run, task, attempt }, line) });
+  return html`<div class="log tail" ref=${view} tabindex="0" role="group" aria-label="End of the log of ${task}"
+    onCopy=${copyLines}>${lines.map(draw)}</div>`;
 }
 
 /**
@@ -44,8 +53,9 @@ function statusOf({ lines, edges, progress = 0, pending }, searching) {
   if (!edges) return searching ? 'Searching…' : 'Loading…';
   const whole = !edges.previous && edges.atEnd;
   if (searching) {
-    const found = lines.length ? plural(lines.length, 'matching line') : 'No matching line';
-    return whole ? found : `${found} so far; the search is at ${Math.round(progress * 100)} %`;
+    const matches = [...lines, ...pending].filter((line) => !line.notice).length;
+    const found = matches ? plural(matches, 'matching line') : 'No matching line';
+    return whole ? found : `${found} so far, at ${Math.round(progress * 100)} % of the log`;
   }
   if (whole && !lines.length && !pending.length) return edges.complete ? 'The log is empty' : 'Waiting for output…';
   return bytes(edges.sizeBytes);
@@ -53,101 +63,70 @@ function statusOf({ lines, edges, progress = 0, pending }, searching) {
 
 /**
  * Holds a few thousand real lines, so selecting, copying and the page keys work as in any text.
- * @param {{ source: Source, filter: string, position: string, onJump: (position: string) => void }} props
+ * @param {{ source: Source, filter: Api.ReadLogRequest, position: string, onJump: (position: string) => void }} props
  */
-function LogLines({ source: { run, task, attempt }, filter, position, onJump }) {
-  const request = useMemo(() => /** @type {Api.ReadLogRequest} */ (JSON.parse(filter)), [filter]);
-  const log = useMemo(() => new LogWindow(run, { task, attempt, ...request }), [run, task, attempt, request]);
+function LogLines({ source, filter, position, onJump }) {
+  const { run, task, attempt } = source;
+  const [log] = useState(() => new LogWindow(run, { task, attempt, ...filter }, position));
   const state = useStore(log);
   const { lines, pending, edges, error } = state;
-  const view = useRef(/** @type {HTMLElement | null} */ (null));
-  const [start] = useState(position);
-  const [following, setFollowing] = useState(!start);
-  const placed = useRef(false);
-  const shownPosition = useRef(start);
+  const scrolling = useScrolling(log, position, onJump);
   const drawn = useMemo(() => /** @type {WeakMap<object, unknown>} */ (new WeakMap()), []);
-
-  // The line at the top of the view stays in place when others are added or dropped above it.
-  const anchor =
-    view.current &&
-    [...view.current.children].find(
-      (child) => /** @type {HTMLElement} */ (child).offsetTop >= (view.current?.scrollTop ?? 0),
-    );
-  const anchorTop = anchor?.getBoundingClientRect().top ?? 0;
-  const pinned = placed.current ? !!view.current && distanceToEnd(view.current) < 4 && following : !start;
-
-  function measure() {
-    const element = view.current;
-    if (!element || !placed.current) return;
-    log.setNear(element.scrollTop < NEAR_PX, distanceToEnd(element) < NEAR_PX);
-    setFollowing(distanceToEnd(element) < 4 && !!log.value.edges?.atEnd);
-  }
   useLayoutEffect(() => {
-    log.open(start);
+    log.open();
     return () => log.close();
-  }, [log, start]);
-  useLayoutEffect(() => {
-    const element = view.current;
-    if (!element || !edges) return;
-    const current = element.querySelector('.current');
-    if (pinned) element.scrollTop = element.scrollHeight;
-    else if (!placed.current && current instanceof HTMLElement)
-      element.scrollTop = current.offsetTop - element.clientHeight / 3;
-    else if (anchor?.isConnected) element.scrollTop += anchor.getBoundingClientRect().top - anchorTop;
-    // A link, or the browser's history, has led to a line outside the window.
-    if (position !== shownPosition.current && position && !current) onJump(position);
-    shownPosition.current = position;
-    placed.current = true;
-    measure();
-  });
+  }, [log]);
 
   /** @param {import('./window.js').Line} line */
   function draw(line) {
     const current = line.position === position;
     // Preact skips an element that it has rendered before.
     if (!current && drawn.has(line)) return drawn.get(line);
-    const url = runHref(run, { task, attempt, line: line.position });
-    const element = drawLine(line, { url, current, search: request.regex ? '' : request.search });
+    const element = drawLine(line, { url: lineHref(source, line), current, search: filter.regex ? '' : filter.search });
     if (!current) drawn.set(line, element);
     return element;
   }
   return html`<${Problem} error=${error} />
-    <div class="log full" ref=${view} tabindex="0" role="group" aria-label="Log of ${task}" onScroll=${measure}>
-      ${lines.map(draw)}${pending.map((line) => drawLine({ ...line, position: `pending-${line.position}` }, {}))}
+    <div class="log full" tabindex="0" role="group" aria-label="Log of ${task}" onCopy=${copyLines} ...${scrolling}>
+      ${lines.map(draw)}${pending.map(draw)}
     </div>
     <div class="card-footer row">
-      <span class="muted" role="status">${!error && statusOf(state, !!request.search)}</span>
+      <span class="muted" role="status">${!error && statusOf(state, !!filter.search)}</span>
       <div class="actions">
-        ${following && edges && !edges.complete && html`<span class="muted">Following</span>`}
+        ${log.view.value.following && edges && !edges.complete && !error && html`<span class="muted">Following</span>`}
         <${IconButton} icon="up" label="Go to the start" onClick=${() => onJump('start')} />
-        <${Button} icon="down" onClick=${() => onJump('')}>${edges?.complete ? 'End' : 'Follow'}<//>
+        <${Button} icon="down" onClick=${() => onJump('')}>${edges && !edges.complete ? 'Follow' : 'End'}<//>
       </div>
     </div>`;
 }
 
-/** @param {HTMLElement} element */
-const distanceToEnd = (element) => element.scrollHeight - element.scrollTop - element.clientHeight;
-
 /** @param {Source} source */
 export function LogViewer(source) {
+  const { run, task, attempt } = source;
   const { query } = useLocation();
   const [jumps, setJumps] = useState(0);
   const [search, stream, position] = ['q', 'stream', 'line'].map((name) => query.get(name) ?? '');
   const regex = query.has('regex');
-  const filter = JSON.stringify({ search, regex: !!search && regex, ignoreCase: !!search, stream });
+  const filter = { search, regex: !!search && regex, ignoreCase: !!search, stream: stream.toUpperCase() };
+  /** @type {(name: string) => (value: string | boolean) => void} */
+  const setter = (name) => (value) => setParams({ view: 'log', line: null, [name]: value }, true);
   /** @param {string} line */
   function onJump(line) {
-    setParams({ line }, true);
+    setter('line')(line);
     setJumps(jumps + 1);
   }
+  // A jump replaces the element that had the focus.
+  useLayoutEffect(() => {
+    if (jumps) /** @type {HTMLElement} */ (document.querySelector('.log.full')).focus({ preventScroll: true });
+  }, [jumps]);
   return html`<div class="toolbar row">
-      <${SearchBox} label="Search the log" value=${search} onValue=${(/** @type {string} */ q) => setParams({ q, line: null }, true)} />
-      <${Checkbox} checked=${regex} onValue=${(/** @type {boolean} */ on) => setParams({ regex: on }, true)}>Regex<//>
+      <${SearchBox} label="Search the log" value=${search} onValue=${setter('q')} />
+      <${Checkbox} checked=${regex} onValue=${setter('regex')}>Regex<//>
       <div class="actions">
-        <${Select} label="Stream" value=${stream} options=${STREAMS} onValue=${(/** @type {string} */ name) => setParams({ stream: name, line: null })} />
-        <a class="button" download="${source.run}-${source.task}-${source.attempt}.log"
-          href=${downloadUrl(source.run, 'logs', { task: source.task, attempt: source.attempt, stream })}><${Icon} name="download" />Download</a>
+        <${Select} label="Stream" value=${stream} options=${STREAMS} onValue=${setter('stream')} />
+        <a class="button" download="${run}-${task}-${attempt}.log"
+          href=${downloadUrl(run, 'logs', { task, attempt, stream })}><${Icon} name="download" />Download</a>
       </div>
     </div>
-    <${LogLines} key="${filter} ${jumps}" source=${source} filter=${filter} position=${position} onJump=${onJump} />`;
+    <${LogLines} key=${JSON.stringify([filter, jumps])} ...${{ source, filter, position, onJump }} />`;
 }

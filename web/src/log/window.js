@@ -8,6 +8,8 @@ import { parseLine } from './ansi.js';
 const PAGE_LINES = 250;
 const CONTEXT_LINES = 60;
 const LINES_MAX = 3000;
+/** A page has at most 1 MiB, so a new page never displaces the visible lines. */
+const CHARS_MAX = 2_500_000;
 const WAIT_SECONDS = 25;
 const FOLLOW_GAP_MS = 150;
 
@@ -22,69 +24,91 @@ const FOLLOW_GAP_MS = 150;
  * @property {import('../core/http.js').ApiError} [error]
  */
 
+/** @typedef {{ top: boolean, bottom: boolean, following: boolean }} View `top`, `bottom`: that end is near */
+
 /**
+ * A style continues into the next line of the same stream, but not into a later search result.
  * @param {Api.LogWindow_Line[]} lines
- * @param {import('./ansi.js').Style} style
+ * @param {Line} [previous]
  * @returns {Line[]}
  */
-export function parseLines(lines = [], style = {}) {
-  return lines.map((line, at) => {
-    const parsed = parseLine(line.text ?? '', at && lines[at - 1].stream !== line.stream ? {} : style);
-    style = parsed.style;
-    return { ...line, ...parsed };
+export function parseLines(lines = [], previous = undefined) {
+  return lines.map((line) => {
+    const adjacent = previous?.stream === line.stream && Number(line.number ?? 0) <= Number(previous?.number ?? 0) + 1;
+    previous = { ...line, ...parseLine(line.text ?? '', (adjacent && previous?.style) || {}) };
+    return previous;
   });
+}
+
+/**
+ * How many of the first lines fit into a window.
+ * @param {Line[]} lines
+ */
+function fitting(lines) {
+  let chars = 0;
+  const end = lines.findIndex(({ text = '' }, at) => {
+    chars += text.length;
+    return at === LINES_MAX || chars > CHARS_MAX;
+  });
+  return end < 0 ? lines.length : end;
 }
 
 /** @extends {Store<LogState>} */
 export class LogWindow extends Store {
   #run;
   #filter;
+  #start;
   #closed = new AbortController();
   /** Aborts the read in progress. */
   #reading = new AbortController();
-  /** Which ends of the window the user is near. */
-  #near = new Store({ top: false, bottom: false });
+  /** @type {Store<View>} */
+  view;
 
   /**
    * @param {string} run
    * @param {Api.ReadLogRequest} filter
+   * @param {string} start a position; empty for the end
    */
-  constructor(run, filter) {
+  constructor(run, filter, start) {
     super({ lines: [], pending: [] });
     this.#run = run;
     this.#filter = filter;
+    this.#start = start;
+    this.view = new Store(/** @type {View} */ ({ top: false, bottom: false, following: !start }));
   }
 
-  /**
-   * @param {boolean} top
-   * @param {boolean} bottom
-   */
-  setNear(top, bottom) {
-    const before = this.#near.value;
-    if (top === before.top && bottom === before.bottom) return;
-    this.#near.set({ top, bottom });
-    // Stop waiting for new lines, and read the older ones.
-    if (top && !before.top && this.value.edges?.atEnd && this.value.edges.previous) this.#reading.abort();
+  /** @param {View} view */
+  setView(view) {
+    if (JSON.stringify(view) === JSON.stringify(this.view.value)) return;
+    const wanted = this.#wanted();
+    this.view.set(view);
+    // Lines for the end that the user has left could displace the visible ones.
+    if (wanted !== this.#wanted()) this.#reading.abort();
+  }
+
+  #wanted() {
+    const { edges } = this.value;
+    const { top, bottom } = this.view.value;
+    if (top && edges?.previous) return 'older';
+    return bottom && !(edges?.atEnd && edges.complete) ? 'newer' : '';
   }
 
   close() {
     this.#closed.abort();
     this.#reading.abort();
-    this.#near.update({});
+    this.view.update({});
   }
 
-  /**
-   * Reads until it is closed.
-   * @param {string} position where to start; empty for the end
-   */
-  async open(position) {
+  /** Reads until it is closed. */
+  async open() {
     while (!this.#closed.signal.aborted) {
       await visible();
+      if (this.#closed.signal.aborted) return;
       const reading = new AbortController();
       this.#reading = reading;
       abortWhenHidden(reading);
       try {
-        await this.#step(position);
+        await this.#step();
       } catch (thrown) {
         if (reading.signal.aborted) continue;
         const error = asApiError(thrown);
@@ -97,21 +121,21 @@ export class LogWindow extends Store {
     }
   }
 
-  /** @param {string} position */
-  async #step(position) {
-    const { edges } = this.value;
-    const { top, bottom } = this.#near.value;
-    if (!edges) await this.#readAround(position);
-    else if (top && edges.previous) await this.#readOlder(edges);
-    else if (bottom && !(edges.atEnd && edges.complete)) await this.#readNewer(edges);
+  async #step() {
+    const { edges, error } = this.value;
+    const wanted = this.#wanted();
+    if (!edges) await this.#readAround(this.#start);
+    else if (wanted === 'older') await this.#readOlder(edges);
+    else if (wanted === 'newer') await this.#readNewer(edges);
+    else if (error) this.update({ error: undefined });
     else return this.#moved();
     // Lets the view render the lines, and report its new position.
-    await sleep(this.value.edges?.atEnd && !this.#near.value.top ? FOLLOW_GAP_MS : 20);
+    await sleep(this.value.edges?.atEnd && this.#wanted() === 'newer' ? FOLLOW_GAP_MS : 20);
   }
 
   #moved() {
     return new Promise((resolve) => {
-      const unsubscribe = this.#near.subscribe(() => resolve(unsubscribe()));
+      const unsubscribe = this.view.subscribe(() => resolve(unsubscribe()));
     });
   }
 
@@ -126,6 +150,8 @@ export class LogWindow extends Store {
       this.#read({ from: position }),
       position && position !== 'start' ? this.#read({ before: position, limit: CONTEXT_LINES }) : undefined,
     ]);
+    // The user has scrolled up during a jump to the end.
+    if (!position && this.value.edges && !this.view.value.following) return;
     const lines = parseLines([...(context?.lines ?? []), ...(page.lines ?? [])]);
     const edges = { ...page, previous: (context ?? page).previous };
     this.set({ lines, pending: parseLines(page.pending), edges, progress: page.progress });
@@ -135,7 +161,7 @@ export class LogWindow extends Store {
   async #readOlder(edges) {
     const page = await this.#read({ before: edges.previous });
     const lines = [...parseLines(page.lines), ...this.value.lines];
-    const [dropped] = lines.splice(LINES_MAX);
+    const [dropped] = lines.splice(fitting(lines));
     this.set({
       lines,
       pending: dropped ? [] : this.value.pending,
@@ -146,11 +172,13 @@ export class LogWindow extends Store {
 
   /** @param {Api.LogWindow} edges */
   async #readNewer(edges) {
-    const page = await this.#read({ from: edges.next, waitSeconds: edges.atEnd ? WAIT_SECONDS : 0 });
+    // After an error, a response that comes at once shows that the server is back.
+    const waitSeconds = edges.atEnd && !this.value.error ? WAIT_SECONDS : 0;
+    const page = await this.#read({ from: edges.next, waitSeconds });
     // The task writes faster than anyone reads. The skipped lines remain above the new window.
-    if (edges.atEnd && !page.atEnd && this.#near.value.bottom && !this.#filter.search) return this.#readAround('');
-    const lines = [...this.value.lines, ...parseLines(page.lines, this.value.lines.at(-1)?.style)];
-    const dropped = lines.splice(0, Math.max(0, lines.length - LINES_MAX));
+    if (!page.atEnd && this.view.value.following && !this.#filter.search) return this.#readAround('');
+    const lines = [...this.value.lines, ...parseLines(page.lines, this.value.lines.at(-1))];
+    const dropped = lines.splice(0, lines.length - fitting([...lines].reverse()));
     const previous = dropped.length ? lines[0].position : edges.previous;
     this.set({ lines, pending: parseLines(page.pending), edges: { ...page, previous }, progress: page.progress });
   }

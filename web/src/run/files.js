@@ -5,6 +5,7 @@ import { api, downloadUrl } from '../core/api.js';
 import { bytes, decodeBase64 } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRun, useQuery } from '../core/query.js';
+import { toYaml } from './yaml.js';
 
 /** @param {{ id: string }} props */
 function Artifacts({ id }) {
@@ -27,39 +28,46 @@ function Artifacts({ id }) {
   );
 }
 
-/** @param {Api.Asset} asset */
-function contentOf({ content = '', archive }) {
+/**
+ * @param {string} id
+ * @param {Api.Asset} asset
+ */
+function contentOf(id, { name, content = '', archive }) {
   try {
     if (!archive)
       return html`<${Code} text=${new TextDecoder('utf-8', { fatal: true }).decode(decodeBase64(content))} />`;
   } catch {
     // It is not text.
   }
-  return html`<p class="padded muted">This file is large or binary. Get it with <code>signalbox assets</code>.</p>`;
+  return html`<p class="padded muted">
+    This file is large or binary. To print it, run <code>signalbox status ${id} --assets ${name}</code>
+  </p>`;
 }
 
 /** @param {{ id: string }} props */
 const Assets = ({ id }) =>
-  loaded(useQuery(api.assets(id)), ({ assets = [] }) =>
+  loaded(useQuery(api.assets(id), onRun(id)), ({ assets = [] }) =>
     assets.map(
-      (asset, at) => html`<details class="asset" open=${at === 0}>
-        <summary>${asset.name} <span class="count">${bytes(asset.size)}</span></summary>${contentOf(asset)}
+      (asset, at) => html`<details key=${asset.name} class="asset" open=${at === 0}>
+        <summary>${asset.name} <span class="count">${bytes(asset.size)}</span></summary>${contentOf(id, asset)}
       </details>`,
     ),
   );
 
 /** @param {import('./summary.js').RunProps} props */
-export const Files = ({ run, summary: { hasArtifacts, hasAssets } }) =>
-  html`${hasArtifacts && html`<${Card} title="Artifacts"><${Artifacts} id=${run.id} /><//>`}
-    ${hasAssets && html`<${Card} title=${html`Assets <span class="count">as compiled for this run</span>`}><${Assets} id=${run.id} /><//>`}
+export function Files({ run, summary: { hasArtifacts, hasAssets } }) {
+  const assets = html`Assets <span class="count">as compiled for this run</span>`;
+  return html`${hasArtifacts && html`<${Card} title="Artifacts"><${Artifacts} id=${run.id} /><//>`}
+    ${hasAssets && html`<${Card} title=${assets}><${Assets} id=${run.id} /><//>`}
     ${!hasArtifacts && !hasAssets && html`<${Card}><${Empty} title="This run has no artifacts or assets" /><//>`}`;
+}
 
 /** @param {{ run: Api.Run }} props */
 export const Definition = ({ run }) =>
   html`<${Card} title=${html`Definition <span class="count">with defaults and hooks applied</span>`}>
     ${loaded(useQuery(api.getRun(run.id ?? '')), ({ definition }) =>
       definition
-        ? html`<${Code} text=${JSON.stringify(JSON.parse(definition), null, 2)} />`
+        ? html`<${Code} text=${toYaml(JSON.parse(definition))} />`
         : html`<${Empty} title="The definition is too large to show at once">Each task's page has its own part.<//>`,
     )}
   <//>`;

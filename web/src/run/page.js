@@ -1,3 +1,4 @@
+import { useLayoutEffect } from 'preact/hooks';
 import { Button, confirmChange } from '../components/dialog.js';
 import { Card, Empty, Facts, FullName, loaded, PageHeader, Tabs } from '../components/layout.js';
 import { Late, runHref } from '../components/runs.js';
@@ -8,9 +9,10 @@ import { dateTime } from '../core/format.js';
 import { html } from '../core/html.js';
 import { sendWithRetries } from '../core/http.js';
 import { onRun, useQuery } from '../core/query.js';
-import { href, useLocation } from '../core/router.js';
+import { href, navigate, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { Definition, Files } from './files.js';
+import { useFresh } from './fresh.js';
 import { openRetryForm } from './retry.js';
 import { Changes, Summary } from './summary.js';
 import { Tasks } from './tasks.js';
@@ -39,7 +41,8 @@ function Actions({ run }) {
   if (!canOn('runner', name)) return null;
   return isLive(run.state)
     ? html`<${Button} icon="stop" onClick=${cancel}>Cancel…<//>`
-    : html`<${Button} icon="retry" kind=${run.state === 'FAILED' ? 'primary' : ''} onClick=${() => openRetryForm(run)}>Retry…<//>`;
+    : html`<${Button} icon="retry" kind=${run.state === 'FAILED' ? 'primary' : ''}
+        onClick=${() => openRetryForm(run)}>Retry…<//>`;
 }
 
 /** @param {{ run: Api.Run }} props */
@@ -71,8 +74,16 @@ export function RunPage({ id }) {
   const { query } = useLocation();
   const summary = useQuery(api.summary(id), onRun(id));
   const tab = Object.keys(TABS).find((name) => name === query.get('tab')) ?? (query.has('task') ? 'tasks' : 'summary');
-  if (summary.error?.status === 404) {
-    return html`<${PageHeader} title="Run not found" /><${Card}><${Empty} title=${summary.error.message}><a href=${href('runs')}>Show all runs</a><//><//>`;
+  // A job's name stands for its latest run.
+  const actualId = summary.data?.run?.id ?? id;
+  const fresh = useFresh(summary);
+  useLayoutEffect(() => {
+    if (fresh && actualId !== id) navigate(runHref(actualId) + location.search, true);
+  }, [fresh, actualId, id]);
+  if (actualId !== id) return loaded({ error: summary.error }, () => null);
+  if (summary.error && [404, 410].includes(summary.error.status)) {
+    return html`<${PageHeader} title="Run not found" />
+      <${Card}><${Empty} title=${summary.error.message}><a href=${href('runs')}>Show all runs</a><//><//>`;
   }
   return loaded(summary, (data) => {
     const { run = {} } = data;

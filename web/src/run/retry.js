@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { DialogForm, openDialog } from '../components/dialog.js';
 import { Field } from '../components/fields.js';
+import { Problem } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
 import { api } from '../core/api.js';
 import { html } from '../core/html.js';
@@ -12,6 +13,19 @@ import { ParameterField } from '../job/start.js';
 /** @type {(run: Api.Run, task?: string) => void} */
 export const openRetryForm = (run, task) => openDialog(html`<${RetryForm} run=${run} task=${task} />`);
 
+/**
+ * A generated task can only be retried through the task that generated it. An item of a plain list is not generated.
+ * @param {Api.TaskGraph_Node[]} nodes
+ * @param {string} task
+ */
+function submittedName(nodes, task) {
+  const group = nodes.find(({ name }) => name === task)?.group;
+  const parent =
+    nodes.find(({ name }) => name === group) ??
+    nodes.find((node) => group && node.group === group && node.kind === 'job' && task.startsWith(`${node.name}.`));
+  return parent?.name ?? task;
+}
+
 /** @param {{ run: Api.Run, task?: string }} props */
 function RetryForm({ run, task }) {
   const { id = '', name = '', params = {} } = run;
@@ -20,8 +34,7 @@ function RetryForm({ run, task }) {
   const [withId] = useState(requestIds);
   const declared = useQuery(run.jobVersion ? api.getJob(name) : null).data;
   const graph = useQuery(task ? api.runGraph(id) : null);
-  // A generated task can only be retried through the task that generated it.
-  const origin = graph.data?.nodes?.find((node) => node.name === task)?.group || task;
+  const origin = task && submittedName(graph.data?.nodes ?? [], task);
   const scopes = [
     task && ['from', `${origin} and the tasks after it`],
     task && ['only', `Only ${origin}`],
@@ -41,12 +54,15 @@ function RetryForm({ run, task }) {
   const editable = Object.keys(params)
     .filter((key) => !/^window_(start|end|date)$|\./.test(key))
     .sort();
-  return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!!task && !graph.data} onSubmit=${submit}>
+  return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!!task && !graph.data}
+    onSubmit=${submit}>
+    <${Problem} error=${graph.error} />
     <${Field} label="Tasks to run" value=${scope} options=${scopes} onValue=${setScope}
-      help="The retry is a new run with the same definition. It reuses the outputs of the tasks that do not run again." />
+      help="The retry is a new run with the same definition. It reuses the outputs of the other tasks." />
     ${editable.map((key) => {
       const parameter = declared?.version === run.jobVersion && declared?.parameters?.find((each) => each.name === key);
-      return html`<${ParameterField} key=${key} parameter=${parameter || { name: key, default: '' }} value=${edits[key] ?? params[key]}
+      return html`<${ParameterField} key=${key} parameter=${parameter || { name: key, default: '' }}
+        value=${Object.hasOwn(edits, key) ? edits[key] : params[key]}
         onValue=${(/** @type {string} */ value) => setEdits({ ...edits, [key]: value })} />`;
     })}
   <//>`;

@@ -17,6 +17,10 @@ import { openRetryForm } from './retry.js';
 
 const REASONS_LISTED_MAX = 6;
 const TASKS_SHOWN_MAX = 2;
+const NAMES_LISTED_MAX = 3;
+
+/** The reasons that the graph already shows: a task runs, or waits for other tasks. */
+const ROUTINE = /^(runs on |waits for (other items:|[\w.-]+(, |$)))/;
 
 /** @typedef {{ run: Api.Run, summary: Api.RunSummary }} RunProps */
 
@@ -29,9 +33,11 @@ export const RetryFromTask = ({ run, task }) =>
 /** @param {{ run: Api.Run, task: Api.Task }} props */
 function Failure({ run, task }) {
   const last = task.attempts?.at(-1);
-  const actions = html`<a class="button" href=${runHref(run.id, { task: task.name, view: 'log' })}>Full log</a><${RetryFromTask} run=${run} task=${task} />`;
+  const actions = html`<a class="button" href=${runHref(run.id, { task: task.name, view: 'log' })}>Full log</a>
+    <${RetryFromTask} run=${run} task=${task} />`;
   const tries = (last?.number ?? 0) > 1 && html`<span class="count">after ${plural(last?.number, 'attempt')}</span>`;
-  return html`<${Card} tone="bad" title=${html`<${StateIcon} state="FAILED" />Task ${task.name} failed ${tries}`} actions=${actions}>
+  const title = html`<${StateIcon} state="FAILED" />Task ${task.name} failed ${tries}`;
+  return html`<${Card} tone="bad" title=${title} actions=${actions}>
     <pre class="padded message">${task.message || last?.message}</pre>
     ${last && html`<${LogTail} quiet run=${run.id} task=${task.name} attempt=${last.number} />`}
   <//>`;
@@ -41,30 +47,48 @@ function Failure({ run, task }) {
 function Output({ run, task }) {
   const source = { run: run.id, task: task.name, attempt: task.attempts?.at(-1)?.number };
   const values = Object.entries(task.values ?? {});
-  const title = html`<${StateIcon} state=${task.state} labelled />${task.kind === 'sql' ? 'Result' : 'Output'} of ${task.name}`;
+  const sql = task.kind === 'sql';
+  const title = html`<${StateIcon} state=${task.state} labelled />${sql ? 'Result' : 'Output'} of ${task.name}`;
+  const link = html`<a href=${runHref(run.id, { task: task.name })}>Open ${task.name}</a>`;
   const live = isLive(task.state);
-  return html`<${Card} title=${title} actions=${html`<a href=${runHref(run.id, { task: task.name })}>Open ${task.name}</a>`}>
+  return html`<${Card} title=${title} actions=${link}>
     ${values.length > 0 && html`<${Facts} stacked items=${values} />`}
-    ${task.kind === 'sql' ? html`<${Results} onlyTables ...${source} />` : html`<${LogTail} key=${live} live=${live} quiet=${values.length > 0} ...${source} />`}
+    ${
+      sql
+        ? html`<${Results} onlyTables ...${source} />`
+        : html`<${LogTail} key=${live} live=${live} quiet=${values.length > 0} ...${source} />`
+    }
   <//>`;
 }
 
 /**
- * Why a run, or some of its tasks, cannot go on yet.
+ * Why a run, or one of its tasks, cannot go on yet. Tasks with the same reason share a line.
  * @param {{ run: string, task?: string }} props
  */
 export function Waiting({ run, task }) {
-  const reasons = (useQuery(api.why(run), 2000).data?.reasons ?? []).filter(
-    (reason) => !task || !reason.task || reason.task === task,
-  );
+  const { data } = useQuery(api.why(run), 2000);
+  /** @type {Map<string, Api.WhyResponse_Reason[]>} */
+  const groups = new Map();
+  for (const reason of data?.reasons ?? []) {
+    if (reason.task && (task ? reason.task !== task : ROUTINE.test(reason.text ?? ''))) continue;
+    const key = `${!reason.task} ${reason.text} ${reason.until}`;
+    if (!groups.get(key)?.push(reason)) groups.set(key, [reason]);
+  }
+  /** @param {Api.WhyResponse_Reason[]} reasons */
+  function draw(reasons) {
+    const [{ task: first, text, until }] = reasons;
+    const links = reasons
+      .slice(0, NAMES_LISTED_MAX)
+      .map(({ task }, at) => html`${at > 0 && ', '}<a href=${runHref(run, { task })}>${task}</a>`);
+    const more = reasons.length - links.length;
+    return html`<li>
+      ${first ? html`${links}${more > 0 && ` and ${more} more`}` : 'This run'}: ${text}
+      ${until && html` <span class="muted">(<${Time} time=${until} />)</span>`}
+    </li>`;
+  }
   return html`<ul class="reasons">
-    ${reasons.slice(0, REASONS_LISTED_MAX).map(
-      (reason) => html`<li>
-        ${reason.task && html`<a href=${runHref(run, { task: reason.task })}>${reason.task}</a>: `}${reason.text}
-        ${reason.until && html` <span class="muted">(<${Time} time=${reason.until} />)</span>`}
-      </li>`,
-    )}
-    ${reasons.length > REASONS_LISTED_MAX && html`<li class="muted">and ${reasons.length - REASONS_LISTED_MAX} more</li>`}
+    ${[...groups.values()].slice(0, REASONS_LISTED_MAX).map(draw)}
+    ${groups.size > REASONS_LISTED_MAX && html`<li class="muted">and ${groups.size - REASONS_LISTED_MAX} more</li>`}
   </ul>`;
 }
 
@@ -74,7 +98,9 @@ export function Changes({ run, quiet }) {
   if (quiet && !query.data?.base) return null;
   return loaded(query, ({ base, params = [], variables = [], definition = [] }) => {
     if (!base)
-      return html`<${Card}><${Empty} title="No earlier run of ${run.name} has succeeded">There is nothing to compare this run with.<//><//>`;
+      return html`<${Card}><${Empty} title="No earlier run of ${run.name} has succeeded">
+        There is nothing to compare this run with.
+      <//><//>`;
     const values = [
       // The window follows from the tick.
       ...params
@@ -83,20 +109,23 @@ export function Changes({ run, quiet }) {
       ...variables.map((change) => ({ ...change, kind: 'Variable' })),
     ];
     const unset = html`<i class="muted">not set</i>`;
-    return html`<${Card} title="Changes since the last success" actions=${html`<a href=${runHref(base.id)}>${base.id}, <${Time} time=${base.endTime} /></a>`}>
+    const link = html`<a href=${runHref(base.id)}>${base.id}, <${Time} time=${base.endTime} /></a>`;
+    const same = html`<p class="padded muted">The job's definition is the same.</p>`;
+    return html`<${Card} title="Changes since the last success" actions=${link}>
       ${
         values.length > 0 &&
         table(values, ({ kind, name }) => kind + name, [
           [
             'Parameter',
             ({ kind, name }) =>
-              html`<span class="name">${name}</span> ${kind === 'Variable' && html`<span class="muted">variable</span>`}`,
+              html`<span class="name">${name}</span>
+                ${kind === 'Variable' && html` <span class="muted">variable</span>`}`,
           ],
           [`In ${base.id}`, ({ before }) => before ?? unset, 'text'],
           [`In ${run.id}`, ({ after }) => after ?? unset, 'text'],
         ])
       }
-      ${definition.length ? html`<${Diff} lines=${definition} />` : html`<p class="padded muted">The job's definition is the same.</p>`}
+      ${definition.length ? html`<${Diff} lines=${definition} />` : same}
     <//>`;
   });
 }
@@ -106,19 +135,28 @@ export function Summary({ run, summary: { failures = [], results = [], taskCount
   const id = run.id ?? '';
   const graph = useQuery(api.runGraph(id), onRun(id));
   const params = Object.entries(run.params ?? {}).sort();
-  const moreFailures = (taskCounts.FAILED ?? 0) - TASKS_SHOWN_MAX;
   const stopped = run.message && !failures.length && ['FAILED', 'CANCELLED'].includes(run.state ?? '');
   const live = isLive(run.state);
   const outputs = (failures.length ? [] : results.slice(0, live ? 1 : TASKS_SHOWN_MAX)).map(
     (task) => html`<${Output} key="${task.name} ${task.attempts?.at(-1)?.number}" run=${run} task=${task} />`,
   );
+  const allFailures = html`<a href=${runHref(id, { tab: 'tasks', state: 'FAILED' })}>
+    Show all ${taskCounts.FAILED} failed tasks
+  </a>`;
+  /** @param {string} task */
+  const taskHref = (task) => runHref(id, { task });
   return html`
     ${failures.slice(0, TASKS_SHOWN_MAX).map((task) => html`<${Failure} key=${task.name} run=${run} task=${task} />`)}
-    ${failures.length > TASKS_SHOWN_MAX && html`<p><a href=${runHref(id, { tab: 'tasks', state: 'FAILED' })}>${plural(moreFailures, 'more task')} failed</a></p>`}
-    ${stopped && html`<${Card} tone=${run.state === 'FAILED' ? 'bad' : ''} title="Why it stopped"><pre class="padded message">${run.message}</pre><//>`}
+    ${failures.length > TASKS_SHOWN_MAX && html`<p>${allFailures}</p>`}
+    ${
+      stopped &&
+      html`<${Card} tone=${run.state === 'FAILED' ? 'bad' : ''} title="Why it stopped">
+        <pre class="padded message">${run.message}</pre>
+      <//>`
+    }
     ${live && html`<div class="waiting"><${Card} title="Why it waits"><${Waiting} run=${id} /><//></div>`}
     ${!live && outputs}
-    ${loaded(graph, ({ nodes = [] }) => nodes.length > 1 && html`<${Graph} tasks=${nodes} taskHref=${(/** @type {string} */ task) => runHref(id, { task })} />`)}
+    ${loaded(graph, ({ nodes = [] }) => nodes.length > 1 && html`<${Graph} tasks=${nodes} taskHref=${taskHref} />`)}
     ${live && outputs}
     ${run.state === 'FAILED' && html`<${Changes} quiet run=${run} />`}
     ${params.length > 0 && html`<${Card} title="Parameters"><${Facts} stacked items=${params} /><//>`}`;

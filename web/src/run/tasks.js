@@ -1,7 +1,7 @@
 // A run's tasks, and for one of them its attempts with their logs and results.
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { Filter } from '../components/fields.js';
-import { Card, Code, Empty, Facts, loaded, Tabs } from '../components/layout.js';
+import { Card, Code, Empty, Facts, loaded, Notice, Tabs } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
 import { isLive, labelOf, State, StateIcon, stateOf } from '../components/state.js';
 import { usePages } from '../components/table.js';
@@ -12,6 +12,7 @@ import { onRun, useQuery } from '../core/query.js';
 import { hrefWith, setParams, useLocation } from '../core/router.js';
 import { LogViewer } from '../log/view.js';
 import { Results } from '../sql/results.js';
+import { useFresh } from './fresh.js';
 import { RetryFromTask, Waiting } from './summary.js';
 
 const FILTERED_FROM_TASKS = 12;
@@ -22,18 +23,19 @@ const OF_ATTEMPT = { line: null, q: null, regex: null, stream: null };
 function TaskList({ id, selected, states, search }) {
   const pages = usePages();
   const query = useQuery(api.tasks(id, { states, search, pageToken: pages.token }), onRun(id));
+  /** @param {Api.Task} task */
+  function draw({ name, attempts, ...task }) {
+    const url = hrefWith({ ...OF_ATTEMPT, tab: null, task: name, attempt: null, view: null });
+    const last = attempts?.at(-1);
+    return html`<a key=${name} href=${url} aria-current=${name === selected ? 'page' : undefined} title=${name}>
+      <${StateIcon} state=${stateOf(task)} labelled /><span>${name}</span>
+      ${last?.startTime && html`<small><${Elapsed} span=${last} /></small>`}
+    </a>`;
+  }
   return loaded(query, ({ tasks = [], nextPageToken }) => {
     const buttons = pages.buttons(nextPageToken);
     return html`<nav class="task-list" aria-label="Tasks">
-        ${tasks.map(
-          (
-            task,
-          ) => html`<a key=${task.name} href=${hrefWith({ ...OF_ATTEMPT, tab: null, task: task.name, attempt: null, view: null })}
-            aria-current=${task.name === selected ? 'page' : undefined} title=${task.name}>
-            <${StateIcon} state=${stateOf(task)} labelled /><span>${task.name}</span>
-            ${task.attempts?.at(-1)?.startTime && html`<small><${Elapsed} span=${task.attempts.at(-1)} /></small>`}
-          </a>`,
-        )}
+        ${tasks.map(draw)}
         ${!tasks.length && html`<p class="padded muted">No task matches.</p>`}
       </nav>
       ${buttons && html`<div class="card-footer row">${buttons}</div>`}`;
@@ -62,22 +64,25 @@ function factsOf(id, { needs = [] }, attempt) {
   ];
 }
 
-/** @param {{ run: Api.Run, task: Api.Task, definition?: string }} props */
-function TaskDetail({ run, task, definition }) {
+/** @param {{ run: Api.Run, task: Api.Task, definition?: string, opened?: number }} props */
+function TaskDetail({ run, task, definition, opened }) {
   const { query } = useLocation();
   const { id = '' } = run;
   const { attempts = [], name } = task;
-  const attempt = attempts.find(({ number }) => String(number) === query.get('attempt')) ?? attempts.at(-1);
+  const latest = attempts.at(-1);
+  const attempt = attempts.find(({ number }) => number === Number(query.get('attempt') ?? opened)) ?? latest;
   const values = Object.entries(task.values ?? {});
   const views = [task.kind === 'sql' && 'results', 'log', values.length > 0 && 'outputs', 'definition'].filter(
     (view) => view !== false,
   );
   const view = views.find((each) => each === (query.has('line') ? 'log' : query.get('view'))) ?? views[0];
   const source = { key: attempt?.number, run: id, task: name, attempt: attempt?.number };
-  const message = attempt === attempts.at(-1) ? task.message || attempt?.message : attempt?.message;
+  const message = attempt === latest ? task.message || attempt?.message : attempt?.message;
+  /** @param {Api.Attempt} attempt */
+  const attemptHref = ({ number }) => hrefWith({ ...OF_ATTEMPT, task: name, attempt: number, view });
   const attemptTabs = attempts.map((each) => [
     html`<${StateIcon} state=${each.state} labelled />Attempt ${each.number}`,
-    hrefWith({ ...OF_ATTEMPT, task: name, attempt: each.number }),
+    attemptHref(each),
     each === attempt,
   ]);
   const viewTabs = views.map((each) => [
@@ -88,12 +93,18 @@ function TaskDetail({ run, task, definition }) {
   function content() {
     if (view === 'definition') return html`<${Code} text=${definition} />`;
     if (view === 'outputs') return html`<${Facts} stacked items=${values} />`;
-    if (!attempt)
-      return html`<${Empty} title=${isLive(task.state) ? 'This task has not started yet' : 'This task has no attempt, and so no log'} />`;
-    return html`<${view === 'log' ? LogViewer : Results} ...${source} />`;
+    if (attempt) return html`<${view === 'log' ? LogViewer : Results} ...${source} />`;
+    return html`<${Empty} title=${isLive(task.state) ? 'This task has not started yet' : 'This task did not run'} />`;
   }
-  return html`<${Card} title=${html`${name} <${State} pill state=${stateOf(task)} />`} actions=${html`<${RetryFromTask} run=${run} task=${task} />`}>
+  const newer =
+    latest &&
+    attempt !== latest &&
+    !query.has('attempt') &&
+    html`<${Notice}>The task was retried. <a href=${attemptHref(latest)}>Show attempt ${latest.number}</a><//>`;
+  return html`<${Card} title=${html`${name} <${State} pill state=${stateOf(task)} />`}
+    actions=${html`<${RetryFromTask} run=${run} task=${task} />`}>
     <div class="padded stack">
+      ${newer}
       ${attempts.length > 1 && html`<${Tabs} kind="segments" label="Attempts" items=${attemptTabs} />`}
       ${message && html`<pre class="message">${message}</pre>`}
       <${Facts} items=${factsOf(id, task, attempt)} />
@@ -106,9 +117,13 @@ function TaskDetail({ run, task, definition }) {
 /** @param {{ run: Api.Run, name: string }} props */
 function OneTask({ run, name }) {
   const { id = '' } = run;
-  return loaded(useQuery(api.tasks(id, { name }), onRun(id)), ({ tasks, definition }) =>
+  const query = useQuery(api.tasks(id, { name }), onRun(id));
+  // A new attempt must not replace the log that the user is reading.
+  const opened = useRef(/** @type {number | undefined} */ (undefined));
+  if (useFresh(query)) opened.current ??= query.data?.tasks?.[0].attempts?.at(-1)?.number;
+  return loaded(query, ({ tasks, definition }) =>
     tasks
-      ? html`<${TaskDetail} run=${run} task=${tasks[0]} definition=${definition} />`
+      ? html`<${TaskDetail} run=${run} task=${tasks[0]} definition=${definition} opened=${opened.current} />`
       : html`<${Card}><${Empty} title="This run has no task ${name}" /><//>`,
   );
 }
@@ -130,11 +145,14 @@ export function Tasks({ run, summary: { failures = [], results = [], taskCounts 
     ['', 'Any state'],
     ...Object.entries(taskCounts).map(([state, tasks]) => [state, `${labelOf(state)} (${tasks})`]),
   ];
+  const toolbar = html`<div class="toolbar row">
+    <${Filter} name="find" label="Find a task" /><${Filter} name="state" label="Task state" options=${states} />
+  </div>`;
   return html`<div class=${total > 1 ? 'tasks' : ''}>
     ${
       total > 1 &&
       html`<${Card}>
-        ${(total >= FILTERED_FROM_TASKS || filter.states.length > 0) && html`<div class="toolbar row"><${Filter} name="find" label="Find a task" /><${Filter} name="state" label="Task state" options=${states} /></div>`}
+        ${(total >= FILTERED_FROM_TASKS || filter.states.length > 0 || filter.search) && toolbar}
         <${TaskList} key=${JSON.stringify(filter)} id=${id} selected=${name} ...${filter} />
       <//>`
     }
