@@ -109,7 +109,11 @@ public final class JobSource {
     Good good = InputFile.requireValid(file.parse(defaults), file.shownName());
     Deprecations.check(session.link()::notice, file.shownName(), good);
     override(good.spec().name(), request);
-    check(good.spec(), request);
+    // The server adds a schedule's parameters, so only it can check a job that needs them.
+    if (good.schedule().isNone()
+        || Parameters.required(good.spec()).stream().noneMatch(Parameters.OF_SCHEDULE::contains)) {
+      check(good.spec(), request);
+    }
     upload.warn(good.spec(), directory, assets.names(), file.shownName());
     request.setDocument(upload.document(file.exactText(), name, directory, assets));
   }

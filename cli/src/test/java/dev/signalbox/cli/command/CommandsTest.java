@@ -341,6 +341,17 @@ class CommandsTest extends ServerFixture {
   }
 
   @Test
+  void theParametersThatAScheduleSuppliesAreNotRequired() throws IOException {
+    String job = "command: [echo, '${params.window_date} ${params.hour}']\n";
+    Files.writeString(directory.resolve("manual.yaml"), job);
+    Files.writeString(directory.resolve("scheduled.yaml"), "schedule: '0 3 * * *'\n" + job);
+    assertThat(sessions.run("validate", "manual.yaml").out()).contains("(-p): window_date, hour\n");
+    assertThat(sessions.run("validate", "scheduled.yaml").out()).contains("(-p): hour\n");
+    assertThat(sessions.run("submit", "manual.yaml", "-p", "hour=1").err()).contains("window_date");
+    assertThat(sessions.run("submit", "scheduled.yaml", "-p", "hour=1").code()).isZero();
+  }
+
+  @Test
   void aParameterThatTheJobDoesNotHaveIsRefused() throws IOException {
     Files.writeString(
         directory.resolve("job.yaml"),

@@ -191,7 +191,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
         .map(archive -> permits.issue(caller, archive))
         .ifPresent(message.getDocumentBuilder()::setAssetArchive);
     return message
-        .addAllParameters(parameters(job.spec()))
+        .addAllParameters(parameters(job.spec(), !job.schedule().isNone()))
         .setVersion(version.number())
         .setAuthor(version.author())
         .setTime(RunMessages.time(version.timeMs()))
@@ -206,8 +206,8 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
         .build();
   }
 
-  /** Those of which more is said first, then the others, and what must be given. */
-  private static List<Parameter> parameters(JobSpec job) {
+  /** Declared parameters come first. Those that a schedule supplies are not required. */
+  private static List<Parameter> parameters(JobSpec job, boolean scheduled) {
     Map<String, Parameter.Builder> all = new LinkedHashMap<>();
     for (var each : job.parameters()) {
       all.put(
@@ -224,6 +224,11 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
                     .setDefault(value));
     Parameters.required(job)
         .forEach(name -> all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text")));
+    if (scheduled) {
+      all.keySet()
+          .removeIf(
+              name -> Parameters.OF_SCHEDULE.contains(name) && !job.params().containsKey(name));
+    }
     return all.entrySet().stream().map(e -> e.getValue().setName(e.getKey()).build()).toList();
   }
 

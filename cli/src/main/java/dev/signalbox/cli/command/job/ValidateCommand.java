@@ -1,5 +1,8 @@
 package dev.signalbox.cli.command.job;
 
+import static dev.signalbox.core.expression.Parameters.missingInSchedule;
+import static dev.signalbox.core.expression.Parameters.required;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -151,7 +154,7 @@ public final class ValidateCommand implements Callable<Integer> {
       case Good good -> {
         after.add(good);
         Deprecations.check(text -> Session.say(context, text), input.shownName(), good);
-        say(json ? goodJson(input, good) : summary(input, good.spec()));
+        say(json ? goodJson(input, good) : summary(input, good));
         yield ExitCode.SUCCEEDED;
       }
       case Bad bad -> {
@@ -166,9 +169,10 @@ public final class ValidateCommand implements Callable<Integer> {
     };
   }
 
-  private static String summary(InputFile input, JobSpec spec) {
+  private static String summary(InputFile input, Good good) {
+    JobSpec spec = good.spec();
     int count = spec.tasks().size();
-    Set<String> required = dev.signalbox.core.expression.Parameters.required(spec);
+    Set<String> required = good.schedule().isNone() ? required(spec) : missingInSchedule(spec);
     return input.shownName()
         + ": good: job "
         + spec.name()
