@@ -22,6 +22,8 @@ const PAGES = Object.entries({
   'Audit log': href('admin/audit'),
 });
 
+const JOBS_LISTED_MAX = 8;
+
 export const openSearch = () => openDialog(html`<${Search} />`);
 
 /**
@@ -34,9 +36,14 @@ function matches(text, jobs) {
   /** @type {[string, string, string][]} */
   const found = [];
   if (/^r?\d+$/.test(lower)) found.push(['Run', lower.replace(/^r?/, 'r'), href(`runs/${lower.replace(/^r?/, 'r')}`)]);
-  for (const { name = '' } of jobs)
-    if (name.toLowerCase().includes(lower)) found.push(['Job', name, href(`jobs/${name}`)]);
+  /** @param {string} name */
+  const whole = (name) => Number(`/${name.toLowerCase()}`.endsWith(`/${lower}`));
+  const names = jobs.map(({ name = '' }) => name).filter((name) => name.toLowerCase().includes(lower));
+  names.sort((a, b) => whole(b) - whole(a) || a.length - b.length);
+  for (const name of names.slice(0, JOBS_LISTED_MAX)) found.push(['Job', name, href(`jobs/${name}`)]);
   for (const [label, url] of PAGES) if (label.toLowerCase().includes(lower)) found.push(['Page', label, url]);
+  // What the user has typed in full comes first.
+  found.sort((a, b) => Number(b[1].toLowerCase() === lower) - Number(a[1].toLowerCase() === lower));
   if (text) found.push(['Runs', `Names that contain “${text}”`, href('runs', { search: text })]);
   return found;
 }
@@ -45,7 +52,7 @@ function Search() {
   const [text, setText] = useState('');
   const [position, setPosition] = useState(0);
   const [entered, setEntered] = useState(false);
-  const jobs = useQuery(text.trim() ? api.listJobs({ search: text.trim(), pageSize: 8 }) : null);
+  const jobs = useQuery(text.trim() ? api.listJobs({ search: text.trim(), pageSize: 200 }) : null);
   const found = matches(text.trim(), jobs.data?.jobs ?? []);
   const active = Math.min(position, found.length - 1);
   /** @param {string} url */
@@ -62,7 +69,7 @@ function Search() {
   function onKeyDown(event) {
     const step = { ArrowDown: 1, ArrowUp: found.length - 1 }[event.key];
     if (step !== undefined) setPosition((active + step) % found.length);
-    else if (event.key === 'Enter') setEntered(true);
+    else if (event.key === 'Enter' && !event.isComposing) setEntered(true);
     else return;
     event.preventDefault();
   }
@@ -70,22 +77,21 @@ function Search() {
   function onInput(event) {
     setText(fieldValue(event));
     setPosition(0);
+    setEntered(false);
   }
+  const options = found.map(
+    ([kind, label, url], at) =>
+      html`<li id="match-${at}" role="option" aria-selected=${at === active} onClick=${() => go(url)}>
+        <span>${label}</span><span class="muted">${kind}</span>
+      </li>`,
+  );
   return html`<div class="palette">
     <h2 id="dialog-title" class="hidden">Search</h2>
     <span class="search"><${Icon} name="search" />
-      <input role="combobox" aria-label="Search" aria-expanded="true" aria-controls="matches" aria-activedescendant="match-${active}"
-        placeholder="Job, run id or page" spellcheck=${false} value=${text} onInput=${onInput} onKeyDown=${onKeyDown} />
+      <input role="combobox" aria-label="Search" aria-expanded="true" aria-controls="matches"
+        aria-activedescendant="match-${active}" placeholder="Job, run id or page" spellcheck=${false}
+        value=${text} onInput=${onInput} onKeyDown=${onKeyDown} />
     </span>
-    <ul id="matches" role="listbox" aria-label="Matches">
-      ${found.map(
-        (
-          [kind, label, url],
-          at,
-        ) => html`<li id="match-${at}" role="option" aria-selected=${at === active} onClick=${() => go(url)}>
-          <span>${label}</span><span class="muted">${kind}</span>
-        </li>`,
-      )}
-    </ul>
+    <ul id="matches" role="listbox" aria-label="Matches">${options}</ul>
   </div>`;
 }

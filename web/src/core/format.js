@@ -39,33 +39,42 @@ export function relativeTime(timeMs, nowMs) {
   return timeMs > nowMs ? `in ${text}` : `${text} ago`;
 }
 
+/** The server's ids of fixed offsets, such as `Z` and `UTC+02:00`. Browsers reject most of them. */
+const FIXED_ZONE = /^(?:Z|UTC?|GMT|(?=[+-]))(?:([+-])(\d\d):(\d\d)(?::(\d\d))?)?$/;
+
 /** @type {Map<string, Intl.DateTimeFormat>} */
 const timeFormats = new Map();
 
 /**
- * Such as `2026-01-31 12:00:00`.
+ * Such as `2026-01-31 12:00:00`. In a time zone that the browser does not know, such as `2026-01-31 12:00:00 UTC`.
  * @param {string | number | undefined} time
  * @param {string} [timeZone] the browser's by default
+ * @returns {string}
  */
 export function dateTime(time, timeZone = '') {
   if (time === undefined) return '';
+  const [fixed, sign = '+', hours = 0, minutes = 0, seconds = 0] = FIXED_ZONE.exec(timeZone) ?? [];
+  const offsetMs = Number(`${sign}1000`) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
   let format = timeFormats.get(timeZone);
-  if (!format) {
+  try {
     // Swedish is the locale whose dates look like ISO 8601.
-    format = new Intl.DateTimeFormat('sv', {
+    format ??= new Intl.DateTimeFormat('sv', {
       dateStyle: 'short',
       timeStyle: 'medium',
-      timeZone: timeZone || undefined,
+      timeZone: fixed ? 'UTC' : timeZone || undefined,
     });
-    timeFormats.set(timeZone, format);
+  } catch {
+    return `${dateTime(time, 'UTC')} UTC`;
   }
-  return format.format(new Date(time));
+  timeFormats.set(timeZone, format);
+  return format.format(new Date(time).getTime() + offsetMs);
 }
 
 /** @param {number | string | undefined} value */
 export function bytes(value) {
   const size = Number(value ?? 0);
-  const power = Math.min(4, Math.floor(Math.log2(size || 1) / 10));
+  // The factor avoids 1024.0 KiB.
+  const power = Math.min(4, Math.floor(Math.log2(size * 1.00005 || 1) / 10));
   return power ? `${(size / 1024 ** power).toFixed(1)} ${'KMGT'[power - 1]}iB` : `${size} B`;
 }
 

@@ -1,7 +1,10 @@
 const MINUTE_MS = 60_000;
 const STEP_MS = 5 * MINUTE_MS;
 
-/** The periods that the overview and the run list offer. @type {Record<string, { label: string, minutes: number, buckets: number }>} */
+/**
+ * The periods that the overview and the run list offer.
+ * @type {Record<string, { label: string, minutes: number, buckets: number }>}
+ */
 export const PERIODS = {
   '1h': { label: 'hour', minutes: 60, buckets: 12 },
   '24h': { label: '24 hours', minutes: 1440, buckets: 24 },

@@ -71,6 +71,10 @@ export function useTitle(title) {
   }, [title]);
 }
 
+// The browser resolves the icon's relative URL again whenever the page's URL changes.
+const icon = /** @type {HTMLLinkElement | null} */ (document.querySelector('link[rel=icon]'));
+icon?.setAttribute('href', icon.href);
+
 addEventListener('popstate', () => place.set(current()));
 addEventListener('click', (event) => {
   const target = /** @type {Element} */ (event.target).closest('a')?.getAttribute('href');

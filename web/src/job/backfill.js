@@ -40,7 +40,9 @@ const runsOf = ({ runs = 0, downstream = [] }) => downstream.reduce((sum, each) 
 /** @param {{ plan: Api.Backfill, timeZone?: string }} props */
 const Plan = ({ plan: { runs = 0, waiting = [], downstream = [] }, timeZone }) =>
   html`<p role="status"><strong>This would start ${plural(runs, 'run')}</strong>
-      ${downstream.map((each) => `, ${count(each.runs)} of ${each.job}`)}.${runs > TICKS_LISTED_MAX && ` The first ${TICKS_LISTED_MAX} are:`}</p>
+      ${downstream.map((each) => `, and ${count(each.runs)} of ${each.job}`)}.
+      ${runs > TICKS_LISTED_MAX && ` The first ${TICKS_LISTED_MAX} are:`}
+    </p>
     ${table(waiting.slice(0, TICKS_LISTED_MAX), ({ time }) => time, tickColumns(timeZone))}`;
 
 /** @param {{ job: string }} props */
@@ -63,15 +65,19 @@ function BackfillForm({ job }) {
     setDryRun({ request, plan: await send(api.backfill(job, { ...request, dryRun: true })) });
     return false;
   }
-  return html`<${DialogForm} title="Backfill ${job}" action=${plan ? `Start ${plural(runsOf(plan), 'run')}` : 'Preview'} onSubmit=${submit}>
+  const action = plan ? `Start ${plural(runsOf(plan), 'run')}` : 'Preview';
+  const options = OPTIONS.map(
+    ([key, label]) => html`<${Checkbox} checked=${!!request[key]} onValue=${setter(key)}>${label}<//>`,
+  );
+  return html`<${DialogForm} title="Backfill ${job}" action=${action} onSubmit=${submit}>
     <div class="field-row">
-      <${Field} label="First day" type="date" required value=${request.from} onValue=${setter('from')} help=${timeZone && `In ${timeZone}.`} />
+      <${Field} label="First day" type="date" required value=${request.from} onValue=${setter('from')}
+        help=${timeZone && `In ${timeZone}.`} />
       <${Field} label="Last day" type="date" value=${request.to} onValue=${setter('to')} help="Empty: until now." />
-      <${Field} label="Concurrent runs" type="number" required min="1" max="100" value=${request.atMost} onValue=${setter('atMost')} />
+      <${Field} label="Concurrent runs" type="number" required min="1" max="100" value=${request.atMost}
+        onValue=${setter('atMost')} />
     </div>
-    <div class="field-row options">
-      ${OPTIONS.map(([key, label]) => html`<${Checkbox} checked=${!!request[key]} onValue=${setter(key)}>${label}<//>`)}
-    </div>
+    <div class="field-row options">${options}</div>
     ${plan && html`<${Plan} plan=${plan} timeZone=${timeZone} />`}
   <//>`;
 }

@@ -21,8 +21,10 @@ const RUNS_LISTED = 5;
 function drawCell(run, task, cell) {
   if (!cell.state) return html`<td></td>`;
   const tries = (cell.attempts ?? 0) > 1 ? `, ${plural(cell.attempts, 'attempt')}` : '';
-  const label = `${task} in ${run.id}: ${labelOf(stateOf(cell))}${cell.durationMs ? `, ${duration(Number(cell.durationMs))}` : ''}${tries}`;
-  return html`<td><a class=${tries ? 'retried' : ''} href=${runHref(run.id, { task: cell.task || task })} title=${label} aria-label=${label} tabindex="-1">
+  const took = cell.durationMs ? `, ${duration(Number(cell.durationMs))}` : '';
+  const label = `${task} in ${run.id}: ${labelOf(stateOf(cell))}${took}${tries}`;
+  return html`<td><a class=${tries ? 'retried' : ''} href=${runHref(run.id, { task: cell.task || task })}
+    title=${label} aria-label=${label} tabindex="-1">
     <${StateIcon} state=${stateOf(cell)} />
   </a></td>`;
 }
@@ -38,20 +40,29 @@ function Grid({ runs, rows }) {
   const successes = durations.filter((_, at) => runs[at].state === 'SUCCEEDED').sort((a, b) => a - b);
   const medianMs = successes[successes.length >> 1];
   const columns = Array.from({ length: COLUMNS }, (_, at) => COLUMNS - 1 - at);
-  return html`<div class="grid" tabindex="0" ref=${showNewest}><table style=${{ '--median': medianMs ? `${(100 * medianMs) / longestMs}%` : '-1px' }}>
+  return html`<div class="grid" tabindex="0" ref=${showNewest}>
+    <table style=${{ '--median': medianMs ? `${(100 * medianMs) / longestMs}%` : '-1px' }}>
     <thead><tr>
-      <th scope="col">Duration<small>longest ${duration(longestMs)}</small>${medianMs !== undefined && html`<small>median success ${duration(medianMs)}</small>`}</th>
+      <th scope="col">Duration<small>longest ${duration(longestMs)}</small>
+        ${medianMs !== undefined && html`<small>median success ${duration(medianMs)}</small>`}
+      </th>
       ${columns.map((at) => {
         const run = runs[at];
         if (!run) return html`<td></td>`;
         const label = `${describeRun(run, nowMs)}, ${dateTime(run.scheduledTime ?? run.createTime)}`;
+        const height = `${(100 * durations[at]) / longestMs}%`;
         return html`<th scope="col"><a href=${runHref(run.id)} title=${label}>
-          <span class="hidden">${label}</span><span class="bar tone-${toneOf(run.state)}" style=${{ height: `${(100 * durations[at]) / longestMs}%` }}></span>
+          <span class="hidden">${label}</span>
+          <span class="bar tone-${toneOf(run.state)}" style=${{ height }}></span>
         </a></th>`;
       })}
     </tr></thead>
     <tbody>
-      ${rows.map(({ task, cells = [] }) => html`<tr key=${task}><th scope="row" title=${task}>${task}</th>${columns.map((at) => drawCell(runs[at], task, cells[at] ?? {}))}</tr>`)}
+      ${rows.map(
+        ({ task, cells = [] }) => html`<tr key=${task}>
+        <th scope="row" title=${task}>${task}</th>${columns.map((at) => drawCell(runs[at], task, cells[at] ?? {}))}
+      </tr>`,
+      )}
     </tbody>
   </table></div>`;
 }
@@ -75,13 +86,20 @@ export function History({ job: { name = '' } }) {
     onRuns((run) => run.name === name),
   );
   return loaded(query, ({ runs = [], rows = [], olderRuns, nextPageToken }) => {
+    /** @type {(label: string, id?: string) => unknown} */
+    const link = (label, id) =>
+      html`<a class="button" href=${hrefWith({ before: id })} onClick=${pages.reset}>${label}</a>`;
     if (!runs.length) {
-      return html`<${Card}><${Empty} title="This job has not run yet" command="signalbox run ${name}">Use the Start button, or run:<//><//>`;
+      const never = html`<${Empty} title="This job has not run yet" command="signalbox run ${name}">
+        Use the Start button, or run:
+      <//>`;
+      const none = html`<${Empty} title="There are no older runs">${link('Latest')}<//>`;
+      return html`<${Card}>${before ? none : never}<//>`;
     }
-    const actions = html`${olderRuns && html`<a class="button" href=${hrefWith({ before: runs.at(-1)?.id })} onClick=${pages.reset}>Older</a>`}
-      ${before && html`<a class="button" href=${hrefWith({ before: null })} onClick=${pages.reset}>Latest</a>`}`;
+    const title = html`Tasks by run <span class="count">${runs.at(-1)?.id} to ${runs[0].id}</span>`;
+    const actions = [olderRuns && link('Older', runs.at(-1)?.id), before && link('Latest')];
     const buttons = pages.buttons(nextPageToken);
-    return html`<${Card} title=${html`Tasks by run <span class="count">${runs.at(-1)?.id} to ${runs[0].id}</span>`} actions=${actions}>
+    return html`<${Card} title=${title} actions=${actions}>
         <${Grid} runs=${runs} rows=${rows} /><${Legend} rows=${rows} />
         ${buttons && html`<div class="card-footer row"><span class="muted">More tasks</span>${buttons}</div>`}
       <//>

@@ -30,7 +30,8 @@ function Actions({ job }) {
       onSubmit: () => sendWithRetries(api.controlJob(name, paused ? 'resume' : 'pause')),
     });
   const runs = canOn('runner', name);
-  return html`${canOn('editor', name) && html`<${Button} icon=${paused ? 'play' : 'pause'} onClick=${toggle}>${verb}…<//>`}
+  const pause = html`<${Button} icon=${paused ? 'play' : 'pause'} onClick=${toggle}>${verb}…<//>`;
+  return html`${canOn('editor', name) && pause}
     ${runs && job.schedule && html`<${Button} icon="calendar" onClick=${() => openBackfillForm(name)}>Backfill…<//>`}
     ${runs && html`<${Button} icon="play" kind="primary" onClick=${() => openStartForm(name)}>Start…<//>`}`;
 }
@@ -46,9 +47,11 @@ const JobGraph = ({ job }) =>
 function Version({ name, version, previous }) {
   const source = useQuery(api.getJob(name, version));
   const diff = useQuery(previous ? api.jobDiff(name, previous, version) : null);
+  const changes = loaded(diff, ({ lines }) => html`<${Diff} lines=${lines} />`);
+  const text = loaded(source, ({ document }) => html`<${Code} text=${document?.text} />`);
   return html`<div class="stack">
-    ${previous && html`<${Card} title="Changes from version ${previous}">${loaded(diff, ({ lines }) => html`<${Diff} lines=${lines} />`)}<//>`}
-    <${Card} title="Version ${version}">${loaded(source, ({ document }) => html`<${Code} text=${document?.text} />`)}<//>
+    ${previous && html`<${Card} title="Changes from version ${previous}">${changes}<//>`}
+    <${Card} title="Version ${version}">${text}<//>
   </div>`;
 }
 
@@ -56,18 +59,15 @@ function Version({ name, version, previous }) {
 function Versions({ job: { name, version: latest, versions = [] } }) {
   const version = Number(useLocation().query.get('version')) || latest || 0;
   const previous = versions.find(({ number = 0 }) => number < version)?.number;
+  const links = versions.map(
+    ({ number, author, time }) =>
+      html`<a href=${hrefWith({ version: number })} aria-current=${number === version ? 'page' : undefined}>
+        <span>Version ${number}${author && html`<span class="note">${author}</span>`}</span>
+        <small><${Time} time=${time} /></small>
+      </a>`,
+  );
   return html`<div class="tasks">
-    <${Card}><nav class="task-list" aria-label="Versions">
-      ${versions.map(
-        ({
-          number,
-          author,
-          time,
-        }) => html`<a href=${hrefWith({ version: number })} aria-current=${number === version ? 'page' : undefined}>
-          <span>Version ${number}${author && html`<span class="note">${author}</span>`}</span><small><${Time} time=${time} /></small>
-        </a>`,
-      )}
-    </nav><//>
+    <${Card}><nav class="task-list" aria-label="Versions">${links}</nav><//>
     <${Version} key=${version} name=${name} version=${version} previous=${previous} />
   </div>`;
 }
@@ -93,7 +93,9 @@ export function JobPage({ name }) {
   }, [name, query]);
   if (found.error?.status === 404) {
     return html`<${PageHeader} title="Job not found" />
-      <${Card}><${Empty} title=${found.error.message}><a href=${href('runs', { name })}>Show runs with this name</a><//><//>`;
+      <${Card}><${Empty} title=${found.error.message}>
+        <a href=${href('runs', { name })}>Show runs with this name</a>
+      <//><//>`;
   }
   return loaded(found, (job) => {
     const facts = [
@@ -108,10 +110,15 @@ export function JobPage({ name }) {
       href(`jobs/${name}`, { tab: key === 'history' ? '' : key }),
       key === tab,
     ]);
-    return html`<${PageHeader} title=${job.name} heading=${html`<${FullName} name=${job.name} />`} badges=${html`<${JobTags} job=${job} />`}
-        actions=${html`<${Actions} job=${job} />`}><${Facts} items=${facts} /><//>
+    const skipped = html`<${Notice}>
+      The run for ${dateTime(job.skippedTime)} was skipped: it was missed, or the previous run was still active.
+    <//>`;
+    return html`<${PageHeader} title=${job.name} heading=${html`<${FullName} name=${job.name} />`}
+        badges=${html`<${JobTags} job=${job} />`} actions=${html`<${Actions} job=${job} />`}>
+        <${Facts} items=${facts} />
+      <//>
       ${job.waitsFor && html`<${Notice}>A scheduled run is due, and is waiting for ${job.waitsFor}.<//>`}
-      ${job.skippedTime && html`<${Notice}>The run for ${dateTime(job.skippedTime)} was skipped: it was missed, or the previous run was still active.<//>`}
+      ${job.skippedTime && skipped}
       <${Tabs} label="Job" items=${tabs} /><${view} job=${job} />`;
   });
 }

@@ -37,31 +37,36 @@ function controls({ id = '', state = '', job }) {
   });
 }
 
+/** @type {import('../components/table.js').Column<Api.Backfill>[]} */
+const BACKFILL_COLUMNS = [
+  ['State', ({ state }) => html`<${State} state=${state} />`, 'tight state-cell'],
+  [
+    'Backfill',
+    ({ id, message }) =>
+      html`<a class="name" href=${href('runs', { backfill: id })}>${id}</a>
+        ${message && html`<div class="note" title=${message}>${message}</div>`}`,
+    'grow',
+  ],
+  ['Started', ({ begun, runs }) => `${count(begun)} of ${count(runs)}`, 'number'],
+  ['Failed', ({ failures }) => count(failures), 'number wide'],
+  ['Created', ({ createTime }) => html`<${Time} time=${createTime} />`, 'number wide'],
+  [ACTIONS, controls, 'tight'],
+];
+
 /** @param {{ job: Api.KeptJob }} props */
 export function Schedule({ job: { name = '', schedule, paused } }) {
   const preview = useQuery(schedule ? api.schedule(name) : null, onTopic('jobs'));
   const backfills = useQuery(api.backfills(name), onTopic('backfills')).data?.backfills ?? [];
-  if (!schedule)
-    return html`<${Card}><${Empty} title="This job has no schedule" command='schedule: "0 3 * * *"'>Add one to its job file:<//><//>`;
-  return html`${
-    backfills.length > 0 &&
-    html`<${Card} title="Backfills">
-      ${table(backfills, ({ id }) => id, [
-        ['State', ({ state }) => html`<${State} state=${state} />`, 'tight state-cell'],
-        [
-          'Backfill',
-          ({ id, message }) =>
-            html`<a class="name" href=${href('runs', { backfill: id })}>${id}</a>${message && html`<div class="note" title=${message}>${message}</div>`}`,
-          'grow',
-        ],
-        ['Started', ({ begun, runs }) => `${count(begun)} of ${count(runs)}`, 'number'],
-        ['Failed', ({ failures }) => count(failures), 'number wide'],
-        ['Created', ({ createTime }) => html`<${Time} time=${createTime} />`, 'number wide'],
-        [ACTIONS, controls, 'tight'],
-      ])}
-    <//>`
+  // A backfill can outlive the schedule.
+  const backfillCard =
+    backfills.length > 0 && html`<${Card} title="Backfills">${table(backfills, ({ id }) => id, BACKFILL_COLUMNS)}<//>`;
+  if (!schedule) {
+    return html`${backfillCard}<${Card}>
+      <${Empty} title="This job has no schedule" command='schedule: "0 3 * * *"'>Add one to its job file:<//>
+    <//>`;
   }
-    <${Card} title=${html`Next scheduled times <span class="count">${preview.data?.timeZone}${paused && ', once the job is resumed'}</span>`}>
+  const note = html`<span class="count">${preview.data?.timeZone}${paused && ', once the job is resumed'}</span>`;
+  return html`${backfillCard}<${Card} title=${html`Next scheduled times ${note}`}>
       ${loaded(preview, ({ ticks = [], timeZone }) =>
         ticks.length
           ? table(ticks, ({ time }) => time, [

@@ -7,29 +7,38 @@ import { runHref } from '../components/runs.js';
 import { api } from '../core/api.js';
 import { html } from '../core/html.js';
 import { requestIds, sendWithRetries } from '../core/http.js';
-import { useQuery } from '../core/query.js';
+import { onTopic, useQuery } from '../core/query.js';
 import { navigate } from '../core/router.js';
 
 /** Numbers are text inputs, because a number input reformats what it is given. @type {Record<string, object>} */
 const INPUTS = {
-  integer: { inputmode: 'numeric', pattern: '[+\\-]?[0-9]+', title: 'A whole number' },
-  number: {
-    inputmode: 'decimal',
-    pattern: '[+\\-]?[0-9]*\\.?[0-9]+([eE][+\\-]?[0-9]+)?',
-    title: 'A number such as 1.5',
-  },
+  integer: { pattern: '-?[0-9]+', title: 'A whole number' },
+  number: { pattern: '-?[0-9]+(\\.[0-9]+)?', title: 'A number such as 1.5' },
   date: { type: 'date' },
+};
+
+/** @type {Api.Parameter} */
+const TICK = {
+  name: 'tick',
+  default: '',
+  help: 'The scheduled time to run for, such as 2026-01-31. Empty: the latest one.',
 };
 
 /** @param {{ parameter: Api.Parameter, value: string, onValue: (value: string) => void }} props */
 export function ParameterField({ parameter: { name, type = '', choices, help, default: preset }, value, onValue }) {
+  const [initial] = useState(value);
   const values = choices ?? (type === 'boolean' ? ['true', 'false'] : undefined);
-  const options = values && (values.includes(value) ? values : [[value, value || 'Choose…'], ...values]);
-  // A single-line input would drop line breaks.
-  const [rows] = useState(value.includes('\n') ? 4 : undefined);
+  const unlisted = [...new Set([preset ?? '', initial])].filter((each) => !values?.includes(each));
+  const options = values && [
+    ...unlisted.map((each) => [each, each || (preset === '' ? 'None' : 'Choose…')]),
+    ...values,
+  ];
+  // A single-line input would drop line breaks, and a date input would hide what is not a date.
+  const hidden = type === 'date' && initial && new Date(initial).toJSON()?.slice(0, 10) !== initial;
+  const input = options || hidden ? {} : `${initial}${preset}`.includes('\n') ? { rows: 4 } : INPUTS[type];
   const notes = [help, preset === undefined && 'Required.'].filter(Boolean).join(' ');
-  return html`<${Field} label=${name} help=${notes} value=${value} onValue=${onValue} options=${options} rows=${rows}
-    required=${preset === undefined || Object.hasOwn(INPUTS, type)} ...${options ? {} : INPUTS[type]} />`;
+  return html`<${Field} label=${name} help=${notes} value=${value} onValue=${onValue} options=${options}
+    required=${preset === undefined || (preset !== '' && Object.hasOwn(INPUTS, type))} ...${input} />`;
 }
 
 /** @type {(name: string, given?: Record<string, string>) => void} */
@@ -37,30 +46,33 @@ export const openStartForm = (name, given = {}) => openDialog(html`<${StartForm}
 
 /** @param {{ name: string, given: Record<string, string> }} props */
 function StartForm({ name, given }) {
-  const query = useQuery(api.getJob(name));
-  const [values, setValues] = useState(given);
+  const query = useQuery(api.getJob(name), onTopic('jobs'));
+  const [values, setValues] = useState(new Map(Object.entries(given)));
   const [withId] = useState(requestIds);
+  // Whatever a link has given has a field, so nothing is sent unseen.
+  const extra = [
+    ...(query.data?.schedule ? [TICK] : []),
+    ...Object.keys(given).map((key) => ({ name: key, default: '' })),
+  ];
+  const fields = [...(query.data?.parameters ?? []), ...extra].filter(
+    (field, at, all) => all.findIndex((other) => other.name === field.name) === at,
+  );
   async function submit() {
-    const params = Object.fromEntries(Object.entries(values).filter(([key, value]) => value || key !== 'tick'));
-    navigate(runHref((await sendWithRetries(api.submit(withId({ job: name, params })))).id));
+    // An optional parameter that is left empty is not sent: the empty text is not a value of most types.
+    const sent = [...values].filter(([key, value]) =>
+      fields.some((field) => field.name === key && (value || field.default !== '')),
+    );
+    const request = withId({ job: name, params: Object.fromEntries(sent) });
+    navigate(runHref((await sendWithRetries(api.submit(request))).id));
+  }
+  /** @param {Api.Parameter} parameter */
+  function field(parameter) {
+    const { name: key = '', default: preset = '' } = parameter;
+    return html`<${ParameterField} key=${key} parameter=${parameter} value=${values.get(key) ?? preset}
+      onValue=${(/** @type {string} */ value) => setValues((all) => new Map(all).set(key, value))} />`;
   }
   return html`<${DialogForm} title="Start ${name}" action="Start" disabled=${!query.data} onSubmit=${submit}>
-    ${loaded(query, ({ parameters = [], paused, schedule, version }) => {
-      const tick = {
-        name: 'tick',
-        default: '',
-        help: 'The scheduled time to run for, such as 2026-01-31. Empty: the latest one.',
-      };
-      const fields = schedule ? [...parameters, tick] : parameters;
-      // Nothing that a link has given is sent unseen.
-      const others = Object.keys(given).filter((key) => !fields.some((field) => field.name === key));
-      return html`${paused && html`<${Notice}>This job is paused. The run will wait until the job is resumed.<//>`}
-        <p class="muted">This runs version ${version} of the job.</p>
-        ${[...fields, ...others.map((key) => ({ name: key, default: '' }))].map((parameter) => {
-          const key = parameter.name ?? '';
-          return html`<${ParameterField} key=${key} parameter=${parameter} value=${Object.hasOwn(values, key) ? values[key] : (parameter.default ?? '')}
-            onValue=${(/** @type {string} */ value) => setValues({ ...values, [key]: value })} />`;
-        })}`;
-    })}
+    ${query.data?.paused && html`<${Notice}>This job is paused. The run will wait until the job is resumed.<//>`}
+    ${loaded(query, (job) => [html`<p class="muted">This runs version ${job.version}.</p>`, fields.map(field)])}
   <//>`;
 }

@@ -8,7 +8,7 @@ import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
 import { plural } from '../core/format.js';
 import { html } from '../core/html.js';
-import { onRuns, useQuery } from '../core/query.js';
+import { onRuns, onTopic, useQuery } from '../core/query.js';
 import { href, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { openStartForm } from '../job/start.js';
@@ -38,9 +38,9 @@ function JobTable({ jobs }) {
   return table(jobs, (job) => job.name, [
     [
       'Job',
-      (
-        job,
-      ) => html`<a class="name" href=${href(`jobs/${job.name}`)}><${FullName} name=${job.name} /></a> <${JobTags} job=${job} />
+      (job) =>
+        html`<a class="name" href=${href(`jobs/${job.name}`)}><${FullName} name=${job.name} /></a>
+        ${' '}<${JobTags} job=${job} />
         <div class="note">${job.schedule || 'No schedule'}</div>`,
       'grow',
     ],
@@ -66,9 +66,9 @@ export function JobsPage() {
   };
   const list = useQuery(
     api.listJobs({ ...filter, pageSize: PAGE_SIZE, pageToken: query.get('page') ?? '' }),
-    (change) => change.topics?.includes('jobs'),
+    onTopic('jobs'),
   );
-  const empty = Object.values(filter).some(Boolean)
+  const empty = query.size
     ? html`<${Empty} title="No job matches"><a href=${href('jobs')}>Clear the filters</a><//>`
     : html`<${Empty} title="No jobs are registered" command="signalbox job apply nightly.yaml">
         A registered job has versions, and can run on a schedule. Register a job file:

@@ -2,7 +2,7 @@ import { NamespaceFilter } from '../components/fields.js';
 import { Icon } from '../components/icon.js';
 import { Card, Empty, loaded, Notice, PageHeader, Problem, Tabs } from '../components/layout.js';
 import { RunList } from '../components/runs.js';
-import { isLive, StateIcon } from '../components/state.js';
+import { isLive, labelOf, StateIcon } from '../components/state.js';
 import { useNow } from '../components/time.js';
 import { api } from '../core/api.js';
 import { count, dateTime, plural } from '../core/format.js';
@@ -28,7 +28,8 @@ function Health() {
   const health = data && healthOf(data);
   const note = data ? `${plural(data.members?.length, 'server')}, ${plural(data.workers?.length, 'worker')}` : '';
   const good = !health || health.tone === 'ok';
-  return html`<${Figure} label="Cluster" icon=${good ? html`<${StateIcon} state=${health && 'SUCCEEDED'} />` : html`<${Icon} name="warning" />`}
+  const icon = good ? html`<${StateIcon} state=${health && 'SUCCEEDED'} />` : html`<${Icon} name="warning" />`;
+  return html`<${Figure} label="Cluster" icon=${icon}
     value=${health?.label} note=${note} url=${href('cluster')} tone=${good ? '' : health.tone} />`;
 }
 
@@ -36,18 +37,24 @@ function Health() {
 function Figures({ namespace, range, period }) {
   const live = useQuery(api.countRuns({ namespace, states: ['QUEUED', 'RUNNING'] }), onRuns()).data;
   const ended = useQuery(api.countRuns({ namespace, endedAfter: period.since }), onRuns()).data;
-  /** @type {(state: string, label: string, value: number | undefined, note: string, tone?: string) => Children} */
-  const figure = (state, label, value, note, tone) =>
-    html`<${Figure} label=${label} icon=${html`<${StateIcon} state=${state} />`} value=${value === undefined ? value : count(value)}
-      note=${note} tone=${value ? tone : ''} url=${href('runs', { namespace, state, ended: !isLive(state) && range })} />`;
+  /** @type {(key: 'failed' | 'late' | 'running' | 'queued' | 'succeeded', note: string, tone?: string) => Children} */
+  function figure(key, note, tone) {
+    const state = key.toUpperCase();
+    const late = key === 'late';
+    const counts = late || isLive(state) ? live : ended;
+    const icon = late ? html`<${Icon} name="warning" />` : html`<${StateIcon} state=${state} />`;
+    const filter = late ? { late } : { state, ended: !isLive(state) && range };
+    return html`<${Figure} label=${labelOf(state)} icon=${icon} note=${note} tone=${Number(counts?.[key]) ? tone : ''}
+      value=${counts && count(counts[key]) + (counts.incomplete ? '+' : '')}
+      url=${href('runs', { namespace, ...filter })} />`;
+  }
   return html`<div class="figures">
     <${Health} />
-    ${figure('FAILED', 'Failed', ended && Number(ended.failed ?? 0), `last ${period.label}`, 'bad')}
-    <${Figure} label="Late" icon=${html`<${Icon} name="warning" />`} value=${live && count(live.late)} note="past their deadline"
-      tone=${Number(live?.late ?? 0) ? 'warn' : ''} url=${href('runs', { namespace, late: true })} />
-    ${figure('RUNNING', 'Running', live && Number(live.running ?? 0), 'now')}
-    ${figure('QUEUED', 'Queued', live && Number(live.queued ?? 0), 'waiting to start')}
-    ${figure('SUCCEEDED', 'Succeeded', ended && Number(ended.succeeded ?? 0), `last ${period.label}`)}
+    ${figure('failed', `last ${period.label}`, 'bad')}
+    ${figure('late', 'past their deadline', 'warn')}
+    ${figure('running', 'now')}
+    ${figure('queued', 'waiting to start')}
+    ${figure('succeeded', `last ${period.label}`)}
   </div>`;
 }
 
@@ -66,15 +73,14 @@ function Activity({ namespace, period, buckets }) {
       const startMs = period.chartStartMs + at * period.bucketMs;
       const [endedAfter, endedBefore] = [startMs, startMs + period.bucketMs].map((ms) => new Date(ms).toISOString());
       const start = dateTime(startMs).slice(0, 16);
-      const label = `From ${start}: ${count(succeeded)} succeeded, ${count(failed)} failed, ${count(cancelled)} cancelled`;
+      const numbers = `${count(succeeded)} succeeded, ${count(failed)} failed, ${count(cancelled)} cancelled`;
+      const label = `From ${start}: ${numbers}`;
       const tick = at % labelEvery ? undefined : period.buckets % 6 ? start.slice(5, 10) : start.slice(11);
-      return html`<a href=${href('runs', { namespace, endedAfter, endedBefore })} title=${label} aria-label=${label} data-tick=${tick}>
-        ${[failed, cancelled, succeeded].map(
-          (n, part) =>
-            n > 0 &&
-            html`<span class="bar tone-${['bad', 'idle', 'ok'][part]}" style=${{ height: `${(100 * n) / top}%` }}></span>`,
-        )}
-      </a>`;
+      const bars = Object.entries({ bad: failed, idle: cancelled, ok: succeeded }).map(
+        ([tone, n]) => n > 0 && html`<span class="bar tone-${tone}" style=${{ height: `${(100 * n) / top}%` }}></span>`,
+      );
+      return html`<a href=${href('runs', { namespace, endedAfter, endedBefore })} title=${label} aria-label=${label}
+        data-tick=${tick}>${bars}</a>`;
     })}
   </div>`;
 }
@@ -96,10 +102,11 @@ function RunsCard({ title, request, all, children }) {
 /** @param {{ namespace: string }} props */
 function OverdueJobs({ namespace }) {
   const total = useQuery(api.listJobs({ namespace, waiting: true, pageSize: 1 }), onTopic('jobs')).data?.total;
-  return total
-    ? html`<${Notice}><a href=${href('jobs', { namespace, show: 'overdue' })}>${plural(total, 'job')}</a> ${total === 1 ? 'has' : 'have'} a
-        ${' '}scheduled run that is due, but cannot start yet.<//>`
-    : null;
+  if (!total) return null;
+  return html`<${Notice}>
+    <a href=${href('jobs', { namespace, show: 'overdue' })}>${plural(total, 'job')}</a>
+    ${total === 1 ? ' has' : ' have'} a scheduled run that is due, but cannot start yet.
+  <//>`;
 }
 
 export function OverviewPage() {
@@ -118,7 +125,10 @@ export function OverviewPage() {
   );
   const buckets = activity.data?.buckets;
   const ranges = Object.keys(PERIODS).map((name) => [name, hrefWith({ range: name }), name === range]);
-  return html`<${PageHeader} title="Overview" actions=${html`<${NamespaceFilter} /><${Tabs} kind="segments" label="Period" items=${ranges} />`} />
+  const filters = html`<${NamespaceFilter} /><${Tabs} kind="segments" label="Period" items=${ranges} />`;
+  const chart = html`<${Activity} namespace=${namespace} period=${period}
+    buckets=${(!activity.outdated && buckets) || []} />`;
+  return html`<${PageHeader} title="Overview" actions=${filters} />
     <${Figures} namespace=${namespace} range=${range} period=${period} />
     <${OverdueJobs} namespace=${namespace} />
     <div class="columns">
@@ -134,6 +144,6 @@ export function OverviewPage() {
       <//>
     </div>
     <${Card} title="Finished runs" actions=${LEGEND}>
-      ${activity.error && !buckets ? html`<${Problem} error=${activity.error} />` : html`<${Activity} namespace=${namespace} period=${period} buckets=${activity.outdated ? [] : (buckets ?? [])} />`}
+      ${activity.error && !buckets ? html`<${Problem} error=${activity.error} />` : chart}
     <//>`;
 }

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { Button } from '../components/dialog.js';
 import { Filter, NamespaceFilter } from '../components/fields.js';
 import { Icon } from '../components/icon.js';
-import { Card, Empty, loaded, PageHeader } from '../components/layout.js';
+import { Card, Empty, loaded, Notice, PageHeader } from '../components/layout.js';
 import { RUN_COLUMNS } from '../components/runs.js';
 import { labelOf, StateIcon } from '../components/state.js';
 import { Pager, table } from '../components/table.js';
@@ -34,8 +34,26 @@ const LINKED = {
   endedBefore: 'Ended before',
 };
 
+const PARAMETERS = ['state', 'cause', 'search', 'namespace', 'ended', 'page', ...Object.keys(LINKED)];
+
 /**
+ * What is wrong with the URL's filters, apart from what the server checks. Ignoring a filter would list too many runs.
  * @param {URLSearchParams} query
+ */
+function problemOf(query) {
+  for (const [name, value] of query) {
+    if (!PARAMETERS.includes(name)) return `There is no filter “${name}”. Use ${PARAMETERS.join(', ')}.`;
+    if (name !== 'state' && query.getAll(name).length > 1) return `The filter “${name}” is given more than once.`;
+    const allowed = { ended: Object.keys(PERIODS), late: ['true'] }[name];
+    if (value && allowed && !allowed.includes(value)) {
+      return `The filter “${name}” is “${value}”; it must be ${allowed.join(' or ')}.`;
+    }
+  }
+  return query.get('ended') && query.get('endedAfter') ? 'Use either “ended” or “endedAfter”.' : '';
+}
+
+/**
+ * @param {URLSearchParams} query without a problem
  * @param {number} nowMs
  * @returns {Api.ListRequest}
  */
@@ -43,16 +61,16 @@ function filterOf(query, nowMs) {
   /** @param {string} name */
   const text = (name) => query.get(name)?.trim() ?? '';
   return {
-    states: query.getAll('state').map((state) => state.toUpperCase()),
+    states: query.getAll('state').flatMap((state) => state.toUpperCase() || []),
     causes: query.getAll('cause'),
     search: text('search'),
     name: text('name'),
-    namespace: text('name') ? '' : text('namespace'),
+    namespace: text('namespace'),
     queue: text('queue'),
     backfill: text('backfill'),
     startedBy: text('startedBy'),
     late: text('late') === 'true',
-    endedAfter: Object.hasOwn(PERIODS, text('ended')) ? periodAt(text('ended'), nowMs).since : text('endedAfter'),
+    endedAfter: text('ended') ? periodAt(text('ended'), nowMs).since : text('endedAfter'),
     endedBefore: text('endedBefore'),
   };
 }
@@ -78,7 +96,8 @@ function Filters() {
 function StateFilter({ states, counts }) {
   /** @type {(label: unknown, state: string, total: number) => unknown} */
   const link = (label, state, total) =>
-    html`<a href=${hrefWith({ state, page: null })} aria-current=${(state ? states.includes(state) : !states.length) ? 'page' : undefined}>
+    html`<a href=${hrefWith({ state, page: null })}
+      aria-current=${(state ? states.includes(state) : !states.length) ? 'page' : undefined}>
       ${label}${counts && html`<span class="count">${count(total)}${counts.incomplete && '+'}</span>`}
     </a>`;
   return html`<nav class="tabs" aria-label="State">
@@ -100,77 +119,87 @@ const sum = (counts, states) =>
     0,
   );
 
-/** @param {{ runs: Api.Run[], filter: Api.ListRequest, total: number }} props */
-function SelectableRuns({ runs, filter, total }) {
+/**
+ * `outdated` rows belong to the previous filter or page, and cannot be selected. `total` is 0 until it is known.
+ * @param {{ runs: Api.Run[], outdated?: boolean, filter: Api.ListRequest, total: number }} props
+ */
+function SelectableRuns({ runs, outdated, filter, total }) {
   const [picked, setPicked] = useState(/** @type {Map<string | undefined, Api.Run>} */ (new Map()));
   const [everything, setEverything] = useState(false);
   /** @type {(some: Api.Run[], label: string) => import('../core/html.js').Children} */
   const checkbox = (some, label) => {
     /** @param {Event} event */
     function onChange(event) {
-      const next = new Map(picked);
+      const next = new Map(everything ? runs.map((run) => [run.id, run]) : picked);
       for (const run of some) isChecked(event) ? next.set(run.id, run) : next.delete(run.id);
       setPicked(next);
       setEverything(false);
     }
-    return html`<input type="checkbox" aria-label=${label} checked=${everything || some.every((run) => picked.has(run.id))} onChange=${onChange} />`;
+    return html`<input type="checkbox" aria-label=${label} disabled=${outdated} onChange=${onChange}
+      checked=${everything || some.every((run) => picked.has(run.id))} />`;
   };
   function clear() {
     setPicked(new Map());
     setEverything(false);
   }
   /** @param {'cancel' | 'retry'} action */
-  const act = (action) =>
-    openBulk(
-      action,
-      everything
-        ? { filter }
-        : { runs: [...picked.values()].map((run) => runs.find(({ id }) => id === run.id) ?? run) },
-      clear,
-    );
-  /** @type {import('../components/table.js').Column<Api.Run>[]} */
+  const act = (action) => openBulk(action, { filter, runs: everything ? undefined : [...picked.values()] }, clear);
+  /** @type {import('../components/table.js').Column<Api.Run>} */
   const selection = [
-    [
-      html`<span class="hidden">Select</span>${checkbox(runs, 'Select this page')}`,
-      (run) => checkbox([run], `Select ${run.id}`),
-      'tight pick',
-    ],
+    html`<span class="hidden">Select</span>${checkbox(runs, 'Select this page')}`,
+    (run) => checkbox([run], `Select ${run.id}`),
+    'tight pick',
   ];
-  return html`${table(runs, (run) => run.id, [...(can('runner') ? selection : []), ...RUN_COLUMNS])}
-    ${
-      picked.size > 0 &&
-      html`<div class="selection row" role="group" aria-label="Selected runs">
-        <strong>${everything ? `All ${count(total)}` : count(picked.size)} selected</strong>
-        ${!everything && total > picked.size && html`<${Button} kind="link" onClick=${() => setEverything(true)}>Select all ${count(total)}<//>`}
-        <div class="actions">
-          <${Button} icon="retry" onClick=${() => act('retry')}>Retry…<//>
-          <${Button} icon="stop" onClick=${() => act('cancel')}>Cancel…<//>
-          <${Button} onClick=${clear}>Clear<//>
-        </div>
-      </div>`
-    }`;
+  const selectAll = html`<${Button} kind="link" onClick=${() => setEverything(true)}>Select all ${count(total)}<//>`;
+  const bar = html`<div class="selection row" role="group" aria-label="Selected runs">
+    <strong>${everything ? `All ${count(total)}` : count(picked.size)} selected</strong>
+    ${!everything && total > picked.size && selectAll}
+    <div class="actions">
+      <${Button} icon="retry" onClick=${() => act('retry')}>Retry…<//>
+      <${Button} icon="stop" onClick=${() => act('cancel')}>Cancel…<//>
+      <${Button} onClick=${clear}>Clear<//>
+    </div>
+  </div>`;
+  return [
+    table(runs, (run) => run.id, can('runner') ? [selection, ...RUN_COLUMNS] : RUN_COLUMNS),
+    picked.size > 0 && bar,
+  ];
+}
+
+const CLEAR = html`<a href=${href('runs')}>Clear the filters</a>`;
+
+/** @param {{ message: string }} props */
+const BadFilter = ({ message }) => html`<${Notice} tone="bad">${message} ${CLEAR}<//>`;
+
+/** @param {{ query: URLSearchParams }} props */
+function MatchingRuns({ query }) {
+  const filter = filterOf(query, useNow());
+  const { states = [] } = filter;
+  const list = useQuery(api.listRuns({ ...filter, pageToken: query.get('page') ?? '' }), onRuns());
+  const counted = useQuery(api.countRuns({ ...filter, states: [] }), onRuns());
+  const counts = counted.data;
+  const total = sum(counts, states);
+  if (list.error?.status === 400) return html`<${BadFilter} message=${list.error.message} />`;
+  const empty = query.size
+    ? html`<${Empty} title="No run matches">${CLEAR}<//>`
+    : html`<${Empty} title="There are no runs yet" command="signalbox run examples/weather.sql">
+        Write some <a href=${href('sql')}>SQL</a>, or run a file:
+      <//>`;
+  return html`<${Card}>
+    <${StateFilter} states=${states} counts=${counts} />
+    ${loaded(list, ({ runs = [], nextPageToken }) => {
+      // A selection never outlives its filter.
+      const rows = html`<${SelectableRuns} key=${hrefWith({ page: null })} runs=${runs} outdated=${list.outdated}
+        filter=${filter} total=${counted.outdated ? 0 : total} />`;
+      const summary = counts && runs.length > 0 && `${counts.incomplete ? 'At least ' : ''}${plural(total, 'run')}`;
+      return html`${runs.length ? rows : !nextPageToken && empty}<${Pager} next=${nextPageToken}>${summary}<//>`;
+    })}
+  <//>`;
 }
 
 export function RunsPage() {
   const { query } = useLocation();
-  const filter = filterOf(query, useNow());
-  const { states = [] } = filter;
-  const list = useQuery(api.listRuns({ ...filter, pageToken: query.get('page') ?? '' }), onRuns());
-  const counts = useQuery(api.countRuns({ ...filter, states: [] }), onRuns()).data;
-  const total = sum(counts, states);
-  const empty = query.size
-    ? html`<${Empty} title="No run matches"><a href=${href('runs')}>Clear the filters</a><//>`
-    : html`<${Empty} title="There are no runs yet" command="signalbox run examples/weather.sql">
-        Write some <a href=${href('sql')}>SQL</a>, or run a file:
-      <//>`;
+  const problem = problemOf(query);
   return html`<${PageHeader} title="Runs" /><${Filters} />
-    <${Card}>
-      <${StateFilter} states=${states} counts=${counts} />
-      ${loaded(list, ({ runs = [], nextPageToken }) => {
-        // A selection never outlives its filter.
-        const rows = html`<${SelectableRuns} key=${hrefWith({ page: null })} runs=${runs} filter=${filter} total=${total} />`;
-        const summary = counts && runs.length > 0 && `${counts.incomplete ? 'At least ' : ''}${plural(total, 'run')}`;
-        return html`${runs.length ? rows : !nextPageToken && empty}<${Pager} next=${nextPageToken}>${summary}<//>`;
-      })}
-    <//>`;
+    ${problem ? html`<${BadFilter} message=${problem} />` : html`<${MatchingRuns} query=${query} />`}`;
 }
