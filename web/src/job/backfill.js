@@ -26,7 +26,8 @@ export const tickColumns = (timeZone) => [
   ['Scheduled time', ({ time }) => dateTime(time, timeZone)],
   [
     'Data window',
-    ({ windowStart, windowEnd }) => `${dateTime(windowStart, timeZone)} – ${dateTime(windowEnd, timeZone)}`,
+    ({ windowStart, windowEnd }) =>
+      windowStart === windowEnd ? '—' : `${dateTime(windowStart, timeZone)} – ${dateTime(windowEnd, timeZone)}`,
     'wide',
   ],
 ];

@@ -12,13 +12,15 @@ import { href } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { tickColumns } from './backfill.js';
 
+const CANCEL = 'Its running runs are cancelled, and its remaining times will not run.';
+
 /** @type {Record<string, Record<string, string>>} */
 const CONTROLS = {
   RUNNING: {
     Pause: 'Its running runs continue, and no further run starts.',
-    Cancel: 'Its remaining times will not run.',
+    Cancel: CANCEL,
   },
-  PAUSED: { Resume: 'It continues with its remaining times.', Cancel: 'Its remaining times will not run.' },
+  PAUSED: { Resume: 'It continues with its remaining times.', Cancel: CANCEL },
 };
 
 /** @param {Api.Backfill} backfill */

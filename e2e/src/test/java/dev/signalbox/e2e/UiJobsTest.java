@@ -194,6 +194,7 @@ class UiJobsTest {
     CHROMIUM.expectFailedRequests("/v1/runs");
     button(page, "Start").click();
     expect(dialog(page).getByRole(AriaRole.ALERT)).containsText("must be a whole number");
+    expect(dialog(page).getByRole(AriaRole.ALERT)).isInViewport();
 
     ui.apply("typed", TYPED + "timeout: 1h");
     expect(dialog(page)).containsText("version 2");
