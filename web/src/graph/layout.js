@@ -3,7 +3,8 @@
 export const NODE_HEIGHT = 44;
 const ROW_GAP = 14;
 const EDGE_GAP = 8;
-const COLUMN_GAP = 44;
+const COLUMN_GAP = 36;
+const COLUMN_GAP_MAX = 80;
 const SWEEPS = 6;
 
 /** Edges beyond this many crossings take the shortest way, behind the nodes. */
@@ -168,7 +169,12 @@ function drawing(columns, columnWidths, nodes) {
   const top = slots.reduce((least, slot) => Math.min(least, slot.y - slot.height / 2), Number.POSITIVE_INFINITY);
   for (const slot of slots) slot.y = Math.round(slot.y - top);
   const lefts = [0];
-  for (const [at, width] of columnWidths.entries()) lefts.push(lefts[at] + width + COLUMN_GAP);
+  for (const [at, column] of columns.entries()) {
+    // Steep edges need a wider gap to be told apart.
+    let gap = COLUMN_GAP;
+    for (const { y, after } of column) for (const next of after) gap = Math.max(gap, Math.abs(next.y - y) >> 1);
+    lefts.push(lefts[at] + columnWidths[at] + Math.min(gap, COLUMN_GAP_MAX));
+  }
   let edges = '';
   for (const { column, y, after, height } of slots) {
     const right = lefts[column] + columnWidths[column];

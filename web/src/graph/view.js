@@ -49,11 +49,19 @@ function drawNode(node, { x, y, width }, url) {
 }
 
 /**
- * @param {import('./groups.js').Shown} node
- * @param {{ x: number, y: number, width: number }} box
+ * Draws the nodes without text, as one path for each colour.
+ * @param {import('./groups.js').Shown[]} nodes
+ * @param {{ x: number, y: number, width: number }[]} boxes
  */
-const drawBox = ({ name, task }, box) =>
-  html`<g key=${name} class="node tone-${toneOf(stateOf(task))}"><rect ...${box} height=${NODE_HEIGHT} /></g>`;
+function drawOverview(nodes, boxes) {
+  /** @type {Record<string, string>} */
+  const paths = {};
+  for (const [at, { x, y, width }] of boxes.entries()) {
+    const tone = toneOf(stateOf(nodes[at].task));
+    paths[tone] = `${paths[tone] ?? ''}M${x} ${y}h${width}v${NODE_HEIGHT}h${-width}z`;
+  }
+  return Object.entries(paths).map(([tone, d]) => html`<path class="tone-${tone}" fill="var(--solid)" d=${d} />`);
+}
 
 /**
  * The index of the node to show first: one that has failed by itself, or else a running one.
@@ -94,7 +102,6 @@ export function Graph({ tasks, taskHref }) {
   /** @type {(node: import('./groups.js').Shown, at: number) => unknown} */
   function draw(node, at) {
     if (large && !isNear(boxes[at])) return [];
-    if (large && zoom < TEXT_ZOOM_MIN) return drawBox(node, boxes[at]);
     const url = node.size > 1 ? hrefWith({ expand: [...expanded, node.name] }) : taskHref?.(node.name);
     return drawNode(node, boxes[at], url);
   }
@@ -109,7 +116,8 @@ export function Graph({ tasks, taskHref }) {
       ${
         zoom > 0 &&
         html`<svg width=${width * zoom} height=${height * zoom} viewBox="${-MARGIN} ${-MARGIN} ${width} ${height}">
-          <path class="edges" d=${edges} />${nodes.flatMap(draw)}
+          <path class="edges" d=${edges} />
+          ${large && zoom < TEXT_ZOOM_MIN ? drawOverview(nodes, boxes) : nodes.flatMap(draw)}
         </svg>`
       }
     </div>

@@ -5,7 +5,8 @@ import { abortWhenHidden, visible } from '../core/live.js';
 import { Store, sleep } from '../core/store.js';
 import { parseLine } from './ansi.js';
 
-const PAGE_LINES = 250;
+const FIRST_LINES = 250;
+const PAGE_LINES = 500;
 const CONTEXT_LINES = 60;
 const LINES_MAX = 3000;
 /** A page has at most 1 MiB, so a new page never displaces the visible lines. */
@@ -147,7 +148,7 @@ export class LogWindow extends Store {
   /** @param {string} position */
   async #readAround(position) {
     const [page, context] = await Promise.all([
-      this.#read({ from: position }),
+      this.#read({ from: position, limit: FIRST_LINES }),
       position && position !== 'start' ? this.#read({ before: position, limit: CONTEXT_LINES }) : undefined,
     ]);
     // The user has scrolled up during a jump to the end.

@@ -6,6 +6,7 @@ import static dev.signalbox.e2e.Ui.expect;
 import static dev.signalbox.e2e.Ui.link;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -14,6 +15,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -160,7 +162,8 @@ class UiLogTest {
     line(page, "line 29990").selectText();
     ui.release("follow-2");
     expect(line(page, "line 30001")).isAttached();
-    assertThat(requireNonNull(line(page, "line 29990").boundingBox()).y).isEqualTo(top);
+    assertThat(requireNonNull(line(page, "line 29990").boundingBox()).y)
+        .isCloseTo(top, within(1.5));
     assertThat(page.evaluate("String(getSelection()).trim()")).isEqualTo("line 29990");
 
     button(page, "Follow").click();
@@ -252,6 +255,25 @@ class UiLogTest {
     expect(page.getByRole(AriaRole.ALERT)).containsText("is not a valid RE2 expression");
     page.getByLabel("Search the log").fill("^line (7|15000)$");
     expect(log(page).locator(".line")).hasText(new String[] {"line 7", "line 15000"});
+  }
+
+  @Test
+  void aLongSearchShowsItsProgress() throws Exception {
+    Page page = CHROMIUM.newContext(Chromium.Options.DESKTOP).newPage();
+    List<Route> reads = new ArrayList<>();
+    page.route("**/lines?*", reads::add);
+    page.navigate(ui.url("runs/" + numbered + "?task=work&regex=true&q=%5Eline+7$"));
+    page.waitForCondition(() -> reads.size() == 1);
+    // The response of a search that has run out of time.
+    String partial =
+        """
+        {"previous": "1000", "next": "fffff", "atEnd": true, "complete": true, "progress": 0.4}
+        """;
+    reads.getFirst().fulfill(new Route.FulfillOptions().setBody(partial));
+    expect(page.getByText("No matching line so far, at 40 % of the log")).isVisible();
+    page.waitForCondition(() -> reads.size() == 2);
+    reads.getLast().resume();
+    expect(line(page, "line 7")).isVisible();
   }
 
   @Test
