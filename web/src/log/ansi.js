@@ -1,6 +1,9 @@
 // Turns terminal output into styled pieces of text. Colours map to a palette that is readable on the log's background.
 
-/** @typedef {{ colour?: number, background?: number, bold?: boolean, dim?: boolean, italic?: boolean, underline?: boolean }} Style */
+/**
+ * @typedef {{ colour?: number, background?: number, bold?: boolean, dim?: boolean, italic?: boolean,
+ *   underline?: boolean }} Style
+ */
 /** @typedef {{ text: string, classes: string }} Piece */
 
 /** Matches a style (group 1), a carriage return, and the sequences and control characters that a log ignores. */

@@ -102,7 +102,7 @@ class UiRunPageTest {
     ui.assertSound(page);
 
     button(page, "Retry…").click();
-    expect(dialog(page).getByLabel("rows")).hasAttribute("inputmode", "numeric");
+    expect(dialog(page).getByLabel("rows")).hasAttribute("title", "A whole number");
     dialog(page).getByLabel("mode").fill("ok");
     ui.assertSound(page);
     Run retry = retry(page);
