@@ -34,7 +34,8 @@ function Page({ path }) {
   if (crash) return html`<${Problem} error=${{ message: `This page has failed: ${crash}. Reload it.` }} />`;
   if (!can('viewer')) {
     return html`<${PageHeader} title="No access" />
-      <${Card}><${Empty} title="You have no role in any namespace">Ask a cluster admin to give one of your groups a role.<//><//>`;
+      <${Card}><${Empty} title="You have no role in any namespace">
+        Ask a cluster admin to give one of your groups a role.<//><//>`;
   }
   switch (section) {
     case '':
@@ -57,13 +58,14 @@ function Page({ path }) {
 
 function ConnectionBanner() {
   const { state, currentMs } = useStore(connection);
-  const cause = state === 'offline' ? 'The server is not responding.' : 'This server cannot reach a quorum.';
-  return html`<div class="connection" role="status">
-    ${
-      state !== 'live' &&
-      html`<${Notice}><strong>Stale data.</strong> ${cause} This page was current at ${dateTime(currentMs)}. Reconnecting…<//>`
-    }
-  </div>`;
+  const cause = {
+    live: '',
+    behind: 'Updating…',
+    offline: 'The server is not responding. Reconnecting…',
+    'no-quorum': 'This server cannot reach a quorum.',
+  }[state];
+  const text = html`<strong>Stale data.</strong> This page was current at ${dateTime(currentMs)}. ${cause}`;
+  return html`<div class="connection" role="status">${cause && html`<${Notice}>${text}<//>`}</div>`;
 }
 
 /** @param {{ user: Api.TokenInfo }} props */
@@ -78,7 +80,9 @@ function Account({ user }) {
     sessionStorage.clear();
     location.reload();
   }
-  return html`<${DialogForm} title=${user.name} action="Log out" onSubmit=${logOut}><${Facts} stacked items=${facts} /><//>`;
+  return html`<${DialogForm} title=${user.name} action="Log out" onSubmit=${logOut}>
+    <${Facts} stacked items=${facts} />
+  <//>`;
 }
 
 /** @param {{ path: string }} props */
@@ -86,6 +90,7 @@ function TopBar({ path }) {
   const { user = {}, options } = useStore(session);
   const isDark = useStore(dark);
   const items = SECTIONS.map((section, at) => [TITLES[at], href(section), section === path.split('/')[0]]);
+  const showAccount = () => openDialog(html`<${Account} user=${user} />`);
   return html`<header class="top-bar">
     <a class="brand" href=${href('')}><img src="${assets}logo.svg" alt="" width="26" height="26" />Signalbox</a>
     <${Tabs} kind="sections" label="Main" items=${items} />
@@ -93,8 +98,9 @@ function TopBar({ path }) {
       <button type="button" class="search-button" onClick=${openSearch} aria-keyshortcuts="/ Control+K">
         <${Icon} name="search" /><span>Search</span><kbd aria-hidden="true">/</kbd>
       </button>
-      <${IconButton} icon=${isDark ? 'sun' : 'moon'} label="Use the ${isDark ? 'light' : 'dark'} theme" onClick=${toggleTheme} />
-      ${user.id && html`<${Button} icon="user" kind="account" onClick=${() => openDialog(html`<${Account} user=${user} />`)}><span>${user.name}</span><//>`}
+      <${IconButton} icon=${isDark ? 'sun' : 'moon'} label="Use the ${isDark ? 'light' : 'dark'} theme"
+        onClick=${toggleTheme} />
+      ${user.id && html`<${Button} icon="user" kind="account" onClick=${showAccount}><span>${user.name}</span><//>`}
       ${!user.id && options?.secured && html`<${Button} onClick=${() => loginRequired.set('')}>Log in<//>`}
     </div>
   </header>`;
@@ -118,7 +124,7 @@ export function App() {
     addEventListener('keydown', onKeyDown);
     return () => removeEventListener('keydown', onKeyDown);
   }, []);
-  if (rejection !== null) return html`<${LoginPage} reason=${user?.id ? rejection : ''} />`;
+  if (rejection !== null) return html`<${LoginPage} reason=${user?.id ? rejection : ''} optional=${!rejection} />`;
   if (!user) return problem && html`<main><${Problem} error=${{ message: `${problem} Trying again…` }} /></main>`;
   return html`<${TopBar} path=${path} /><${ConnectionBanner} />
     <main tabindex="-1"><${Page} key=${path} path=${path} /></main><${DialogHost} />`;

@@ -10,8 +10,11 @@ import { Store, sleep } from './store.js';
 const READ_TIMEOUT_MS = 70_000;
 const WRITE_TRIES = 6;
 
-/** Has the server's message once it has rejected the browser's credentials. */
+/** Has the server's message once it has rejected the credentials, or '' if the user wants to log in. */
 export const loginRequired = new Store(/** @type {string | null} */ (null));
+
+/** The calls in progress, except those that wait for news. @type {Set<Promise<unknown>>} */
+export const inProgress = new Set();
 
 export class ApiError extends Error {
   /**
@@ -57,7 +60,7 @@ export async function open({ method, url, body, headers }, signal) {
   const error = await response
     .json()
     .catch(() => ({ message: `The server responded with status ${response.status}.` }));
-  if (response.status === 401 && !headers?.Authorization) loginRequired.set(error.message ?? '');
+  if (response.status === 401 && !headers?.Authorization) loginRequired.set(error.message || 'it was rejected');
   throw new ApiError(response.status, error);
 }
 
@@ -69,10 +72,14 @@ export async function open({ method, url, body, headers }, signal) {
  */
 export async function send(call, signal) {
   const timeout = AbortSignal.timeout(READ_TIMEOUT_MS);
+  const result = open(call, signal ? AbortSignal.any([signal, timeout]) : timeout).then((response) => response.json());
+  if (!/[?&]waitSeconds=|v1\/fetch$/.test(call.url)) inProgress.add(result);
   try {
-    return await (await open(call, signal ? AbortSignal.any([signal, timeout]) : timeout)).json();
+    return await result;
   } catch (thrown) {
     throw asApiError(thrown);
+  } finally {
+    inProgress.delete(result);
   }
 }
 

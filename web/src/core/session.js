@@ -42,6 +42,15 @@ export const can = (role, namespace) =>
   );
 
 /**
+ * The start of a new name for a form: the filtered namespace, or else one that the user may edit.
+ * @param {string | null} [filter]
+ */
+export function namePrefix(filter) {
+  const own = session.value.user?.grants?.map((grant) => grant.namespace) ?? [];
+  return fullName([filter, 'default', ...own].find((name) => name && can('editor', name)) ?? 'default', '');
+}
+
+/**
  * @param {'runner' | 'editor'} role
  * @param {string | undefined} name a full name
  */

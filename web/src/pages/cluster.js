@@ -11,7 +11,7 @@ import { html } from '../core/html.js';
 import { sendWithRetries } from '../core/http.js';
 import { onRuns, useQuery } from '../core/query.js';
 import { href, useLocation } from '../core/router.js';
-import { can, canOn } from '../core/session.js';
+import { can, canOn, namePrefix } from '../core/session.js';
 
 const SILENCE_MS_MAX = 5000;
 const POLL_MS = 2000;
@@ -42,10 +42,8 @@ function drainButton({ id = '', drained }) {
   const verb = drained ? 'Undrain' : 'Drain';
   const text = drained ? 'It gets new tasks again.' : 'It gets no new tasks. Its running tasks continue.';
   const onSubmit = () => sendWithRetries(api.controlNode(id, drained ? 'undrain' : 'drain'));
-  return (
-    can('admin', '*') &&
-    html`<${Button} onClick=${() => confirmChange({ title: `${verb} ${id}`, action: verb, text, onSubmit })}>${verb}…<//>`
-  );
+  const ask = () => confirmChange({ title: `${verb} ${id}`, action: verb, text, onSubmit });
+  return can('admin', '*') && html`<${Button} onClick=${ask}>${verb}…<//>`;
 }
 
 function Servers() {
@@ -95,11 +93,15 @@ function Servers() {
 
 /** @param {{ queue?: Api.Queue }} props */
 function QueueForm({ queue }) {
-  const [name, setName] = useState(queue?.name ?? '');
+  const [name, setName] = useState(queue?.name ?? namePrefix());
   const [limit, setLimit] = useState(String(queue?.concurrency ?? 1));
   const onSubmit = () => sendWithRetries(api.setQueue({ name: name.trim(), concurrency: Number(limit) }));
   return html`<${DialogForm} title=${queue ? `Edit ${name}` : 'New queue'} action="Save" onSubmit=${onSubmit}>
-    ${!queue && html`<${Field} label="Name" required value=${name} onValue=${setName} help="Such as etl, or team-a/etl in a namespace." />`}
+    ${
+      !queue &&
+      html`<${Field} label="Name" required value=${name} onValue=${setName}
+      help="Such as etl, or team-a/etl in a namespace." />`
+    }
     <${Field} label="Concurrent runs" type="number" required min="1" max="1000000" value=${limit} onValue=${setLimit} />
   <//>`;
 }

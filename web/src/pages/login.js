@@ -8,13 +8,14 @@ import { assets, queryString, serverRoot, useTitle } from '../core/router.js';
 import { session } from '../core/session.js';
 import { useStore } from '../core/store.js';
 
-/** @param {{ reason: string }} props `reason` says why an earlier login has ended */
-export function LoginPage({ reason }) {
+/** @param {{ reason: string, optional: boolean }} props `reason` says why an earlier login has ended */
+export function LoginPage({ reason, optional }) {
   useTitle('Log in');
   const sso = useStore(session).options?.sso;
   const [token, setToken] = useState('');
   const [error, setError] = useState(/** @type {{ message: string } | undefined} */ (undefined));
   const next = `/${location.pathname.slice(serverRoot.length)}${location.search}`;
+  const ssoUrl = `${serverRoot}auth/login${queryString({ next })}`;
 
   /** @param {Event} event */
   function submit(event) {
@@ -32,10 +33,11 @@ export function LoginPage({ reason }) {
     <img src="${assets}logo.svg" alt="" width="44" height="44" />
     <h1>Log in to Signalbox</h1>
     ${reason && html`<${Notice}>Your login has ended: ${reason}<//>`}
-    ${sso && html`<a class="button primary" href="${serverRoot}auth/login${queryString({ next })}">Use single sign-on</a><div class="divider">or</div>`}
+    ${sso && html`<a class="button primary" href=${ssoUrl}>Use single sign-on</a><div class="divider">or</div>`}
     <${Field} label="API token" type="password" required placeholder="sbt_…" value=${token} onValue=${setToken}
       help=${html`An admin creates one with <code>signalbox auth token create</code>.`} />
     <${Problem} error=${error} />
     <button class=${sso ? '' : 'primary'}>Log in</button>
+    ${optional && html`<button type="button" class="link" onClick=${() => location.reload()}>Continue without a login</button>`}
   </form></main>`;
 }

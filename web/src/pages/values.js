@@ -10,18 +10,24 @@ import { html } from '../core/html.js';
 import { send } from '../core/http.js';
 import { onTopic, useQuery } from '../core/query.js';
 import { useLocation } from '../core/router.js';
-import { can, canOn } from '../core/session.js';
+import { can, canOn, namePrefix } from '../core/session.js';
 
 /** @typedef {'variable' | 'secret'} Kind */
 
 /** @param {{ kind: Kind, stored?: Api.SharedValue }} props */
 function ValueForm({ kind, stored }) {
-  const [name, setName] = useState(stored?.name ?? '');
+  const prefix = namePrefix(useLocation().query.get('namespace'));
+  const [name, setName] = useState(stored?.name ?? prefix);
   const [value, setValue] = useState(stored?.value ?? '');
   const onSubmit = () => send(api.setValue(`${kind}s`, { name: name.trim(), value }));
   return html`<${DialogForm} title=${stored ? `Set ${name}` : `Set a ${kind}`} action="Save" onSubmit=${onSubmit}>
-    ${!stored && html`<${Field} label="Name" required value=${name} onValue=${setName} help="Such as region, or team-a/region in a namespace. A ${kind} with the same name is replaced." />`}
-    <${Field} label="Value" rows=${4} required=${kind === 'secret'} value=${value} onValue=${setValue} help=${kind === 'secret' && 'It is stored encrypted, and cannot be shown again.'} />
+    ${
+      !stored &&
+      html`<${Field} label="Name" required value=${name} onValue=${setName}
+      help="Such as region, or team-a/region in a namespace. A ${kind} with the same name is replaced." />`
+    }
+    <${Field} label="Value" rows=${4} required=${kind === 'secret'} value=${value} onValue=${setValue}
+      help=${kind === 'secret' && 'It is stored encrypted, and cannot be shown again.'} />
   <//>`;
 }
 
@@ -50,8 +56,10 @@ function Values({ kind, title, usage }) {
   /** @param {Api.SharedValue} stored */
   const buttons = (stored) =>
     canOn('editor', stored.name) &&
-    html`<${Button} aria-label="Edit ${stored.name}" onClick=${() => edit(stored)}>Edit<//> <${Button} aria-label="Delete ${stored.name}" onClick=${() => remove(stored.name ?? '')}>Delete<//>`;
-  const actions = html`<${NamespaceFilter} />${can('editor') && html`<${Button} icon="plus" onClick=${() => edit()}>New ${kind}<//>`}`;
+    html`<${Button} aria-label="Edit ${stored.name}" onClick=${() => edit(stored)}>Edit<//>${' '}
+      <${Button} aria-label="Delete ${stored.name}" onClick=${() => remove(stored.name ?? '')}>Delete<//>`;
+  const actions = html`<${NamespaceFilter} />
+    ${can('editor') && html`<${Button} icon="plus" onClick=${() => edit()}>New ${kind}<//>`}`;
   return html`<${Card} title=${title} actions=${actions}>
     ${loaded(list, ({ values = [], nextPageToken }) =>
       values.length

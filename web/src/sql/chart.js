@@ -127,11 +127,13 @@ function Plot({ columns, rows, total }) {
     numeric.length > ys.length && `the first ${ys.length} of ${numeric.length} numeric columns`,
   ].filter(Boolean);
   const label = `Chart of ${ys.map((at) => columns[at].name).join(', ')} by ${columns[x].name}`;
-  return html`${ys.length ? html`<div class="chart" ref=${element} role="img" aria-label=${label}></div>` : html`<${Empty} title="A chart needs a numeric column besides its horizontal axis" />`}
+  return html`${ys.length > 0 && html`<div class="chart" ref=${element} role="img" aria-label=${label}></div>`}
+    ${!ys.length && html`<${Empty} title="A chart needs a numeric column besides its horizontal axis" />`}
     <div class="card-footer row">
       <span class="muted">${omitted.length > 0 && `The chart shows ${omitted.join(' and ')}.`}</span>
       <div class="actions"><span class="muted">Horizontal axis</span>
-        <${Select} label="Horizontal axis" value=${String(x)} options=${columns.map(({ name }, at) => [String(at), name])} onValue=${(/** @type {string} */ at) => setX(Number(at))} />
+        <${Select} label="Horizontal axis" value=${String(x)} options=${columns.map(({ name }, at) => [String(at), name])}
+          onValue=${(/** @type {string} */ at) => setX(Number(at))} />
       </div>
     </div>`;
 }

@@ -2,17 +2,73 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { Problem } from '../components/layout.js';
 import { html } from '../core/html.js';
 import { loadLibrary } from '../core/libraries.js';
+import { connection } from '../core/live.js';
+import { useStore } from '../core/store.js';
+
+/** Tab must leave the editor. The other commands need scripts or images that are not shipped. */
+const UNWANTED_COMMANDS = /fold|^find|error$|^(indent|outdent|replace|showSettingsMenu|openCommandPallete|gotoline)$/i;
 
 /** @typedef {import('ace-builds').Ace.Editor} AceEditor */
 
 /**
  * @typedef {object} EditorProps
  * @property {string} initial
- * @property {import('ace-builds').Ace.Completion[]} names offered besides keywords
+ * @property {(before: string) => import('ace-builds').Ace.Completion[]} complete the names to offer besides keywords
  * @property {(editor: AceEditor) => void} onReady
  * @property {(text: string) => void} onChange
  * @property {() => void} onRun
  */
+
+/** @param {AceEditor} editor */
+const inputOf = (editor) => /** @type {HTMLElement} */ (editor.container.querySelector('textarea'));
+
+/**
+ * Ace marks only the selected row as an option, and refers to elements that do not exist.
+ * @param {any} popup
+ * @param {HTMLElement} input
+ */
+function repairRoles(popup, input) {
+  const list = popup.renderer.$textLayer.element;
+  list.parentElement.parentElement.removeAttribute('aria-hidden');
+  popup.renderer.textarea.hidden = true;
+  for (const row of list.children) {
+    row.setAttribute('role', 'option');
+    row.setAttribute('aria-selected', row.matches('.ace_selected'));
+    row.removeAttribute('aria-describedby');
+  }
+  if (popup.getRow() < 0) for (const each of [list, input]) each.removeAttribute('aria-activedescendant');
+}
+
+/**
+ * Suggestions appear with none selected, so Enter starts a new line. Tab accepts the first one.
+ * @param {AceEditor} editor
+ * @param {{ current: EditorProps }} props
+ */
+function addCompletion(editor, props) {
+  const { ace } = window;
+  const { keyWordCompleter } = ace.require('ace/ext/language_tools');
+  /** @type {import('ace-builds').Ace.Completer} */
+  const names = {
+    getCompletions(_, session, at, prefix, done) {
+      const before = session.getLine(at.row).slice(0, at.column - prefix.length);
+      const found = props.current.complete(before);
+      if (before.endsWith('.')) return done(null, found);
+      keyWordCompleter.getCompletions(editor, session, at, prefix, (/** @type {any} */ _, /** @type {any} */ words) =>
+        done(null, [...found, ...words]),
+      );
+    },
+  };
+  editor.setOptions({ enableBasicAutocompletion: [names], enableLiveAutocompletion: [names] });
+  const completer = ace.require('ace/autocomplete').Autocomplete.for(editor);
+  completer.parentNode = editor.container.parentElement;
+  const popup = completer.getPopup();
+  popup.renderer.on('afterRender', () => repairRoles(popup, inputOf(editor)));
+  completer.keyboardHandler.bindKey('Tab', () => completer.insertMatch(popup.getData(Math.max(0, popup.getRow()))));
+  editor.on('change', () => {
+    if (!completer.activated) completer.autoSelect = false;
+  });
+  return completer;
+}
 
 /**
  * @param {HTMLElement} element
@@ -36,18 +92,16 @@ async function createEditor(element, props) {
     maxLines: 24,
     placeholder: 'SELECT …',
   });
-  /** @type {import('ace-builds').Ace.Completer} */
-  const names = { getCompletions: (_editor, _session, _at, _prefix, done) => done(null, props.current.names) };
-  const completers = [names, ace.require('ace/ext/language_tools').keyWordCompleter];
-  editor.setOptions({ enableBasicAutocompletion: completers, enableLiveAutocompletion: completers });
+  const completer = addCompletion(editor, props);
   editor.renderer.setScrollMargin(10, 10, 0, 0);
-  editor.commands.addCommands([
-    { name: 'run', bindKey: { win: 'Ctrl-Enter', mac: 'Command-Enter' }, exec: () => props.current.onRun() },
-  ]);
-  // Tab leaves the editor, so that it is no keyboard trap. Find and its relatives need files that are not shipped.
-  for (const name of ['indent', 'outdent', 'find', 'replace', 'showSettingsMenu', 'openCommandPallete', 'gotoline'])
-    editor.commands.removeCommand(name);
-  element.querySelector('textarea')?.setAttribute('aria-labelledby', 'editor-label');
+  function exec() {
+    if (completer.activated) completer.detach();
+    props.current.onRun();
+  }
+  editor.commands.addCommand({ name: 'run', bindKey: { win: 'Ctrl-Enter', mac: 'Command-Enter|Ctrl-Enter' }, exec });
+  for (const name of Object.keys(editor.commands.byName))
+    if (UNWANTED_COMMANDS.test(name)) editor.commands.removeCommand(name);
+  inputOf(editor).setAttribute('aria-labelledby', 'editor-label');
   editor.on('change', () => props.current.onChange(editor.getValue()));
   editor.navigateFileEnd();
   editor.focus();
@@ -60,10 +114,19 @@ export function Editor(props) {
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const latest = useRef(props);
   latest.current = props;
+  const created = useRef(/** @type {Promise<AceEditor | undefined>} */ (Promise.resolve(undefined)));
   const [error, setError] = useState(/** @type {Error | undefined} */ (undefined));
+  const { state } = useStore(connection);
+  // If the server was down, the editor is loaded when it is back.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: see above
   useEffect(() => {
-    const created = createEditor(/** @type {HTMLElement} */ (element.current), latest).catch(setError);
-    return () => void created.then((editor) => editor?.destroy());
-  }, []);
-  return html`<${Problem} error=${error} /><div class="editor"><span id="editor-label" hidden>SQL program</span><div ref=${element}></div></div>`;
+    setError(undefined);
+    const target = /** @type {HTMLElement} */ (element.current);
+    created.current = created.current.then(
+      (editor) => editor ?? createEditor(target, latest).catch((thrown) => void setError(thrown)),
+    );
+  }, [state]);
+  useEffect(() => () => void created.current.then((editor) => editor?.destroy()), []);
+  return html`<${Problem} error=${error} />
+    <div class="editor"><span id="editor-label" hidden>SQL program</span><div ref=${element}></div></div>`;
 }

@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { Button, IconButton } from '../components/dialog.js';
 import { Select, useNamespaces } from '../components/fields.js';
 import { Card, Empty, loaded, PageHeader, Problem } from '../components/layout.js';
@@ -10,155 +10,160 @@ import { html } from '../core/html.js';
 import { asApiError, requestIds, sendWithRetries } from '../core/http.js';
 import { onRun, useQuery } from '../core/query.js';
 import { setParams, useLocation } from '../core/router.js';
-import { can, fullName, session } from '../core/session.js';
+import { can, canOn, fullName, namespaceOf, session } from '../core/session.js';
 import { Waiting } from '../run/summary.js';
-import { quoted, readCatalog } from './catalog.js';
+import { useCatalog } from './catalog.js';
 import { Editor } from './editor.js';
+import { completions, quoted } from './names.js';
 import { Results } from './results.js';
 
 const DRAFT_KEY = 'signalbox-sql';
+/** The run that the draft belongs to. */
+const DRAFT_RUN_KEY = 'signalbox-sql-run';
 const TASK = 'sql';
 const TABLES_LISTED_MAX = 300;
+const CHANGES_TABLES = /\b(create|drop|alter|rename|import)\b/i;
+const EXAMPLE = 'SELECT range AS n, n * n AS square FROM range(20);';
 
-/** @typedef {import('../core/query.js').Query<import('./catalog.js').Catalog>} CatalogQuery */
+/** @typedef {import('./editor.js').AceEditor} AceEditor */
 
-/** @param {{ id: string, onError: (error: Error) => void }} props */
-function Outcome({ id, onError }) {
+/** @param {{ id: string, onEnd?: () => void }} props */
+function Outcome({ id, onEnd }) {
   const query = useQuery(api.summary(id), onRun(id));
-  const cancel = () => sendWithRetries(api.cancel(id, '')).catch(onError);
-  return loaded(query, ({ run = {} }) => {
-    const actions = html`${isLive(run.state) && html`<${Button} icon="stop" onClick=${cancel}>Cancel<//>`}<a href=${runHref(id)}>Run ${id}</a>`;
-    return html`<${Card} title=${html`<${State} state=${run.state} /> <span class="count"><${Elapsed} span=${run} /></span>`} actions=${actions}>
-      ${run.message && !isLive(run.state) && html`<pre class="padded message">${run.message}</pre>`}
-      ${run.state === 'QUEUED' ? html`<${Waiting} run=${id} />` : html`<${Results} run=${id} task=${TASK} attempt=${0} />`}
+  const [error, setError] = useState(/** @type {Error | undefined} */ (undefined));
+  const live = isLive(query.data?.run?.state ?? 'QUEUED');
+  useEffect(() => void (live || onEnd?.()));
+  const cancel = () => sendWithRetries(api.cancel(id, '')).catch(setError);
+  return loaded(query, ({ run = {}, results }) => {
+    const title = html`<${State} state=${run.state} /> <span class="count"><${Elapsed} span=${run} /></span>`;
+    const actions = html`
+      ${live && canOn('runner', run.name) && html`<${Button} icon="stop" onClick=${cancel}>Cancel<//>`}
+      <a href=${runHref(id)}>Run ${id}</a>`;
+    const task = results?.[0]?.name;
+    return html`<${Card} title=${title} actions=${actions}><${Problem} error=${error} />
+      ${task && html`<${Results} run=${id} task=${task} attempt=${0} failure=${!live && run.message} />`}
+      ${!task && (live ? html`<${Waiting} run=${id} />` : html`<pre class="padded message">${run.message}</pre>`)}
     <//>`;
   });
 }
 
-/** @param {{ catalog: CatalogQuery, onReload: () => void, onPick: (name: string) => void }} props */
-const Tables = ({ catalog, onReload, onPick }) =>
-  html`<${Card} title="Tables" actions=${html`<${IconButton} icon="retry" label="Reload the tables" onClick=${onReload} />`}>
-    <div class="catalog">
-      ${loaded(catalog, (tables) =>
-        tables.size
-          ? html`${[...tables].slice(0, TABLES_LISTED_MAX).map(
-              ([table, columns]) => html`<details key=${table}><summary>${table}</summary>
-                ${[table, ...columns].map((name, at) => html`<button type="button" onClick=${() => onPick(name)}>${at ? name : html`<i>Insert the table's name</i>`}</button>`)}
-              </details>`,
-            )}${tables.size > TABLES_LISTED_MAX && html`<p class="muted">Completion also has the other ${tables.size - TABLES_LISTED_MAX} tables.</p>`}`
-          : html`<p class="muted">No tables found.</p>`,
-      )}
-    </div>
-  <//>`;
-
-/**
- * @param {string} namespace
- * @param {Api.DataSource | undefined} source
- * @returns {[CatalogQuery, () => void]} the catalog, and a function that reads it again
- */
-function useCatalog(namespace, source) {
-  const [catalog, setCatalog] = useState(/** @type {CatalogQuery} */ ({}));
-  const [reloads, setReloads] = useState(0);
-  const { name, kind } = source ?? {};
-  useEffect(() => {
-    let current = reloads >= 0;
-    setCatalog(name ? {} : { data: new Map() });
-    if (name) {
-      readCatalog(namespace, { name, kind }).then(
-        (data) => current && setCatalog({ data }),
-        (thrown) => current && setCatalog({ error: asApiError(thrown) }),
-      );
-    }
-    return () => {
-      current = false;
-    };
-  }, [namespace, name, kind, reloads]);
-  return [catalog, () => setReloads(reloads + 1)];
+/** @param {{ catalog: import('./catalog.js').Catalog, onReload: () => void, onPick: (path: string[]) => void }} props */
+function Tables({ catalog, onReload, onPick }) {
+  /** @param {import('./names.js').Table} table */
+  const draw = ({ path, columns }) => html`<details key=${path.join('.')}><summary>${path.join('.')}</summary>
+    <button type="button" onClick=${() => onPick(path)}><i>Insert the table's name</i></button>
+    ${columns.map((name) => html`<button type="button" onClick=${() => onPick([name])}>${name}</button>`)}
+  </details>`;
+  const reload = html`<${IconButton} icon="retry" label="Reload the tables" onClick=${onReload} />`;
+  return html`<${Card} title="Tables" actions=${reload}><div class="catalog">
+    ${loaded(catalog, (tables) => {
+      const more = tables.length - TABLES_LISTED_MAX;
+      const note = more > 0 ? `Completion also has the other ${more} tables.` : !tables.length && 'No tables found.';
+      return html`${tables.slice(0, TABLES_LISTED_MAX).map(draw)}${note && html`<p class="muted">${note}</p>`}`;
+    })}
+  </div><//>`;
 }
 
-/** @param {{ namespace: string, sources: Api.DataSource[], chooser: import('../core/html.js').Children }} props */
-function Workbench({ namespace, sources, chooser }) {
+/**
+ * Shows the program, namespace and data source of a run that this tab did not start.
+ * @param {string | null} id
+ * @param {AceEditor | undefined} editor
+ */
+function useLinkedRun(id, editor) {
+  const { data } = useQuery(id && id !== sessionStorage.getItem(DRAFT_RUN_KEY) ? api.getRun(id) : null);
+  useEffect(() => {
+    const sql = data?.spec?.tasks?.find((task) => task.sql)?.sql;
+    if (!editor || !sql || !id || data?.id !== id || id === sessionStorage.getItem(DRAFT_RUN_KEY)) return;
+    sessionStorage.setItem(DRAFT_RUN_KEY, id);
+    editor.setValue(sql.text ?? '', 1);
+    setParams({ namespace: namespaceOf(data.name ?? ''), source: sql.datasource }, true);
+  }, [data, editor, id]);
+}
+
+/** @param {{ label: string, value: string, options: unknown[], onValue: (value: string) => void }} props */
+const Choice = (props) => html`<label class="check muted">${props.label}<${Select} ...${props} /></label>`;
+
+/** @param {{ namespace: string, namespaces: string[] }} props */
+function Workbench({ namespace, namespaces }) {
   const { query } = useLocation();
+  const id = query.get('run');
+  const listed = useQuery(api.dataSources(namespace));
+  const sources = (!listed.outdated && listed.data?.dataSources) || [];
   const datasource =
     query.get('source') ?? (sources.find(({ name }) => name === 'default') ?? sources[0])?.name ?? 'default';
   const source = sources.find(({ name }) => name === datasource);
   const [catalog, reload] = useCatalog(namespace, source);
-  const editor = useRef(/** @type {import('./editor.js').AceEditor | null} */ (null));
-  const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error }} */ ({}));
+  const [editor, setEditor] = useState(/** @type {AceEditor | undefined} */ (undefined));
+  const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error, reloadAfter?: string }} */ ({}));
   const withId = useRef(requestIds());
-  const kind = source?.kind;
-  const names = useMemo(() => {
-    /** @type {(name: string, meta: string) => import('ace-builds').Ace.Completion} */
-    const entry = (name, meta) => ({ caption: name, value: quoted(name, kind), meta, score: 100 });
-    const tables = catalog.data ?? new Map();
-    return [
-      ...[...tables.keys()].map((name) => entry(name, 'table')),
-      ...[...new Set([...tables.values()].flat())].map((name) => entry(name, 'column')),
-    ];
-  }, [catalog, kind]);
+  useLinkedRun(id, editor);
 
   async function run() {
-    const text = editor.current?.getSelectedText().trim() || editor.current?.getValue();
+    const text = editor?.getSelectedText().trim() || editor?.getValue();
     if (!text?.trim() || state.busy) return;
     setState({ busy: true });
     try {
       const spec = { name: fullName(namespace, 'query'), tasks: [{ name: TASK, sql: { text, datasource } }] };
-      setParams({ run: (await sendWithRetries(api.submit(withId.current({ spec })))).id }, true);
+      const started = (await sendWithRetries(api.submit(withId.current({ spec })))).id ?? '';
       withId.current = requestIds();
-      setState({});
+      sessionStorage.setItem(DRAFT_RUN_KEY, started);
+      // The user may have left the page.
+      if (editor?.container.isConnected) setParams({ run: started }, true);
+      setState(CHANGES_TABLES.test(text) ? { reloadAfter: started } : {});
     } catch (thrown) {
       setState({ error: asApiError(thrown) });
     }
   }
-  /** @param {string} name */
-  function insert(name) {
-    editor.current?.insert(quoted(name, kind));
-    editor.current?.focus();
+  function onEnd() {
+    if (state.reloadAfter !== id) return;
+    setState({});
+    reload();
+  }
+  /** @param {string[]} path */
+  function insert(path) {
+    editor?.insert(quoted(path, source?.kind));
+    editor?.focus();
   }
 
-  const id = query.get('run');
-  const options = sources.map(({ name = '', kind }) => [name, `${name} (${kind})`]);
   return html`<div class="workbench"><div class="stack">
     <${Card}>
       <div class="toolbar row">
-        <${Button} kind="primary" icon="play" disabled=${state.busy} onClick=${run}>Run<//>
+        <${Button} kind="primary" icon="play" disabled=${state.busy || !editor || listed.outdated} onClick=${run}>Run<//>
         <span class="muted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> runs the selection, or everything</span>
-        <div class="actions">${chooser}
-          <${Select} label="Data source" value=${datasource} options=${options} onValue=${(/** @type {string} */ name) => setParams({ source: name })} />
+        <div class="actions">
+          <${Choice} label="Namespace" value=${namespace} options=${namespaces}
+            onValue=${(/** @type {string} */ name) => setParams({ namespace: name, source: null })} />
+          <${Choice} label="Data source" value=${datasource}
+            options=${sources.map(({ name, kind }) => [name, `${name} (${kind})`])}
+            onValue=${(/** @type {string} */ name) => setParams({ source: name })} />
         </div>
       </div>
-      <${Editor} initial=${sessionStorage.getItem(DRAFT_KEY) ?? ''} names=${names} onRun=${run}
-        onChange=${(/** @type {string} */ text) => sessionStorage.setItem(DRAFT_KEY, text)}
-        onReady=${(/** @type {import('./editor.js').AceEditor} */ created) => {
-          editor.current = created;
-        }} />
+      <${Editor} initial=${sessionStorage.getItem(DRAFT_KEY) ?? ''} onRun=${run} onReady=${setEditor}
+        complete=${(/** @type {string} */ before) => completions(catalog.data ?? [], source?.kind, before)}
+        onChange=${(/** @type {string} */ text) => sessionStorage.setItem(DRAFT_KEY, text)} />
     <//>
-    <${Problem} error=${state.error} />
+    <${Problem} error=${state.error ?? listed.error} />
+    ${id && html`<${Outcome} key=${id} id=${id} onEnd=${onEnd} />`}
     ${
-      id
-        ? html`<${Outcome} key=${id} id=${id} onError=${(/** @type {Error} */ error) => setState({ error })} />`
-        : html`<${Card}><${Empty} title="Results appear here" command="SELECT range AS n, n * n AS square FROM range(20);">Each program is a run, so its results stay available. Try:<//><//>`
+      !id &&
+      html`<${Card}><${Empty} title="Results appear here" command=${source?.kind === 'duckdb' ? EXAMPLE : 'SELECT 1;'}>
+        Each program is a run, so its results stay available. Try:<//><//>`
     }
-  </div><${Tables} catalog=${catalog} onReload=${reload} onPick=${insert} /></div>`;
+  </div><${Tables} catalog=${listed.outdated ? {} : catalog} onReload=${reload} onPick=${insert} /></div>`;
 }
 
 export function SqlPage() {
-  const granted = (session.value.user?.grants ?? [])
-    .map(({ namespace = '' }) => namespace)
-    .filter((name) => name !== '*');
-  const namespaces = [...new Set(['default', ...granted, ...useNamespaces()])].filter((name) => can('runner', name));
-  const namespace = useLocation().query.get('namespace') ?? namespaces[0];
-  const sources = useQuery(namespace ? api.dataSources(namespace) : null);
-  const chooser = html`<${Select} label="Namespace" value=${namespace} options=${namespaces}
-    onValue=${(/** @type {string} */ name) => setParams({ namespace: name, source: null })} />`;
-  return html`<${PageHeader} title="SQL" />
-    ${
-      namespace
-        ? loaded(
-            sources,
-            ({ dataSources = [] }) =>
-              html`<${Workbench} namespace=${namespace} sources=${sources.outdated ? [] : dataSources} chooser=${chooser} />`,
-          )
-        : html`<${Card}><${Empty} title="Running SQL needs the runner role">You can still read the results of other runs.<//><//>`
-    }`;
+  const { query } = useLocation();
+  const granted = (session.value.user?.grants ?? []).map(({ namespace = '' }) => namespace);
+  const namespaces = [...new Set(['default', ...granted, ...useNamespaces()])].filter(
+    (name) => name !== '*' && can('runner', name),
+  );
+  const namespace = query.get('namespace') ?? namespaces[0];
+  const id = query.get('run');
+  const header = html`<${PageHeader} title="SQL" />`;
+  if (namespace && can('runner', namespace))
+    return html`${header}<${Workbench} namespace=${namespace} namespaces=${namespaces} />`;
+  return html`${header}
+    <${Card}><${Empty} title="Running SQL needs the runner role">You can still read the results of other runs.<//><//>
+    ${id && html`<${Outcome} key=${id} id=${id} />`}`;
 }

@@ -35,23 +35,27 @@ function Rows({ source: { run, task, attempt }, result, growing }) {
   const pages = usePages();
   // A page is shorter if its rows are large.
   const [firstRows] = useState([0]);
-  const [settled, setSettled] = useState(false);
-  const query = useQuery(
-    api.rows(run, { task, attempt, result: result.id, pageSize: PAGE_ROWS, pageToken: pages.token }),
-    growing && !settled ? POLL_MS : undefined,
-  );
+  const first = firstRows[pages.number] ?? 0;
+  const call = api.rows(run, { task, attempt, result: result.id, pageSize: PAGE_ROWS, pageToken: pages.token });
+  // A changed call is read again: while this page fills up, and when the statement ends.
+  const version = [growing, Math.min(Number(result.rowCount ?? 0), first + PAGE_ROWS + 1)];
+  const query = useQuery(Object.assign(call, { version }));
   const { columns = [] } = result;
   return loaded(query, ({ rows = [], nextPageToken }) => {
-    const first = firstRows[pages.number] ?? 0;
     if (!query.outdated) firstRows[pages.number + 1] = first + rows.length;
-    if (settled !== (rows.length === PAGE_ROWS && !query.outdated)) setSettled(!settled);
     const kinds = kindsOf(columns, rows);
     const buttons = pages.buttons(query.outdated ? pages.token : nextPageToken);
+    /** @param {Api.Row} row */
+    const cells = ({ values = [] }) =>
+      values.map((value, at) => html`<td class=${kinds[at]}>${cell(value, columns[at]?.name)}</td>`);
+    const range = rows.length > 0 && `Rows ${count(first + 1)} to ${count(first + rows.length)}`;
     return html`<div class="table data" tabindex="0"><table>
-        <thead><tr>${columns.map(({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>${name}<small>${type}</small></th>`)}</tr></thead>
-        <tbody>${rows.map(({ values = [] }) => html`<tr>${values.map((value, at) => html`<td class=${kinds[at]}>${cell(value, columns[at]?.name)}</td>`)}</tr>`)}</tbody>
+        <thead><tr>
+          ${columns.map(({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>${name}<small>${type}</small></th>`)}
+        </tr></thead>
+        <tbody>${rows.map((row) => html`<tr>${cells(row)}</tr>`)}</tbody>
       </table></div>
-      ${buttons && html`<div class="card-footer row"><span class="muted">${rows.length > 0 && `Rows ${count(first + 1)} to ${count(first + rows.length)}`}</span>${buttons}</div>`}`;
+      ${buttons && html`<div class="card-footer row"><span class="muted">${range}</span>${buttons}</div>`}`;
   });
 }
 
@@ -64,9 +68,10 @@ function Statement({ source, result, complete, open }) {
     ? `${rows >= 0 && !end.error ? `${plural(rows, 'row')} · ` : ''}${duration(durationMs(end.duration))}`
     : complete
       ? 'interrupted: rows may be missing'
-      : 'running…';
+      : `running… ${Number(result.rowCount) ? `${plural(Number(result.rowCount), 'row')} so far` : ''}`;
   const shown = view || (open ? 'table' : '');
   const { run, task, attempt } = source;
+  const csv = end && !end.error && downloadUrl(run, 'rows:export', { task, attempt, result: id });
   return html`<div class="statement">
     <div class="toolbar row">
       <strong>Statement ${statement}</strong><span class="muted">${outcome}</span>
@@ -75,7 +80,7 @@ function Statement({ source, result, complete, open }) {
         html`<div class="actions">
           ${shown !== 'table' && html`<${Button} icon="table" onClick=${() => setView('table')}>Table<//>`}
           ${shown !== 'chart' && rows > 0 && html`<${Button} icon="chart" onClick=${() => setView('chart')}>Chart<//>`}
-          ${end && !end.error && html`<a class="button" download href=${downloadUrl(run, 'rows:export', { task, attempt, result: id })}><${Icon} name="download" />Export CSV</a>`}
+          ${csv && html`<a class="button" download href=${csv}><${Icon} name="download" />Export CSV</a>`}
         </div>`
       }
     </div>
@@ -88,20 +93,28 @@ function Statement({ source, result, complete, open }) {
 /** Of a long program, only the last results are open at first. */
 const OPEN_RESULTS = 3;
 
-/** @param {Source & { onlyTables?: boolean }} props `onlyTables` omits statements that return no rows */
-export function Results({ onlyTables, ...source }) {
+/**
+ * `onlyTables` omits statements that return no rows. `failure` is shown unless a statement has its own error.
+ * @param {Source & { onlyTables?: boolean, failure?: string }} props
+ */
+export function Results({ onlyTables, failure, ...source }) {
   const pages = usePages();
   const [complete, setComplete] = useState(false);
   const { run, task, attempt } = source;
   const query = useQuery(api.results(run, { task, attempt, pageToken: pages.token }), complete ? undefined : POLL_MS);
   if (query.data?.complete && !complete) setComplete(true);
-  return loaded(query, ({ results = [], nextPageToken }) => {
+  return loaded(query, ({ results = [], nextPageToken, warning }) => {
     const tables = results.filter((result) => result.id);
     const buttons = pages.buttons(nextPageToken);
-    return html`${(onlyTables && tables.length ? tables : results).map(
-      (result) =>
-        html`<${Statement} key="${result.statement} ${result.id}" source=${source} result=${result} complete=${complete} open=${tables.slice(-OPEN_RESULTS).includes(result)} />`,
-    )}
+    const message = complete && !results.some(({ end }) => end?.error) && failure;
+    return html`${warning && html`<${Notice}>${warning}<//>`}
+      ${message && html`<pre class="padded message">${message}</pre>`}
+      ${(onlyTables && tables.length ? tables : results).map(
+        (
+          result,
+        ) => html`<${Statement} key="${result.statement} ${result.id}" source=${source} result=${result} complete=${complete}
+          open=${tables.slice(-OPEN_RESULTS).includes(result)} />`,
+      )}
       ${!results.length && html`<p class="padded muted">${complete ? 'No statement has run.' : 'Running…'}</p>`}
       ${buttons && html`<div class="card-footer row"><span class="muted">More statements</span>${buttons}</div>`}`;
   });
