@@ -8,8 +8,8 @@ import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
 import { count, duration, durationMs } from '../core/format.js';
 import { html } from '../core/html.js';
-import { sendWithRetries } from '../core/http.js';
-import { onRuns, useQuery } from '../core/query.js';
+import { send, sendWithRetries } from '../core/http.js';
+import { useQuery } from '../core/query.js';
 import { href, useLocation } from '../core/router.js';
 import { can, canOn, namePrefix } from '../core/session.js';
 
@@ -57,7 +57,8 @@ function Servers() {
         [
           'Server',
           ({ id, address }) =>
-            html`<span class="name">${id}</span> ${id === self && html`<${Tag}>This server<//>`}<div class="note">${address}</div>`,
+            html`<span class="name">${id}</span> ${id === self && html`<${Tag}>This server<//>`}
+              <div class="note">${address}</div>`,
         ],
         ['Role', ({ leads, votes }) => (leads ? html`<${Tag} tone="busy">Leader<//>` : votes ? 'Voter' : 'Non-voter')],
         [
@@ -77,15 +78,18 @@ function Servers() {
           ? table(workers, ({ id }) => id, [
               [
                 'Worker',
-                ({ id, drained }) =>
-                  html`<span class="name">${id}</span> ${drained && html`<${Tag} tone="warn">Drained<//>`}`,
+                ({ id, drained, silent }) =>
+                  html`<span class="name">${id}</span>${' '}
+                    ${durationMs(silent) > 2 * SILENCE_MS_MAX && html`<${Tag} tone="bad">Unreachable<//> `}
+                    ${drained && html`<${Tag} tone="warn">Drained<//>`}`,
               ],
               ['Tasks and slots', ({ running, slots }) => html`<${Usage} used=${running} total=${slots} />`],
               ['Labels', ({ labels = [] }) => labels.map((label) => html`<${Tag}>${label}<//> `), 'text wide'],
               ['Version', ({ build }) => build?.version ?? '—', 'number wide'],
               [ACTIONS, drainButton, 'tight'],
             ])
-          : html`<${Empty} title="No worker is connected" command="signalbox worker --join HOST:7070">Tasks wait until one is. Start one with:<//>`
+          : html`<${Empty} title="No worker is connected" command="signalbox worker --join HOST:7070">
+              Tasks wait until one is. Start one with:<//>`
       }
     <//>`,
   );
@@ -106,11 +110,29 @@ function QueueForm({ queue }) {
   <//>`;
 }
 
+/** @param {Api.Queue} [queue] */
+const editQueue = (queue) => openDialog(html`<${QueueForm} queue=${queue} />`);
+
+/** @param {Api.Queue} queue */
+function queueButtons(queue) {
+  const { name = '' } = queue;
+  const text = 'A queue that has runs cannot be deleted.';
+  const onSubmit = () => send(api.deleteQueue(name));
+  const ask = () => confirmChange({ title: `Delete ${name}`, action: 'Delete', danger: true, text, onSubmit });
+  return (
+    canOn('editor', name) &&
+    html`<${Button} aria-label="Edit ${name}" onClick=${() => editQueue(queue)}>Edit<//>${' '}
+      ${name !== 'default' && html`<${Button} aria-label="Delete ${name}" onClick=${ask}>Delete<//>`}`
+  );
+}
+
 function Queues() {
-  const query = useQuery(api.queues({ pageSize: 100, pageToken: useLocation().query.get('page') ?? '' }), onRuns());
-  /** @param {Api.Queue} [queue] */
-  const edit = (queue) => openDialog(html`<${QueueForm} queue=${queue} />`);
-  return html`<${Card} title="Queues" actions=${can('editor') && html`<${Button} icon="plus" onClick=${() => edit()}>New queue<//>`}>
+  const query = useQuery(
+    api.queues({ pageSize: 100, pageToken: useLocation().query.get('page') ?? '' }),
+    (change) => change.moreRuns || change.runs || change.topics?.includes('queues'),
+  );
+  const create = can('editor') && html`<${Button} icon="plus" onClick=${() => editQueue()}>New queue<//>`;
+  return html`<${Card} title="Queues" actions=${create}>
     ${loaded(query, ({ queues = [], nextPageToken }) =>
       queues.length
         ? html`${table(queues, ({ name }) => name, [
@@ -127,13 +149,7 @@ function Queues() {
                 waiting ? html`<a href=${href('runs', { queue: name, state: 'QUEUED' })}>${count(waiting)}</a>` : '0',
               'number',
             ],
-            [
-              ACTIONS,
-              (queue) =>
-                canOn('editor', queue.name) &&
-                html`<${Button} aria-label="Edit ${queue.name}" onClick=${() => edit(queue)}>Edit<//>`,
-              'tight',
-            ],
+            [ACTIONS, queueButtons, 'tight'],
           ])}<${Pager} next=${nextPageToken} />`
         : html`<${Empty} title="There are no queues">A queue limits how many runs execute at a time.<//>`,
     )}
@@ -141,9 +157,12 @@ function Queues() {
 }
 
 function Armada() {
-  const query = useQuery(api.armadaJobSets(), POLL_MS);
-  if (query.error?.status === 404) {
-    return html`<${Card}><${Empty} title="Armada is not configured" command="signalbox server --armada.target HOST:50051">Signalbox can cache the states of Armada's jobs for its clients.<//><//>`;
+  const [absent, setAbsent] = useState(false);
+  const query = useQuery(absent ? null : api.armadaJobSets(), POLL_MS);
+  if (query.error?.status === 404) setAbsent(true);
+  if (absent) {
+    return html`<${Card}><${Empty} title="Armada is not configured" command="signalbox server --armada.target HOST:50051">
+      Signalbox can cache the states of Armada's jobs for its clients.<//><//>`;
   }
   return html`<${Card} title="Armada job sets">
     ${loaded(query, ({ sets = [] }) =>
@@ -157,7 +176,8 @@ function Armada() {
             [
               'Status',
               ({ problem, asOf }) =>
-                html`<${State} state=${problem ? 'LOST' : 'SUCCEEDED'} label=${problem || 'Current'} />${asOf && html`<div class="note">as of <${Time} time=${asOf} /></div>`}`,
+                html`<${State} state=${problem ? 'LOST' : 'SUCCEEDED'} label=${problem || 'Current'} />
+                  ${asOf && html`<div class="note">as of <${Time} time=${asOf} /></div>`}`,
               'text',
             ],
             ['Jobs', ({ jobs }) => count(jobs), 'number'],
@@ -183,5 +203,11 @@ export function TabbedPage({ title, tab, tabs }) {
 }
 
 /** @param {{ tab: string }} props */
-export const ClusterPage = ({ tab }) =>
-  html`<${TabbedPage} title="Cluster" tab=${tab} tabs=${[['', 'Servers and workers', Servers], ['queues', 'Queues', Queues], ['armada', 'Armada', Armada]]} />`;
+export function ClusterPage({ tab }) {
+  const tabs = [
+    ['', 'Servers and workers', Servers],
+    ['queues', 'Queues', Queues],
+    ['armada', 'Armada', Armada],
+  ];
+  return html`<${TabbedPage} title="Cluster" tab=${tab} tabs=${tabs} />`;
+}

@@ -38,6 +38,6 @@ export function LoginPage({ reason, optional }) {
       help=${html`An admin creates one with <code>signalbox auth token create</code>.`} />
     <${Problem} error=${error} />
     <button class=${sso ? '' : 'primary'}>Log in</button>
-    ${optional && html`<button type="button" class="link" onClick=${() => location.reload()}>Continue without a login</button>`}
+    ${optional && html`<button type="button" onClick=${() => location.reload()}>Continue without a login</button>`}
   </form></main>`;
 }

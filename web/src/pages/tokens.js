@@ -19,7 +19,8 @@ const SECONDS_PER_DAY = 86_400;
  */
 export function unavailable(subject) {
   if (!session.value.options?.secured) {
-    return html`<${Card}><${Empty} title="This cluster is not secured" command="signalbox auth init">${subject} only in a secured cluster. Secure it with:<//><//>`;
+    return html`<${Card}><${Empty} title="This cluster is not secured" command="signalbox auth init">
+      ${subject} only in a secured cluster. Secure it with:<//><//>`;
   }
   return !can('admin') && html`<${Card}><${Empty} title="This page needs the admin role" /><//>`;
 }
@@ -87,14 +88,16 @@ function TokenList() {
     api.tokens({ pageSize: 100, pageToken: useLocation().query.get('page') ?? '' }),
     onTopic('auth'),
   );
-  return html`<${Card} title="Tokens" actions=${html`<${Button} icon="plus" onClick=${() => openDialog(html`<${TokenForm} />`)}>New token<//>`}>
+  const create = () => openDialog(html`<${TokenForm} />`);
+  return html`<${Card} title="Tokens" actions=${html`<${Button} icon="plus" onClick=${create}>New token<//>`}>
     ${loaded(list, ({ tokens = [], nextPageToken }) =>
       tokens.length
         ? html`${table(tokens, ({ id }) => id, [
             [
               'Name',
               ({ name, id, kind, state }) =>
-                html`<span class="name">${name}</span> ${state !== 'active' && html`<${Tag} tone="warn">${state}<//>`}<div class="note">${kind} · ${id}</div>`,
+                html`<span class="name">${name}</span> ${state !== 'active' && html`<${Tag} tone="warn">${state}<//>`}
+                  <div class="note">${kind} · ${id}</div>`,
               'text',
             ],
             [

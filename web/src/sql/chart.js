@@ -82,7 +82,7 @@ function plot(element, { columns, rows, x, kind, ys }, isDark) {
             grid: { show: false },
             space: 80,
             incrs: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 5000],
-            values: (_, at) => at.map((each) => label(each).slice(0, 14)),
+            values: (_, at) => at.map((each) => label(each).replace(/^(.{13}).{2,}$/su, '$1…')),
           }
         : axis,
       { ...axis, size: 70 },

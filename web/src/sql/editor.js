@@ -34,6 +34,7 @@ function repairRoles(popup, input) {
   for (const row of list.children) {
     row.setAttribute('role', 'option');
     row.setAttribute('aria-selected', row.matches('.ace_selected'));
+    row.setAttribute('aria-label', row.textContent);
     row.removeAttribute('aria-describedby');
   }
   if (popup.getRow() < 0) for (const each of [list, input]) each.removeAttribute('aria-activedescendant');
@@ -60,7 +61,7 @@ function addCompletion(editor, props) {
   };
   editor.setOptions({ enableBasicAutocompletion: [names], enableLiveAutocompletion: [names] });
   const completer = ace.require('ace/autocomplete').Autocomplete.for(editor);
-  completer.parentNode = editor.container.parentElement;
+  Object.assign(completer, { editor, parentNode: editor.container.parentElement });
   const popup = completer.getPopup();
   popup.renderer.on('afterRender', () => repairRoles(popup, inputOf(editor)));
   completer.keyboardHandler.bindKey('Tab', () => completer.insertMatch(popup.getData(Math.max(0, popup.getRow()))));
