@@ -13,7 +13,7 @@ enum Suite {
   AIRFLOW("installs Airflow"),
   PYTHON("needs Python and installs packages"),
   MACHINES("needs root, to make separate machines of namespaces"),
-  PROXY("needs HAProxy and nginx"),
+  PROXY("needs HAProxy, nginx and Chromium"),
   DATABASES("needs MySQL 8 and PgBouncer"),
   KEYCLOAK("downloads and starts Keycloak"),
   BROWSER("needs Chromium"),
