@@ -46,7 +46,7 @@ final class UiAccessTest {
   private static OtherSite site;
   private static SecuredServer server;
   private static String origin;
-  private static String liveRun;
+  private static String liveRun = "";
 
   @BeforeAll
   static void start(@TempDir Path dir) throws Exception {
@@ -54,7 +54,7 @@ final class UiAccessTest {
     site = new OtherSite();
     server = SecuredServer.start(dir.resolve("data"), "--armada.target", armada.address());
     origin = "https://" + server.process.httpAddress();
-    for (String namespace : List.of("hidden", "etl")) {
+    for (String namespace : List.of("payroll", "etl")) {
       String job = "namespace: %s\nname: nightly\nscript: exec sleep 600".formatted(namespace);
       var _ =
           JobServiceGrpc.newBlockingStub(server.channel(server.admin))
@@ -184,11 +184,11 @@ final class UiAccessTest {
       List<String> requests = new ArrayList<>();
       page.onRequest(request -> requests.add(request.url()));
       String paths =
-          "jobs,jobs/etl/nightly,runs,runs/%s,sql,cluster,cluster/queues,cluster/armada,admin,"
+          "jobs,jobs/etl/nightly,runs,runs/@,sql,cluster,cluster/queues,cluster/armada,admin,"
               + "admin/secrets,admin/tokens,admin/audit,";
-      for (String path : paths.formatted(liveRun).split(",", -1)) {
+      for (String path : paths.replace("@", liveRun).split(",", -1)) {
         go(page, path);
-        assertThat(page.content()).as(path).doesNotContainPattern("hidden[/<]|\"hidden\">hid");
+        assertThat(page.content()).as(path).doesNotContain("payroll");
         expect(page.getByRole(AriaRole.ALERT)).hasCount(0);
         if (role.equals("viewer")) {
           expect(page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName(CHANGES)))
@@ -282,7 +282,7 @@ final class UiAccessTest {
     button(page, "New token").click();
     dialog(page).getByLabel("Name", new Locator.GetByLabelOptions().setExact(true)).fill("ci");
     button(page, "Create").click();
-    String token = dialog(page).getByText("sbt_").textContent();
+    String token = String.valueOf(dialog(page).getByText("sbt_").textContent());
     assertThat(server.http(token, "GET", "/v1/runs", "").statusCode()).isEqualTo(200);
     Ui.assertSound(CHROMIUM, page);
     confirm(page, "Close");

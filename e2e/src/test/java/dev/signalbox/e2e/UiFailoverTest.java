@@ -41,8 +41,8 @@ final class UiFailoverTest {
         count:
           runs-on: [outside]
           script: |
-            seq -f line-%%g 1 20
-            until test -e %1$s/killed -o ! -e %1$s; do sleep 0.1; done
+            seq -f line-%g 1 20
+            until test -e DIR/killed -o ! -e DIR; do sleep 0.1; done
             for i in $(seq 21 40); do echo line-$i; sleep 0.1; done
       """;
 
@@ -80,7 +80,8 @@ final class UiFailoverTest {
   }
 
   private void killTheLeaderDuringARun(Page page, SecuredServer leader) throws Exception {
-    var job = JobDocument.newBuilder().setName("job.yaml").setText(JOB.formatted(dir));
+    var job =
+        JobDocument.newBuilder().setName("job.yaml").setText(JOB.replace("DIR", dir.toString()));
     var _ =
         JobServiceGrpc.newBlockingStub(leader.channel(leader.admin))
             .apply(ApplyJobsRequest.newBuilder().addDocuments(job).build());
