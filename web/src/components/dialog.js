@@ -53,6 +53,10 @@ export function DialogForm({ title, action, danger, disabled, onSubmit, children
     if (field instanceof HTMLElement && !hadFields.current) field.focus();
     hadFields.current = !!field;
   });
+  // In a long form, the error would be below the visible fields.
+  useLayoutEffect(() => {
+    if (state.error) document.querySelector('.dialog-body > :last-child')?.scrollIntoView({ block: 'nearest' });
+  }, [state.error]);
   /** @param {Event} event */
   async function submit(event) {
     event.preventDefault();
