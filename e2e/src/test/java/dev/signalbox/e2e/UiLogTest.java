@@ -26,12 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log viewer of the web UI. */
 @Tag("slow")
 @Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UiLogTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
@@ -69,18 +71,19 @@ class UiLogTest {
       }
       """;
 
-  @TempDir static Path temp;
-  private static Ui ui;
-  private static String numbered;
+  private Path temp;
+  private Ui ui;
+  private String numbered;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path directory) throws Exception {
+    temp = directory;
     ui = Ui.start(CHROMIUM, temp);
     numbered = ui.awaitEnd(submit("seq -f 'line %g' 20000"));
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     ui.close();
   }
 
@@ -89,11 +92,11 @@ class UiLogTest {
     assertThat(CHROMIUM.problems()).isEmpty();
   }
 
-  private static String submit(String... script) {
+  private String submit(String... script) {
     return ui.submit("log", "tasks:\n work:\n  script: |\n" + String.join("\n", script).indent(4));
   }
 
-  private static Page openLog(String run) throws Exception {
+  private Page openLog(String run) throws Exception {
     return ui.open("runs/" + run + "?task=work");
   }
 

@@ -27,25 +27,26 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a run in the web UI, and its graph. */
 @Tag("slow")
 @Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class UiRunPageTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
-  @TempDir static Path temp;
-  private static Ui ui;
+  private Ui ui;
 
   @BeforeAll
-  static void start() throws Exception {
-    ui = Ui.start(CHROMIUM, temp);
+  void start(@TempDir Path directory) throws Exception {
+    ui = Ui.start(CHROMIUM, directory);
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     ui.close();
   }
 
@@ -69,7 +70,7 @@ class UiRunPageTest {
   }
 
   /** Submits the open retry form, and returns the new run when it has ended. */
-  private static Run retry(Page page) throws Exception {
+  private Run retry(Page page) throws Exception {
     String before = page.url();
     button(page, "Retry").click();
     expect(page).not().hasURL(before);
