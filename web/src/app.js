@@ -1,14 +1,14 @@
 // The frame around all pages, and which page a URL shows.
 import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { ConnectionBanner } from './components/connection.js';
 import { Button, DialogForm, DialogHost, IconButton, openDialog } from './components/dialog.js';
 import { Icon } from './components/icon.js';
-import { Card, Empty, Facts, Notice, PageHeader, Problem, Tabs } from './components/layout.js';
+import { Card, Empty, Facts, PageHeader, Problem, Tabs } from './components/layout.js';
 import { openSearch } from './components/search.js';
 import { api } from './core/api.js';
 import { dateTime } from './core/format.js';
 import { html } from './core/html.js';
 import { loginRequired, send } from './core/http.js';
-import { connection } from './core/live.js';
 import { assets, href, useLocation } from './core/router.js';
 import { can, session } from './core/session.js';
 import { useStore } from './core/store.js';
@@ -54,18 +54,6 @@ function Page({ path }) {
       return html`<${PageHeader} title="Page not found" />
         <${Card}><${Empty} title="There is no page at this address"><a href=${href('')}>Go to the overview</a><//><//>`;
   }
-}
-
-function ConnectionBanner() {
-  const { state, currentMs } = useStore(connection);
-  const cause = {
-    live: '',
-    behind: 'Updating…',
-    offline: 'The server is not responding. Reconnecting…',
-    'no-quorum': 'This server cannot reach a quorum.',
-  }[state];
-  const text = html`<strong>Stale data.</strong> This page was current at ${dateTime(currentMs)}. ${cause}`;
-  return html`<div class="connection" role="status">${cause && html`<${Notice}>${text}<//>`}</div>`;
 }
 
 /** @param {{ user: Api.TokenInfo }} props */

@@ -36,7 +36,7 @@ export function ParameterField({ parameter: { name, type = '', choices, help, de
   // A single-line input would drop line breaks, and a date input would hide what is not a date.
   const hidden = type === 'date' && initial && new Date(initial).toJSON()?.slice(0, 10) !== initial;
   const input = options || hidden ? {} : `${initial}${preset}`.includes('\n') ? { rows: 4 } : INPUTS[type];
-  const notes = [help, preset === undefined && 'Required.'].filter(Boolean).join(' ');
+  const notes = [preset === undefined && 'Required.', help].filter(Boolean).join(' ');
   return html`<${Field} label=${name} help=${notes} value=${value} onValue=${onValue} options=${options}
     required=${preset === undefined || (preset !== '' && Object.hasOwn(INPUTS, type))} ...${input} />`;
 }

@@ -105,6 +105,7 @@ export function LogViewer(source) {
   const { run, task, attempt } = source;
   const { query } = useLocation();
   const [jumps, setJumps] = useState(0);
+  const [maximized, setMaximized] = useState(false);
   const [search, stream, position] = ['q', 'stream', 'line'].map((name) => query.get(name) ?? '');
   const regex = query.has('regex');
   const filter = { search, regex: !!search && regex, ignoreCase: !!search, stream: stream.toUpperCase() };
@@ -119,14 +120,20 @@ export function LogViewer(source) {
   useLayoutEffect(() => {
     if (jumps) /** @type {HTMLElement} */ (document.querySelector('.log.full')).focus({ preventScroll: true });
   }, [jumps]);
-  return html`<div class="toolbar row">
+  /** @param {KeyboardEvent} event */
+  const onKeyDown = (event) => event.key === 'Escape' && setMaximized(false);
+  return html`<div class="viewer ${maximized ? 'maximized' : ''}" onKeyDown=${onKeyDown}>
+    <div class="toolbar row">
       <${SearchBox} label="Search the log" value=${search} onValue=${setter('q')} />
       <${Checkbox} checked=${regex} onValue=${setter('regex')}>Regex<//>
       <div class="actions">
         <${Select} label="Stream" value=${stream} options=${STREAMS} onValue=${setter('stream')} />
         <a class="button" download="${run}-${task}-${attempt}.log"
           href=${downloadUrl(run, 'logs', { task, attempt, stream })}><${Icon} name="download" />Download</a>
+        <${IconButton} icon=${maximized ? 'close' : 'fit'} label=${maximized ? 'Restore the size' : 'Maximize the log'}
+          onClick=${() => setMaximized(!maximized)} />
       </div>
     </div>
-    <${LogLines} key=${JSON.stringify([filter, jumps])} ...${{ source, filter, position, onJump }} />`;
+    <${LogLines} key=${JSON.stringify([filter, jumps])} ...${{ source, filter, position, onJump }} />
+  </div>`;
 }

@@ -68,7 +68,7 @@ final class UiFailoverTest {
                 Chromium.Options.DESKTOP.acceptingTestCertificates());
         killTheLeaderDuringARun(page, first);
         showsTheLostServer(page);
-        second.kill();
+        continuesOnAnotherServer(first.admin, second, third);
         expect(page.locator(".connection")).containsText("cannot reach a quorum");
         assertThat(CHROMIUM.problems()).isEmpty();
       } finally {
@@ -117,6 +117,24 @@ final class UiFailoverTest {
     role(page, AriaRole.LINK, "Degraded").click();
     expect(role(page, AriaRole.ROW, "Unreachable").first()).containsText("Voter");
     Ui.assertSound(CHROMIUM, page);
+  }
+
+  /** Without a proxy, a page can only link to the other servers. */
+  private static void continuesOnAnotherServer(String token, ServerProcess own, ServerProcess other)
+      throws Exception {
+    CHROMIUM.expectFailedRequests(own.httpAddress());
+    String path = "/ui/runs?state=SUCCEEDED";
+    Page page =
+        CHROMIUM.open(
+            "https://" + own.httpAddress() + path,
+            Chromium.Options.DESKTOP.acceptingTestCertificates());
+    page.waitForResponse("**/v1/server", () -> UiAccessTest.logIn(page, token)).finished();
+
+    own.kill();
+
+    page.locator(".connection a[href*='" + other.httpAddress() + "']").click();
+    expect(page).hasURL("https://" + other.httpAddress() + path);
+    expect(role(page, AriaRole.LINK, "etl/nightly")).isVisible();
   }
 
   /** The first server gets all requests while it lives, so it has the page's stream. */

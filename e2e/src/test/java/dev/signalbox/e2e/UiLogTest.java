@@ -140,6 +140,12 @@ class UiLogTest {
     expect(line(page, "line 1")).isInViewport();
     button(page, "End").click();
     expect(line(page, "line 20000")).isInViewport();
+    expect(line(page, "line 19965")).not().isInViewport();
+    button(page, "Maximize the log").click();
+    expect(line(page, "line 19965")).isInViewport();
+    page.keyboard().press("Escape");
+    expect(line(page, "line 19965")).not().isInViewport();
+    expect(line(page, "line 20000")).isInViewport();
   }
 
   @Test
