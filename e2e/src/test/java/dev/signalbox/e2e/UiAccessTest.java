@@ -30,26 +30,28 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins, roles and the admin pages of the web UI, on a secured server. */
 @Tag("slow")
 @Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class UiAccessTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
   private static final Pattern CHANGES =
       Pattern.compile(
           "^(New|Edit|Delete|Revoke|Drain|Cancel|Retry|Start|Run$|Run now|Pause|Resume|Backfill)");
 
-  private static ScriptedArmada armada;
-  private static OtherSite site;
-  private static SecuredServer server;
-  private static String origin;
-  private static String liveRun = "";
+  private ScriptedArmada armada;
+  private OtherSite site;
+  private SecuredServer server;
+  private String origin;
+  private String liveRun = "";
 
   @BeforeAll
-  static void start(@TempDir Path dir) throws Exception {
+  void start(@TempDir Path dir) throws Exception {
     armada = ScriptedArmada.start();
     site = new OtherSite();
     server = SecuredServer.start(dir.resolve("data"), "--armada.target", armada.address());
@@ -76,7 +78,7 @@ final class UiAccessTest {
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     try (ScriptedArmada _ = armada;
         OtherSite _ = site;
         SecuredServer _ = server) {
@@ -87,13 +89,13 @@ final class UiAccessTest {
   }
 
   /** An admin's call. The JSON has single quotes. */
-  private static String rest(String method, String path, String json) throws Exception {
+  private String rest(String method, String path, String json) throws Exception {
     var response = server.http(server.admin, method, "/v1/" + path, json.replace('\'', '"'));
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     return response.body();
   }
 
-  private static Page loginPage(String path, Chromium.Options options) {
+  private Page loginPage(String path, Chromium.Options options) {
     List.of("/v1/auth/whoami", "/v1/changes").forEach(CHROMIUM::expectFailedRequests);
     return CHROMIUM.open(origin + "/ui/" + path, options.acceptingTestCertificates());
   }
@@ -103,7 +105,7 @@ final class UiAccessTest {
     button(page, "Log in").click();
   }
 
-  private static Page open(String path, String token, Chromium.Options options) {
+  private Page open(String path, String token, Chromium.Options options) {
     Page page = loginPage(path, options);
     logIn(page, token);
     expect(link(page, "Overview")).isVisible();
@@ -111,7 +113,7 @@ final class UiAccessTest {
   }
 
   /** Navigates without loading the UI again, and waits for the page's data. */
-  private static void go(Page page, String path) {
+  private void go(Page page, String path) {
     page.evaluate(
         "url => { history.pushState(null, '', url); dispatchEvent(new Event('popstate')); }",
         "/ui/" + path);
@@ -119,7 +121,7 @@ final class UiAccessTest {
     expect(page.locator(".loading")).hasCount(0);
   }
 
-  private static void confirm(Page page, String action) {
+  private void confirm(Page page, String action) {
     role(dialog(page), AriaRole.BUTTON, action).click();
     expect(dialog(page)).hasCount(0);
   }

@@ -19,12 +19,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web UI with one server that dies or hangs, and in many tabs. */
 @Tag("slow")
 @Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class UiConnectionTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
@@ -41,28 +43,28 @@ final class UiConnectionTest {
   private static final String SKIP_TIME =
       "() => { const now = Date.now; Date.now = () => now() + 60_000; }";
 
-  private static Ui ui;
+  private Ui ui;
 
   @BeforeAll
-  static void start(@TempDir Path dir) throws Exception {
+  void start(@TempDir Path dir) throws Exception {
     ui = Ui.start(CHROMIUM, dir, "--http", ServerProcess.freeAddress());
     ui.awaitEnd(ui.submit("first.yaml", "name: first\nscript: exit"));
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     if (ui != null) {
       ui.close();
     }
   }
 
-  private static Page openRuns() throws Exception {
+  private Page openRuns() throws Exception {
     Page page = ui.open("runs");
     expect(role(page, AriaRole.LINK, "first")).isVisible();
     return page;
   }
 
-  private static Locator banner(Page page) {
+  private Locator banner(Page page) {
     return page.locator(".connection");
   }
 

@@ -18,46 +18,48 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The web UI's SQL page. */
 @Tag("slow")
 @Tag("browser")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class UiSqlTest {
   @RegisterExtension static final Chromium CHROMIUM = new Chromium();
-  private static Ui ui;
+  private Ui ui;
 
   @BeforeAll
-  static void start(@TempDir Path dir) throws Exception {
+  void start(@TempDir Path dir) throws Exception {
     ui = Ui.start(CHROMIUM, dir, "--datasources.lite.url", "sqlite:" + dir.resolve("lite.db"));
   }
 
   @AfterAll
-  static void stop() throws Exception {
+  void stop() throws Exception {
     if (ui != null) {
       ui.close();
     }
   }
 
-  private static Page open(String query) throws Exception {
+  private Page open(String query) throws Exception {
     Page page = ui.open("sql" + query);
     expect(button(page, "Run")).isEnabled();
     return page;
   }
 
-  private static void write(Page page, String text) {
+  private void write(Page page, String text) {
     page.getByLabel("SQL program").press("Control+a");
     page.keyboard().press("Delete");
     page.keyboard().insertText(text);
   }
 
-  private static String program(Page page) {
+  private String program(Page page) {
     return String.valueOf(page.evaluate("sessionStorage.getItem('signalbox-sql')"));
   }
 
   /** Runs the editor's selection or text, and returns the run's id. */
-  private static String run(Page page) {
+  private String run(Page page) {
     String before = page.url();
     page.getByLabel("SQL program").press("Control+Enter");
     expect(page).not().hasURL(before);
@@ -66,12 +68,12 @@ final class UiSqlTest {
     return id;
   }
 
-  private static String run(Page page, String text) {
+  private String run(Page page, String text) {
     write(page, text);
     return run(page);
   }
 
-  private static Locator suggestion(Page page, String name) {
+  private Locator suggestion(Page page, String name) {
     return role(page.getByRole(AriaRole.LISTBOX), AriaRole.OPTION, name).first();
   }
 
