@@ -1,7 +1,7 @@
-const numbers = new Intl.NumberFormat('en');
+// Intl is used only for other time zones, because its first use takes a tenth of a page's load time.
 
 /** @param {number | string | undefined} value 64-bit numbers are strings in JSON */
-export const count = (value) => numbers.format(Number(value ?? 0));
+export const count = (value) => String(value ?? 0).replace(/\B(?=(\d{3})+$)/g, ',');
 
 /**
  * @param {number | string | undefined} value
@@ -53,21 +53,25 @@ const timeFormats = new Map();
  */
 export function dateTime(time, timeZone = '') {
   if (time === undefined) return '';
+  const ms = new Date(time).getTime();
+  /** @param {number} offsetMs */
+  const shifted = (offsetMs) => new Date(ms + offsetMs).toISOString().slice(0, -5).replace('T', ' ');
+  if (!timeZone) return shifted(-60_000 * new Date(ms).getTimezoneOffset());
   const [fixed, sign = '+', hours = 0, minutes = 0, seconds = 0] = FIXED_ZONE.exec(timeZone) ?? [];
-  const offsetMs = Number(`${sign}1000`) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+  if (fixed) return shifted(Number(`${sign}1000`) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds)));
   let format = timeFormats.get(timeZone);
   try {
     // Swedish is the locale whose dates look like ISO 8601.
     format ??= new Intl.DateTimeFormat('sv', {
       dateStyle: 'short',
       timeStyle: 'medium',
-      timeZone: fixed ? 'UTC' : timeZone || undefined,
+      timeZone,
     });
   } catch {
     return `${dateTime(time, 'UTC')} UTC`;
   }
   timeFormats.set(timeZone, format);
-  return format.format(new Date(time).getTime() + offsetMs);
+  return format.format(ms);
 }
 
 /** @param {number | string | undefined} value */

@@ -116,8 +116,11 @@ export async function followChanges() {
     await visible();
     const controller = new AbortController();
     abortWhenHidden(controller);
+    const first = !index;
     const outcome = await readStream(controller).catch(asApiError);
     if (document.hidden) continue;
+    // The first call, which index.html preloads, returns only an index to start from.
+    if (outcome === false && first && index) continue;
     if (outcome === true) {
       await sleep(POLL_MS);
       continue;

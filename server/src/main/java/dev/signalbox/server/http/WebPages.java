@@ -101,6 +101,7 @@ final class WebPages {
     String page =
         new String(files.get().content(WebFiles.INDEX).orElseThrow(), StandardCharsets.UTF_8)
             .replace("ASSETS/", assets)
+            .replace("API/", "../".repeat(depth + 1) + "v1/")
             .replace(
                 "<!-- import map -->", "<script type=\"importmap\">" + importMap + "</script>");
     exchange.setHeader("Content-Security-Policy", policy(importMap));
