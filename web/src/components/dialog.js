@@ -36,12 +36,15 @@ function Modal({ children }) {
   }, []);
   /** @param {Event} event */
   const followLink = (event) => /** @type {Element} */ (event.target).closest('a') && closeDialog();
-  return html`<dialog ref=${ref} aria-labelledby="dialog-title" onCancel=${closeDialog} onClick=${followLink}>${children}</dialog>`;
+  return html`<dialog ref=${ref} aria-labelledby="dialog-title" onCancel=${closeDialog} onClick=${followLink}>
+    ${children}
+  </dialog>`;
 }
 
 /**
  * A form in a dialog. It closes when `onSubmit` has succeeded, unless that returns false, and shows any error.
- * @param {{ title: string, action?: string, danger?: boolean, disabled?: boolean, onSubmit?: () => Promise<unknown>, children: Children }} props
+ * @param {{ title: string, action?: string, danger?: boolean, disabled?: boolean,
+ *   onSubmit?: () => Promise<unknown>, children: Children }} props
  */
 export function DialogForm({ title, action, danger, disabled, onSubmit, children }) {
   const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error }} */ ({}));
@@ -76,14 +79,20 @@ export function DialogForm({ title, action, danger, disabled, onSubmit, children
     <div class="dialog-body">${children}<${Problem} error=${state.error} /></div>
     <div class="dialog-footer">
       <button type="button" onClick=${closeDialog}>Close</button>
-      ${action && html`<button class=${danger ? 'danger' : 'primary'} disabled=${state.busy || disabled}>${action}</button>`}
+      ${
+        action &&
+        html`<button class=${danger ? 'danger' : 'primary'} disabled=${state.busy || disabled}>
+        ${action}
+      </button>`
+      }
     </div>
   </form>`;
 }
 
 /**
  * Asks before a change.
- * @param {{ title: string, action: string, danger?: boolean, text: Children, onSubmit: () => Promise<unknown> }} options
+ * @param {{ title: string, action: string, danger?: boolean, text: Children,
+ *   onSubmit: () => Promise<unknown> }} options
  */
 export const confirmChange = ({ text, ...form }) => openDialog(html`<${DialogForm} ...${form}><p>${text}</p><//>`);
 

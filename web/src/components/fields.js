@@ -19,14 +19,16 @@ const optionsOf = (options) =>
 
 /**
  * A labelled input. With `options` it is a list, and with `rows` a text area. Other properties go to the input.
- * @param {{ label: string, help?: Children, value: string, onValue: (value: string) => void, options?: Option[], rows?: number }} props
+ * @param {{ label: string, help?: Children, value: string, onValue: (value: string) => void, options?: Option[],
+ *   rows?: number }} props
  */
 export function Field({ label, help, onValue, options, ...input }) {
   const id = useId();
   const tag = options ? 'select' : input.rows ? 'textarea' : 'input';
   return html`<div class="field">
     <label for=${id}>${label}</label>
-    <${tag} id=${id} aria-describedby=${help ? `${id}-help` : undefined} autocomplete="off" spellcheck=${false} ...${input}
+    <${tag} id=${id} aria-describedby=${help ? `${id}-help` : undefined}
+      autocomplete="off" spellcheck=${false} ...${input}
       onInput=${(/** @type {Event} */ event) => onValue(fieldValue(event))}>${options && optionsOf(options)}<//>
     ${help && html`<small id="${id}-help">${help}</small>`}
   </div>`;
@@ -42,7 +44,8 @@ export const Checkbox = ({ checked, onValue, children }) =>
 /** @param {{ label: string, value: string, options: Option[], onValue: (value: string) => void }} props */
 export function Select({ label, value, options, onValue }) {
   const known = options.some((option) => [option].flat()[0] === value);
-  return html`<select aria-label=${label} value=${value} onChange=${(/** @type {Event} */ event) => onValue(fieldValue(event))}>
+  return html`<select aria-label=${label} value=${value}
+    onChange=${(/** @type {Event} */ event) => onValue(fieldValue(event))}>
     ${optionsOf(known ? options : [...options, value])}
   </select>`;
 }

@@ -24,7 +24,7 @@ export const Card = ({ title, actions, tone, children }) =>
 /** @param {{ label: string, items: [name: Children, href: string, current: boolean][], kind?: string }} props */
 export const Tabs = ({ label, items, kind = 'tabs' }) =>
   html`<nav class=${kind} aria-label=${label}>
-    ${items.map(([name, href, current]) => html`<a href=${href} aria-current=${current ? 'page' : undefined}>${name}</a>`)}
+    ${items.map(([name, href, on]) => html`<a href=${href} aria-current=${on ? 'page' : undefined}>${name}</a>`)}
   </nav>`;
 
 /**

@@ -17,13 +17,16 @@ export const runHref = (id, params) => href(`runs/${id}`, params);
 /** @param {{ run: Api.Run }} props */
 export const Late = ({ run }) => run.late && html`<${Tag} tone="warn">Late<//>`;
 
+/** @param {Api.Run} run */
+const nameOf = (run) => html`<${FullName} name=${run.name} /> <span class="id">${run.id}</span>`;
+
 /** @type {import('./table.js').Column<Api.Run>[]} */
 export const RUN_COLUMNS = [
   ['State', (run) => html`<${State} state=${run.state} />`, 'tight state-cell'],
   [
     'Run',
     (run) =>
-      html`<a class="name" href=${runHref(run.id)}><${FullName} name=${run.name} /> <span class="id">${run.id}</span></a>
+      html`<a class="name" href=${runHref(run.id)}>${nameOf(run)}</a>
         <${Late} run=${run} />
         ${run.message && html`<div class="note" title=${run.message}>${run.message}</div>`}`,
     'grow',
@@ -40,11 +43,12 @@ export const RunList = ({ runs }) =>
       (run) => html`<li key=${run.id}><a href=${runHref(run.id)}>
         <${StateIcon} state=${run.state} labelled />
         <span class="text">
-          <span class="name"><${FullName} name=${run.name} /> <span class="id">${run.id}</span></span> <${Late} run=${run} />
+          <span class="name">${nameOf(run)}</span> <${Late} run=${run} />
           ${run.message && html`<span class="note">${run.message}</span>`}
         </span>
         <span class="muted when">
-          ${run.state === 'RUNNING' ? html`<${Elapsed} span=${run} />` : html`<${Time} time=${run.endTime ?? run.createTime} />`}
+          ${run.state === 'RUNNING' && html`<${Elapsed} span=${run} />`}
+          ${run.state !== 'RUNNING' && html`<${Time} time=${run.endTime ?? run.createTime} />`}
         </span>
       </a></li>`,
     )}

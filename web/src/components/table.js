@@ -21,7 +21,9 @@ export const table = (rows, keyOf, columns) =>
     <tbody>
       ${rows.map(
         (row) =>
-          html`<tr key=${keyOf(row)}>${columns.map(([, cell, classes]) => html`<td class=${classes}>${cell(row)}</td>`)}</tr>`,
+          html`<tr key=${keyOf(row)}>
+            ${columns.map(([, cell, classes]) => html`<td class=${classes}>${cell(row)}</td>`)}
+          </tr>`,
       )}
     </tbody>
   </table></div>`;
@@ -55,8 +57,10 @@ export function usePages() {
     buttons: (next) =>
       (next || tokens.length > 0) &&
       html`<div class="actions">
-        <button type="button" disabled=${!tokens.length} onClick=${() => setTokens(tokens.slice(0, -1))}>Previous</button>
-        <button type="button" disabled=${!next || next === tokens.at(-1)} onClick=${() => setTokens([...tokens, next ?? ''])}>Next</button>
+        <button type="button" disabled=${!tokens.length}
+          onClick=${() => setTokens(tokens.slice(0, -1))}>Previous</button>
+        <button type="button" disabled=${!next || next === tokens.at(-1)}
+          onClick=${() => setTokens([...tokens, next ?? ''])}>Next</button>
       </div>`,
   };
 }

@@ -35,7 +35,12 @@ export function healthOf({ members = [], workers = [], warnings = [] }) {
 
 /** @param {{ used?: number, total?: number }} props */
 const Usage = ({ used = 0, total = 0 }) =>
-  html`<span class="usage"><span class="meter wide" aria-hidden="true"><span style=${{ width: `${Math.min(100, (100 * used) / (total || 1))}%` }}></span></span>${count(used)} of ${count(total)}</span>`;
+  html`<span class="usage">
+    <span class="meter wide" aria-hidden="true">
+      <span style=${{ width: `${Math.min(100, (100 * used) / (total || 1))}%` }}></span>
+    </span>
+    ${count(used)} of ${count(total)}
+  </span>`;
 
 /** @param {Api.ClusterInfo_Worker} worker */
 function drainButton({ id = '', drained }) {
@@ -64,7 +69,8 @@ function Servers() {
         [
           'Health',
           (member) =>
-            html`<${State} state=${problemOf(member) ? 'LOST' : 'SUCCEEDED'} label=${problemOf(member) || 'Healthy'} />`,
+            html`<${State} state=${problemOf(member) ? 'LOST' : 'SUCCEEDED'}
+              label=${problemOf(member) || 'Healthy'} />`,
           'text',
         ],
         ['Entries behind', ({ behind }) => (behind === undefined ? '—' : count(behind)), 'number wide'],
@@ -161,7 +167,8 @@ function Armada() {
   const query = useQuery(absent ? null : api.armadaJobSets(), POLL_MS);
   if (query.error?.status === 404) setAbsent(true);
   if (absent) {
-    return html`<${Card}><${Empty} title="Armada is not configured" command="signalbox server --armada.target HOST:50051">
+    return html`<${Card}><${Empty} title="Armada is not configured"
+      command="signalbox server --armada.target HOST:50051">
       Signalbox can cache the states of Armada's jobs for its clients.<//><//>`;
   }
   return html`<${Card} title="Armada job sets">

@@ -53,7 +53,12 @@ function TokenForm() {
     const copy = () => navigator.clipboard.writeText(token).then(() => setCopied(true));
     return html`<${DialogForm} title="Token for ${form.name}">
       <p>Copy the token now. It cannot be shown again.</p><${Code} text=${token} />
-      ${navigator.clipboard && html`<div><${Button} icon="copy" onClick=${copy}>${copied ? 'Copied' : 'Copy'}<//></div>`}
+      ${
+        navigator.clipboard &&
+        html`<div><${Button} icon="copy" onClick=${copy}>
+        ${copied ? 'Copied' : 'Copy'}
+      <//></div>`
+      }
     <//>`;
   }
   return html`<${DialogForm} title="New token" action="Create" onSubmit=${create}>

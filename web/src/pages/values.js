@@ -80,7 +80,9 @@ function Values({ kind, title, usage }) {
             ],
             [ACTIONS, buttons, 'tight'],
           ])}<${Pager} next=${nextPageToken} />`
-        : html`<${Empty} title="There are no ${kind}s" command=${usage}>The jobs of a namespace can use its ${kind}s:<//>`,
+        : html`<${Empty} title="There are no ${kind}s" command=${usage}>
+            The jobs of a namespace can use its ${kind}s:
+          <//>`,
     )}
   <//>`;
 }

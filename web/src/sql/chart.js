@@ -132,7 +132,8 @@ function Plot({ columns, rows, total }) {
     <div class="card-footer row">
       <span class="muted">${omitted.length > 0 && `The chart shows ${omitted.join(' and ')}.`}</span>
       <div class="actions"><span class="muted">Horizontal axis</span>
-        <${Select} label="Horizontal axis" value=${String(x)} options=${columns.map(({ name }, at) => [String(at), name])}
+        <${Select} label="Horizontal axis" value=${String(x)}
+          options=${columns.map(({ name }, at) => [String(at), name])}
           onValue=${(/** @type {string} */ at) => setX(Number(at))} />
       </div>
     </div>`;

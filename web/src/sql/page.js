@@ -26,6 +26,7 @@ const CHANGES_TABLES = /\b(create|drop|alter|rename|import)\b/i;
 const EXAMPLE = 'SELECT range AS n, n * n AS square FROM range(20);';
 
 /** @typedef {import('./editor.js').AceEditor} AceEditor */
+/** @typedef {import('./catalog.js').Catalog} Catalog */
 
 /** @param {{ id: string, onEnd?: () => void }} props */
 function Outcome({ id, onEnd }) {
@@ -47,7 +48,7 @@ function Outcome({ id, onEnd }) {
   });
 }
 
-/** @param {{ catalog: import('./catalog.js').Catalog, onReload: () => void, onPick: (path: string[]) => void }} props */
+/** @param {{ catalog: Catalog, onReload: () => void, onPick: (path: string[]) => void }} props */
 function Tables({ catalog, onReload, onPick }) {
   /** @param {import('./names.js').Table} table */
   const draw = ({ path, columns }) => html`<details key=${path.join('.')}><summary>${path.join('.')}</summary>
@@ -128,7 +129,9 @@ function Workbench({ namespace, namespaces }) {
   return html`<div class="workbench"><div class="stack">
     <${Card}>
       <div class="toolbar row">
-        <${Button} kind="primary" icon="play" disabled=${state.busy || !editor || listed.outdated} onClick=${run}>Run<//>
+        <${Button} kind="primary" icon="play" disabled=${state.busy || !editor || listed.outdated} onClick=${run}>
+          Run
+        <//>
         <span class="muted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> runs the selection, or everything</span>
         <div class="actions">
           <${Choice} label="Namespace" value=${namespace} options=${namespaces}

@@ -51,7 +51,11 @@ function Rows({ source: { run, task, attempt }, result, growing }) {
     const range = rows.length > 0 && `Rows ${count(first + 1)} to ${count(first + rows.length)}`;
     return html`<div class="table data" tabindex="0"><table>
         <thead><tr>
-          ${columns.map(({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>${name}<small>${type}</small></th>`)}
+          ${columns.map(
+            ({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>
+            ${name}<small>${type}</small>
+          </th>`,
+          )}
         </tr></thead>
         <tbody>${rows.map((row) => html`<tr>${cells(row)}</tr>`)}</tbody>
       </table></div>
@@ -110,9 +114,7 @@ export function Results({ onlyTables, failure, ...source }) {
     return html`${warning && html`<${Notice}>${warning}<//>`}
       ${message && html`<pre class="padded message">${message}</pre>`}
       ${(onlyTables && tables.length ? tables : results).map(
-        (
-          result,
-        ) => html`<${Statement} key="${result.statement} ${result.id}" source=${source} result=${result} complete=${complete}
+        (result) => html`<${Statement} key="${result.statement} ${result.id}" ...${{ source, result, complete }}
           open=${tables.slice(-OPEN_RESULTS).includes(result)} />`,
       )}
       ${!results.length && html`<p class="padded muted">${complete ? 'No statement has run.' : 'Running…'}</p>`}
