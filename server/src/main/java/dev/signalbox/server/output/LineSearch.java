@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Matches lines against a text or an RE2 expression. Used by one thread. */
 public final class LineSearch {
   private static final int SEARCH_CHARS_MAX = 1_000;
+  private static final int ESCAPE = 0x1b;
 
   /** The time per byte grows with the size of the compiled expression. */
   private static final long EXPANDED_SIZE_MAX = 4_000;
@@ -94,14 +95,43 @@ public final class LineSearch {
     return expression != null || matches(lines);
   }
 
-  boolean matches(Slice line) {
+  boolean matches(Slice stored) {
+    if (isEmpty()) {
+      return true;
+    }
+    Slice line = withoutColours(stored);
     if (expression == null) {
-      return isEmpty() || fold(line).contains(literal);
+      return fold(line).contains(literal);
     }
     // So that $ matches at the end of a line that ends with CRLF.
     boolean carriageReturn = line.length() > 0 && line.bytes()[line.to() - 1] == '\r';
     Slice text = carriageReturn ? line.range(line.from(), line.to() - 1) : line;
     return expression.matcher(text.text(StandardCharsets.UTF_8)).find();
+  }
+
+  /** People search for what they see, and a colour code may be between two words. */
+  private static Slice withoutColours(Slice lines) {
+    String text = lines.text(StandardCharsets.ISO_8859_1);
+    int code = text.indexOf(ESCAPE);
+    if (code < 0) {
+      return lines;
+    }
+    StringBuilder plain = new StringBuilder(text.length());
+    int copied = 0;
+    for (; code >= 0; code = text.indexOf(ESCAPE, code + 1)) {
+      int end = code + 2;
+      while (end < text.length() && text.charAt(end) >= '0' && text.charAt(end) <= ';') {
+        end++;
+      }
+      // grep and GCC add "erase to the end of the line" to each colour.
+      if (text.startsWith("[", code + 1)
+          && (text.startsWith("m", end) || text.startsWith("K", end))) {
+        plain.append(text, copied, code);
+        copied = end + 1;
+      }
+    }
+    return Slice.of(
+        plain.append(text, copied, text.length()).toString().getBytes(StandardCharsets.ISO_8859_1));
   }
 
   private String fold(Slice text) {

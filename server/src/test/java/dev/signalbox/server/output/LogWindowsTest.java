@@ -252,6 +252,23 @@ class LogWindowsTest {
     assertThat(output.read(log().setSearch("0%$").setRegex(true), false).getLinesCount()).isOne();
   }
 
+  @Test
+  void searchIgnoresColourCodes() throws IOException {
+    String coloured = "\033[1;31m\033[KERROR\033[m café is closed";
+    output.append(List.of(out("no ERROR\n" + coloured + "\n\033[\n\033")));
+
+    for (var search :
+        List.of(
+            log().setSearch("ERROR café"),
+            log().setSearch("error CAF").setIgnoreCase(true),
+            log().setSearch("^ERROR .*d$").setRegex(true))) {
+      assertThat(output.read(search, true).getLinesList())
+          .extracting(Line::getText)
+          .containsExactly(coloured);
+    }
+    assertThat(output.read(log().setSearch("31m"), true).getLinesList()).isEmpty();
+  }
+
   private void appendMegabytes(int count, String line) throws IOException {
     output.append(Collections.nCopies(count * 20, out(line.repeat(50_000 / line.length()))));
   }
