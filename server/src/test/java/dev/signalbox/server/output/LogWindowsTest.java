@@ -169,16 +169,16 @@ class LogWindowsTest {
     Map<ReadLogRequest.Builder, Predicate<Line>> filters = new LinkedHashMap<>();
     filters.put(log(), _ -> true);
     filters.put(log().setStream(Stream.STDERR), line -> line.getStream() != Stream.STDOUT);
-    filters.put(log().setSearch("needle"), line -> line.getText().contains("needle"));
-    filters.put(log().setSearch("é日"), line -> line.getText().contains("é日"));
+    filters.put(log().setSearch("needle"), line -> visible(line).contains("needle"));
+    filters.put(log().setSearch("é日"), line -> visible(line).contains("é日"));
     filters.put(
         log().setSearch("nEEdle").setIgnoreCase(true).setStream(Stream.STDOUT),
         line ->
             line.getStream() == Stream.STDOUT
-                && line.getText().toLowerCase(Locale.ROOT).contains("needle"));
+                && visible(line).toLowerCase(Locale.ROOT).contains("needle"));
     filters.put(
         log().setSearch("^(ok|é)").setRegex(true),
-        line -> line.getText().startsWith("ok") || line.getText().startsWith("é"));
+        line -> visible(line).startsWith("ok") || visible(line).startsWith("é"));
     for (var filter : filters.entrySet()) {
       ReadLogRequest.Builder request = filter.getKey().setLimit(20 + random.nextInt(200));
       List<Line> expected = model.stream().filter(filter.getValue()).toList();
@@ -267,6 +267,10 @@ class LogWindowsTest {
           .containsExactly(coloured);
     }
     assertThat(output.read(log().setSearch("31m"), true).getLinesList()).isEmpty();
+  }
+
+  private static String visible(Line line) {
+    return line.getText().replace("\033[31m", "");
   }
 
   private void appendMegabytes(int count, String line) throws IOException {
