@@ -10,7 +10,7 @@ import { dateTime } from './core/format.js';
 import { html } from './core/html.js';
 import { loginRequired, send } from './core/http.js';
 import { assets, href, useLocation } from './core/router.js';
-import { can, session } from './core/session.js';
+import { can, canonicalName, session } from './core/session.js';
 import { useStore } from './core/store.js';
 import { dark, toggleTheme } from './core/theme.js';
 import { JobPage } from './job/page.js';
@@ -41,9 +41,9 @@ function Page({ path }) {
     case '':
       return html`<${OverviewPage} />`;
     case 'jobs':
-      return rest ? html`<${JobPage} name=${rest} />` : html`<${JobsPage} />`;
+      return rest ? html`<${JobPage} name=${canonicalName(rest)} />` : html`<${JobsPage} />`;
     case 'runs':
-      return rest ? html`<${RunPage} id=${rest} />` : html`<${RunsPage} />`;
+      return rest ? html`<${RunPage} id=${canonicalName(rest)} />` : html`<${RunsPage} />`;
     case 'sql':
       return html`<${SqlPage} />`;
     case 'cluster':

@@ -1,9 +1,10 @@
 // Runs in lists and as bars.
-import { duration, elapsedMs, plural } from '../core/format.js';
+import { dateTime, duration, elapsedMs, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { href } from '../core/router.js';
 import { FullName, Tag } from './layout.js';
 import { labelOf, State, StateIcon, toneOf } from './state.js';
+import { useSteadyRuns } from './steady.js';
 import { Elapsed, Time, useNow } from './time.js';
 
 const BARS = 30;
@@ -15,7 +16,8 @@ const BARS = 30;
 export const runHref = (id, params) => href(`runs/${id}`, params);
 
 /** @param {{ run: Api.Run }} props */
-export const Late = ({ run }) => run.late && html`<${Tag} tone="warn">Late<//>`;
+export const RunTags = ({ run }) =>
+  [run.late && 'Late', run.partial && 'Partial'].map((text) => text && html`<${Tag} tone="warn">${text}<//>`);
 
 /** @param {Api.Run} run */
 const nameOf = (run) => html`<${FullName} name=${run.name} /> <span class="id">${run.id}</span>`;
@@ -27,23 +29,25 @@ export const RUN_COLUMNS = [
     'Run',
     (run) =>
       html`<a class="name" href=${runHref(run.id)}>${nameOf(run)}</a>
-        <${Late} run=${run} />
+        <${RunTags} run=${run} />
         ${run.message && html`<div class="note" title=${run.message}>${run.message}</div>`}`,
     'grow',
   ],
   ['Cause', (run) => html`${run.cause}${run.startedBy && html`<div class="note">${run.startedBy}</div>`}`, 'wide'],
+  ['Scheduled for', (run) => dateTime(run.scheduledTime).replace(/:00$/, ''), 'wide'],
   ['Created', (run) => html`<${Time} time=${run.createTime} />`, 'number'],
   ['Duration', (run) => html`<${Elapsed} span=${run} />`, 'number wide'],
 ];
 
 /** @param {{ runs: Api.Run[] }} props */
-export const RunList = ({ runs }) =>
-  html`<ul class="run-list">
+export function RunList({ runs: latest }) {
+  const [runs, steady] = useSteadyRuns(latest);
+  return steady(html`<ul class="run-list">
     ${runs.map(
       (run) => html`<li key=${run.id}><a href=${runHref(run.id)}>
         <${StateIcon} state=${run.state} labelled />
         <span class="text">
-          <span class="name">${nameOf(run)}</span> <${Late} run=${run} />
+          <span class="name">${nameOf(run)}</span> <${RunTags} run=${run} />
           ${run.message && html`<span class="note">${run.message}</span>`}
         </span>
         <span class="muted when">
@@ -52,7 +56,8 @@ export const RunList = ({ runs }) =>
         </span>
       </a></li>`,
     )}
-  </ul>`;
+  </ul>`);
+}
 
 /**
  * @param {Api.Run} run
@@ -60,7 +65,7 @@ export const RunList = ({ runs }) =>
  */
 export function describeRun(run, nowMs) {
   const ms = elapsedMs(run, nowMs);
-  return `${run.id}: ${labelOf(run.state)}${ms === undefined ? '' : `, ${duration(ms)}`}`;
+  return `${run.id}: ${labelOf(run.state)}${run.partial ? ' (partial)' : ''}${ms === undefined ? '' : `, ${duration(ms)}`}`;
 }
 
 /**

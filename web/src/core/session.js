@@ -21,6 +21,9 @@ export async function loadSession() {
   }
 }
 
+/** @param {string} name a full name, which the API takes only without the default namespace */
+export const canonicalName = (name) => name.replace(/^default\//, '');
+
 /** @param {string} name such as `team-a/nightly` */
 export const namespaceOf = (name) => (name.includes('/') ? name.split('/')[0] : 'default');
 

@@ -11,6 +11,7 @@ import { onRuns, useQuery } from '../core/query.js';
 import { href, hrefWith, useLocation } from '../core/router.js';
 
 const COLUMNS = 30;
+const DATE_EVERY_COLUMNS = 4;
 const RUNS_LISTED = 5;
 
 /**
@@ -39,7 +40,7 @@ function Grid({ runs, rows }) {
   const longestMs = Math.max(1, ...durations);
   const successes = durations.filter((_, at) => runs[at].state === 'SUCCEEDED').sort((a, b) => a - b);
   const medianMs = successes[successes.length >> 1];
-  const columns = Array.from({ length: COLUMNS }, (_, at) => COLUMNS - 1 - at);
+  const columns = Array.from({ length: COLUMNS }, (_, at) => runs.length - 1 - at);
   return html`<div class="grid" tabindex="0" ref=${showNewest}>
     <table style=${{ '--median': medianMs ? `${(100 * medianMs) / longestMs}%` : '-1px' }}>
     <thead><tr>
@@ -49,9 +50,13 @@ function Grid({ runs, rows }) {
       ${columns.map((at) => {
         const run = runs[at];
         if (!run) return html`<td></td>`;
-        const label = `${describeRun(run, nowMs)}, ${dateTime(run.scheduledTime ?? run.createTime)}`;
+        const time = dateTime(run.scheduledTime ?? run.createTime);
+        const label = `${describeRun(run, nowMs)}, ${run.scheduledTime ? 'scheduled for' : 'created'} ${time} your time`;
+        const column = runs.length - 1 - at;
+        const dated = column % DATE_EVERY_COLUMNS === 0 && column + DATE_EVERY_COLUMNS <= COLUMNS;
+        const tick = dated ? time.slice(5, 16) : undefined;
         const height = `${(100 * durations[at]) / longestMs}%`;
-        return html`<th scope="col"><a href=${runHref(run.id)} title=${label}>
+        return html`<th scope="col" data-tick=${tick}><a href=${runHref(run.id)} title=${label}>
           <span class="hidden">${label}</span>
           <span class="bar tone-${toneOf(run.state)}" style=${{ height }}></span>
         </a></th>`;

@@ -1,12 +1,13 @@
 import { useEffect } from 'preact/hooks';
 import { Button, confirmChange } from '../components/dialog.js';
 import { Card, Code, Diff, Empty, Facts, FullName, loaded, Notice, PageHeader, Tabs } from '../components/layout.js';
+import { runHref } from '../components/runs.js';
 import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
-import { dateTime } from '../core/format.js';
+import { count, dateTime, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { sendWithRetries } from '../core/http.js';
-import { onTopic, useQuery } from '../core/query.js';
+import { onRun, onTopic, useQuery } from '../core/query.js';
 import { href, hrefWith, setParams, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { Graph } from '../graph/view.js';
@@ -72,6 +73,29 @@ function Versions({ job: { name, version: latest, versions = [] } }) {
   </div>`;
 }
 
+/** @param {{ waitsFor: string }} props such as `r2 of load` */
+function Overdue({ waitsFor }) {
+  const [, before, id = '', after] = /^(|.*? )(r\d+)(| .*)$/.exec(waitsFor) ?? ['', waitsFor];
+  const state = useQuery(id ? api.summary(id) : null, onRun(id)).data?.run?.state;
+  return html`<${Notice}>
+    A scheduled run is due, and is waiting for ${before}${id && html`<a href=${runHref(id)}>${id}</a>`}${after}.
+    ${state === 'FAILED' && ' That run has failed; retry it.'}${state === 'CANCELLED' && ' That run was cancelled.'}
+  <//>`;
+}
+
+/** @param {{ name: string }} props */
+function ActiveBackfills({ name }) {
+  const { backfills = [] } = useQuery(api.backfills(name), onTopic('backfills')).data ?? {};
+  return backfills
+    .filter(({ endTime }) => !endTime)
+    .map(
+      ({ id, state, begun, runs }) => html`<${Notice} tone=${state === 'PAUSED' ? 'warn' : 'busy'}>
+      <a href=${hrefWith({ tab: 'schedule' })}>Backfill ${id}</a> is ${state?.toLowerCase()}, and has
+      ${' '}started ${count(begun)} of ${plural(runs, 'run')}.
+    <//>`,
+    );
+}
+
 const TABS = {
   history: ['History', History],
   graph: ['Graph', JobGraph],
@@ -100,7 +124,7 @@ export function JobPage({ name }) {
   return loaded(found, (job) => {
     const facts = [
       ['Schedule', job.schedule || 'none'],
-      ['Next run', job.nextTime && !job.paused && html`<${Time} time=${job.nextTime} />`],
+      ['Next run', !job.paused && (job.waitsFor ? 'overdue' : job.nextTime && html`<${Time} time=${job.nextTime} />`)],
       ['Tasks', job.tasks],
       ['Version', job.version],
       ['Queue', job.queue],
@@ -117,7 +141,8 @@ export function JobPage({ name }) {
         badges=${html`<${JobTags} job=${job} />`} actions=${html`<${Actions} job=${job} />`}>
         <${Facts} items=${facts} />
       <//>
-      ${job.waitsFor && html`<${Notice}>A scheduled run is due, and is waiting for ${job.waitsFor}.<//>`}
+      ${job.waitsFor && html`<${Overdue} waitsFor=${job.waitsFor} />`}
+      ${tab !== 'schedule' && html`<${ActiveBackfills} name=${name} />`}
       ${job.skippedTime && skipped}
       <${Tabs} label="Job" items=${tabs} /><${view} job=${job} />`;
   });

@@ -14,6 +14,8 @@ import { tickColumns } from './backfill.js';
 
 const CANCEL = 'Its running runs are cancelled, and its remaining times will not run.';
 
+const IDLE = 'No run is active. Its next time may be waiting for an upstream job.';
+
 /** @type {Record<string, Record<string, string>>} */
 const CONTROLS = {
   RUNNING: {
@@ -44,7 +46,7 @@ const BACKFILL_COLUMNS = [
   ['State', ({ state }) => html`<${State} state=${state} />`, 'tight state-cell'],
   [
     'Backfill',
-    ({ id, message }) =>
+    ({ id, state, running, message = state === 'RUNNING' && !running ? IDLE : '' }) =>
       html`<a class="name" href=${href('runs', { backfill: id })}>${id}</a>
         ${message && html`<div class="note" title=${message}>${message}</div>`}`,
     'grow',

@@ -31,12 +31,15 @@ const FOLLOW_GAP_MS = 150;
  * A style continues into the next line of the same stream, but not into a later search result.
  * @param {Api.LogWindow_Line[]} lines
  * @param {Line} [previous]
+ * @param {boolean} [searched]
  * @returns {Line[]}
  */
-export function parseLines(lines = [], previous = undefined) {
+export function parseLines(lines = [], previous = undefined, searched = false) {
   return lines.map((line) => {
+    // A match may be in text that a carriage return would overwrite.
+    const text = searched ? (line.text ?? '').replace(/\r+(?=[^\r])/g, ' ↵ ') : (line.text ?? '');
     const adjacent = previous?.stream === line.stream && Number(line.number ?? 0) <= Number(previous?.number ?? 0) + 1;
-    previous = { ...line, ...parseLine(line.text ?? '', (adjacent && previous?.style) || {}) };
+    previous = { ...line, ...parseLine(text, (adjacent && previous?.style) || {}) };
     return previous;
   });
 }
@@ -153,15 +156,15 @@ export class LogWindow extends Store {
     ]);
     // The user has scrolled up during a jump to the end.
     if (!position && this.value.edges && !this.view.value.following) return;
-    const lines = parseLines([...(context?.lines ?? []), ...(page.lines ?? [])]);
+    const lines = this.#parse([...(context?.lines ?? []), ...(page.lines ?? [])]);
     const edges = { ...page, previous: (context ?? page).previous };
-    this.set({ lines, pending: parseLines(page.pending), edges, progress: page.progress });
+    this.set({ lines, pending: this.#parse(page.pending), edges, progress: page.progress });
   }
 
   /** @param {Api.LogWindow} edges */
   async #readOlder(edges) {
     const page = await this.#read({ before: edges.previous });
-    const lines = [...parseLines(page.lines), ...this.value.lines];
+    const lines = [...this.#parse(page.lines), ...this.value.lines];
     const [dropped] = lines.splice(fitting(lines));
     this.set({
       lines,
@@ -178,9 +181,17 @@ export class LogWindow extends Store {
     const page = await this.#read({ from: edges.next, waitSeconds });
     // The task writes faster than anyone reads. The skipped lines remain above the new window.
     if (!page.atEnd && this.view.value.following && !this.#filter.search) return this.#readAround('');
-    const lines = [...this.value.lines, ...parseLines(page.lines, this.value.lines.at(-1))];
+    const lines = [...this.value.lines, ...this.#parse(page.lines, this.value.lines.at(-1))];
     const dropped = lines.splice(0, lines.length - fitting([...lines].reverse()));
     const previous = dropped.length ? lines[0].position : edges.previous;
-    this.set({ lines, pending: parseLines(page.pending), edges: { ...page, previous }, progress: page.progress });
+    this.set({ lines, pending: this.#parse(page.pending), edges: { ...page, previous }, progress: page.progress });
+  }
+
+  /**
+   * @param {Api.LogWindow_Line[] | undefined} lines
+   * @param {Line} [previous]
+   */
+  #parse(lines, previous) {
+    return parseLines(lines, previous, !!this.#filter.search);
   }
 }

@@ -46,7 +46,12 @@ function JobTable({ jobs }) {
     ],
     ['Last 30 runs', (job) => html`<${RunBars} runs=${runsByJob.get(job.name) ?? []} />`, 'tight'],
     ['Last run', lastRun, 'wide'],
-    ['Next run', (job) => html`<${Time} time=${job.paused ? undefined : job.nextTime} />`, 'wide'],
+    [
+      'Next run',
+      (job) =>
+        job.waitsFor && !job.paused ? 'Overdue' : html`<${Time} time=${job.paused ? undefined : job.nextTime} />`,
+      'wide',
+    ],
     [
       ACTIONS,
       ({ name = '' }) =>

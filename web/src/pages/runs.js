@@ -5,6 +5,7 @@ import { Icon } from '../components/icon.js';
 import { Card, Empty, loaded, Notice, PageHeader } from '../components/layout.js';
 import { RUN_COLUMNS } from '../components/runs.js';
 import { labelOf, StateIcon } from '../components/state.js';
+import { useSteadyRuns } from '../components/steady.js';
 import { Pager, table } from '../components/table.js';
 import { useNow } from '../components/time.js';
 import { api } from '../core/api.js';
@@ -13,7 +14,7 @@ import { html, isChecked } from '../core/html.js';
 import { PERIODS, periodAt } from '../core/periods.js';
 import { onRuns, useQuery } from '../core/query.js';
 import { href, hrefWith, useLocation } from '../core/router.js';
-import { can } from '../core/session.js';
+import { can, canonicalName } from '../core/session.js';
 import { openBulk } from '../run/bulk.js';
 
 const STATES = /** @type {const} */ (['queued', 'running', 'succeeded', 'failed', 'cancelled']);
@@ -64,9 +65,9 @@ function filterOf(query, nowMs) {
     states: query.getAll('state').flatMap((state) => state.toUpperCase() || []),
     causes: query.getAll('cause'),
     search: text('search'),
-    name: text('name'),
+    name: canonicalName(text('name')),
     namespace: text('namespace'),
-    queue: text('queue'),
+    queue: canonicalName(text('queue')),
     backfill: text('backfill'),
     startedBy: text('startedBy'),
     late: text('late') === 'true',
@@ -123,7 +124,8 @@ const sum = (counts, states) =>
  * `outdated` rows belong to the previous filter or page, and cannot be selected. `total` is 0 until it is known.
  * @param {{ runs: Api.Run[], outdated?: boolean, filter: Api.ListRequest, total: number }} props
  */
-function SelectableRuns({ runs, outdated, filter, total }) {
+function SelectableRuns({ runs: latest, outdated, filter, total }) {
+  const [runs, steady] = useSteadyRuns(latest, `${location.search} ${outdated}`);
   const [picked, setPicked] = useState(/** @type {Map<string | undefined, Api.Run>} */ (new Map()));
   const [everything, setEverything] = useState(false);
   /** @type {(some: Api.Run[], label: string) => import('../core/html.js').Children} */
@@ -161,7 +163,7 @@ function SelectableRuns({ runs, outdated, filter, total }) {
     </div>
   </div>`;
   return [
-    table(runs, (run) => run.id, can('runner') ? [selection, ...RUN_COLUMNS] : RUN_COLUMNS),
+    steady(table(runs, (run) => run.id, can('runner') ? [selection, ...RUN_COLUMNS] : RUN_COLUMNS)),
     picked.size > 0 && bar,
   ];
 }

@@ -10,6 +10,7 @@ import { count, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { asApiError, requestIds, send, sendWithRetries } from '../core/http.js';
 import { canOn } from '../core/session.js';
+import { retriesSince } from './retry.js';
 
 const RUNS_MAX = 1000;
 const CONCURRENT_CALLS = 4;
@@ -53,17 +54,32 @@ async function resolve(action, { runs, filter }) {
   return Promise.all(runs.map((run) => (isLive(run.state) ? current(run) : run)));
 }
 
+/** @typedef {Api.Run & { retriedAs?: string }} Candidate */
+
+/**
+ * Adds the id of each run's latest retry. Retrying both would do the same work twice.
+ * @param {Api.Run[]} runs
+ * @returns {Promise<Candidate[]>}
+ */
+async function withRetries(runs) {
+  const oldestMs = Math.min(...runs.map((run) => Date.parse(run.createTime ?? '')));
+  const retries = runs.length ? await listRuns(retriesSince(new Date(oldestMs).toISOString())) : [];
+  const latest = new Map(retries.reverse().map((retry) => [retry.retryOf, retry.id]));
+  return runs.map((run) => ({ ...run, retriedAs: latest.get(run.id) }));
+}
+
 /**
  * Why the action does not apply to a run; empty if it does.
  * @param {Action} action
- * @param {Api.Run} run
+ * @param {Candidate} run
  * @param {boolean} unfinished
  * @param {Api.ListRequest} filter
  */
-function obstacle(action, { name, state = '' }, unfinished, { states, late }) {
+function obstacle(action, { name, state = '', retriedAs }, unfinished, { states, late }) {
   if (!canOn('runner', name)) return 'you are not a runner';
   if (isLive(state) === (action === 'retry')) return isLive(state) ? 'it has not ended' : 'it has ended';
   if ((states?.length && !states.includes(state)) || (late && !isLive(state))) return 'it no longer matches the filter';
+  if (retriedAs) return `it was retried as ${retriedAs}`;
   return unfinished && state === 'SUCCEEDED' ? 'nothing failed' : '';
 }
 
@@ -98,10 +114,12 @@ function BulkForm({ action, selection, onStart }) {
   const [withId] = useState(requestIds);
   const open = useRef(true);
   useEffect(() => {
-    resolve(action, selection).then(
-      (data) => setPreview({ data }),
-      (thrown) => setPreview({ error: asApiError(thrown) }),
-    );
+    resolve(action, selection)
+      .then((runs) => (action === 'retry' ? withRetries(runs) : runs))
+      .then(
+        (data) => setPreview({ data }),
+        (thrown) => setPreview({ error: asApiError(thrown) }),
+      );
     return () => {
       open.current = false;
     };

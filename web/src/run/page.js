@@ -1,19 +1,19 @@
 import { useLayoutEffect } from 'preact/hooks';
 import { Button, confirmChange } from '../components/dialog.js';
-import { Card, Empty, Facts, FullName, loaded, PageHeader, Tabs } from '../components/layout.js';
-import { Late, runHref } from '../components/runs.js';
-import { isLive, State } from '../components/state.js';
+import { Card, Empty, Facts, FullName, loaded, Notice, PageHeader, Tabs } from '../components/layout.js';
+import { RunTags, runHref } from '../components/runs.js';
+import { isLive, labelOf, State } from '../components/state.js';
 import { Elapsed, Time } from '../components/time.js';
 import { api } from '../core/api.js';
 import { dateTime } from '../core/format.js';
 import { html } from '../core/html.js';
 import { sendWithRetries } from '../core/http.js';
-import { onRun, useQuery } from '../core/query.js';
+import { onRun, onRuns, useQuery } from '../core/query.js';
 import { href, navigate, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { Definition, Files } from './files.js';
 import { useFresh } from './fresh.js';
-import { openRetryForm } from './retry.js';
+import { openRetryForm, retriesSince } from './retry.js';
 import { Changes, Summary } from './summary.js';
 import { Tasks } from './tasks.js';
 import { Timeline } from './timeline.js';
@@ -66,7 +66,31 @@ function Header({ run }) {
   ];
   return html`<${PageHeader} title="${run.name} ${run.id}" actions=${html`<${Actions} run=${run} />`}
     heading=${html`<a href=${jobUrl}><${FullName} name=${run.name} /></a> <span class="id">${run.id}</span>`}
-    badges=${html`<${State} pill state=${run.state} /><${Late} run=${run} />`}><${Facts} items=${facts} /><//>`;
+    badges=${html`<${State} pill state=${run.state} /><${RunTags} run=${run} />`}><${Facts} items=${facts} /><//>`;
+}
+
+/**
+ * Says that a run is only part of the work, or that somebody has already retried it.
+ * @param {{ run: Api.Run }} props
+ */
+function RetryNotices({ run }) {
+  const unsuccessful = run.endTime && (run.state !== 'SUCCEEDED' || run.partial);
+  const later = useQuery(
+    unsuccessful ? api.listRuns(retriesSince(run.createTime, run.name)) : null,
+    onRuns(({ name }) => name === run.name),
+  );
+  const retries = (later.data?.runs ?? [])
+    .filter(({ retryOf }) => retryOf === run.id)
+    .reverse()
+    .map(({ id, state, partial }, at) => {
+      const outcome = `${partial ? 'partial, ' : ''}${labelOf(state).toLowerCase()}`;
+      return html`${at > 0 && ', '}<a href=${runHref(id)}>${id}</a> (${outcome})`;
+    });
+  const partial = html`<${Notice}>
+    This retry leaves out tasks of <a href=${runHref(run.retryOf)}>${run.retryOf}</a> that have not succeeded.
+  <//>`;
+  return html`${run.partial && partial}
+    ${retries.length > 0 && html`<${Notice} tone="busy">This run was retried as ${retries}.<//>`}`;
 }
 
 /** @param {{ id: string }} props */
@@ -98,6 +122,7 @@ export function RunPage({ id }) {
       changes: Changes,
       definition: Definition,
     }[tab];
-    return html`<${Header} run=${run} /><${Tabs} label="Run" items=${tabs} /><${view} run=${run} summary=${data} />`;
+    return html`<${Header} run=${run} /><${RetryNotices} run=${run} />
+      <${Tabs} label="Run" items=${tabs} /><${view} run=${run} summary=${data} />`;
   });
 }

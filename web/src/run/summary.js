@@ -131,7 +131,7 @@ export function Changes({ run, quiet }) {
 }
 
 /** @param {RunProps} props */
-export function Summary({ run, summary: { failures = [], results = [], taskCounts = {} } }) {
+export function Summary({ run, summary: { failures = [], results = [] } }) {
   const id = run.id ?? '';
   const graph = useQuery(api.runGraph(id), onRun(id));
   const params = Object.entries(run.params ?? {}).sort();
@@ -141,7 +141,7 @@ export function Summary({ run, summary: { failures = [], results = [], taskCount
     (task) => html`<${Output} key="${task.name} ${task.attempts?.at(-1)?.number}" run=${run} task=${task} />`,
   );
   const allFailures = html`<a href=${runHref(id, { tab: 'tasks', state: 'FAILED' })}>
-    Show all ${taskCounts.FAILED} failed tasks
+    Show all failed tasks
   </a>`;
   /** @param {string} task */
   const taskHref = (task) => runHref(id, { task });

@@ -1,5 +1,5 @@
 // Draws a result with uPlot, and chooses the axes from the types of its columns.
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { Select } from '../components/fields.js';
 import { Empty, loaded } from '../components/layout.js';
 import { api } from '../core/api.js';
@@ -9,10 +9,13 @@ import { asApiError, send } from '../core/http.js';
 import { loadLibrary } from '../core/libraries.js';
 import { useStore } from '../core/store.js';
 import { dark } from '../core/theme.js';
+import { pointsOf, tickLabel } from './series.js';
 import { kindsOf, numberOf, textOf } from './values.js';
 
 const ROWS_MAX = 10_000;
 const COLOURS = ['#4c7cf3', '#e8890c', '#16a37a', '#c257d6', '#e5484d', '#7d8899'];
+const DIGIT_PX = 7.5;
+const WHOLE_STEPS = Array.from({ length: 19 }, (_, power) => [1, 2, 5].map((step) => step * 10 ** power)).flat();
 const DASHES = [[], [7, 4], [2, 3]];
 
 /**
@@ -32,38 +35,50 @@ async function readRows({ run, task, attempt }, result) {
 }
 
 /**
- * @typedef {object} Plan
- * @property {Api.Column[]} columns
- * @property {Api.Row[]} rows
- * @property {number} x the column of the horizontal axis
- * @property {string} kind its kind
- * @property {number[]} ys the columns to draw
+ * @param {import('./series.js').Points} points
+ * @param {string} kind of the horizontal axis
+ * @param {boolean} isDark
+ * @returns {import('uplot').Axis[]}
  */
+function axesOf({ xs, labels }, kind, isDark) {
+  const rule = { stroke: isDark ? '#272e3a' : '#e6e9ee', width: 1 };
+  const plain = { stroke: isDark ? '#9aa5b5' : '#5a6473', grid: rule, ticks: rule };
+  /** @type {import('uplot').Axis} */
+  const numbers = { ...plain, values: (_, ticks) => ticks.map(tickLabel) };
+  const whole = { space: 80, ...(xs.every(Number.isInteger) && { incrs: WHOLE_STEPS }) };
+  /** @type {import('uplot').Axis} */
+  const categories = {
+    ...plain,
+    ...whole,
+    grid: { show: false },
+    values: (_, ticks) => ticks.map((at) => (labels[at] ?? '').replace(/^(.{13}).{2,}$/su, '$1…')),
+  };
+  return [
+    kind === 'text' ? categories : kind === 'time' ? plain : { ...numbers, ...whole },
+    { ...numbers, size: (_, texts) => 24 + DIGIT_PX * Math.max(2, ...(texts ?? []).map((text) => text.length)) },
+  ];
+}
 
 /**
- * Text on the horizontal axis gives bars. Times and numbers give lines.
+ * Text on the horizontal axis gives bars. Times and numbers give lines. The legend has the exact values.
  * @param {HTMLElement} element
- * @param {Plan} plan
+ * @param {import('./series.js').Points} points
+ * @param {{ name?: string, kind: string }} x
  * @param {boolean} isDark
  */
-function plot(element, { columns, rows, x, kind, ys }, isDark) {
+function plot(element, points, { name, kind }, isDark) {
   const { uPlot } = window;
+  const { xs, labels, series } = points;
   const bars = kind === 'text';
-  const points = rows
-    .map(({ values = [] }, at) => ({ x: bars ? at : numberOf(values[x]), values }))
-    .filter((point) => point.x !== null)
-    .sort((a, b) => Number(a.x) - Number(b.x));
-  /** @param {number} at */
-  const label = (at) => (points[at] ? textOf(points[at].values[x]) : '');
-  const rule = { stroke: isDark ? '#272e3a' : '#e6e9ee', width: 1 };
-  const axis = { stroke: isDark ? '#9aa5b5' : '#5a6473', grid: rule, ticks: rule };
   /** @type {(at: number) => import('uplot').Series.PathBuilder | undefined} */
   const barPaths = (at) => {
-    const width = 0.8 / ys.length;
+    const width = 0.8 / series.length;
     const unit = /** @type {import('uplot').Series.BarsPathBuilderFacetUnit} */ (1);
-    const x0 = { unit, values: () => points.map((_, row) => row - 0.4 + at * width) };
+    const x0 = { unit, values: () => xs.map((x) => x - 0.4 + at * width) };
     return uPlot.paths.bars?.({ disp: { x0, size: { unit, values: () => [width * 0.92] } } });
   };
+  /** @type {(text: (at: number) => string) => import('uplot').Series.Value} */
+  const legend = (text) => (_plot, _value, _series, at) => (at === null ? '' : text(at));
   /** @type {import('uplot').Options} */
   const options = {
     width: element.clientWidth,
@@ -71,26 +86,16 @@ function plot(element, { columns, rows, x, kind, ys }, isDark) {
     tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC'),
     scales: bars
       ? {
-          x: { time: false, range: [-0.5, points.length - 0.5] },
+          x: { time: false, range: [-0.5, xs.length - 0.5] },
           y: { range: (_, min, max) => uPlot.rangeNum(Math.min(0, min), Math.max(0, max), 0.1, true) },
         }
       : { x: { time: kind === 'time' } },
-    axes: [
-      bars
-        ? {
-            ...axis,
-            grid: { show: false },
-            space: 80,
-            incrs: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 5000],
-            values: (_, at) => at.map((each) => label(each).replace(/^(.{13}).{2,}$/su, '$1…')),
-          }
-        : axis,
-      { ...axis, size: 70 },
-    ],
+    axes: axesOf(points, kind, isDark),
     series: [
-      { label: columns[x].name, value: (_, __, ___, at) => (at === null ? '' : label(at)) },
-      ...ys.map((column, at) => ({
-        label: columns[column].name,
+      { label: name, value: legend((at) => labels[at]) },
+      ...series.map(({ name, values }, at) => ({
+        label: name,
+        value: legend((row) => textOf(values[row] ?? {})),
         stroke: COLOURS[at],
         ...(bars
           ? { fill: COLOURS[at], paths: barPaths(at), points: { show: false } }
@@ -98,8 +103,9 @@ function plot(element, { columns, rows, x, kind, ys }, isDark) {
       })),
     ],
   };
-  const data = ys.map((column) => points.map(({ values }) => numberOf(values[column])));
-  return new uPlot(options, [points.map((point) => Number(point.x)), ...data], element);
+  // uPlot draws a gap for null, and connects across undefined.
+  const data = series.map(({ values }) => xs.map((_, at) => values[at] && numberOf(values[at])));
+  return new uPlot(options, [xs, ...data], element);
 }
 
 /** @param {{ columns: Api.Column[], rows: Api.Row[], total: number }} props */
@@ -108,13 +114,13 @@ function Plot({ columns, rows, total }) {
   const [x, setX] = useState(Math.max(0, kinds.includes('time') ? kinds.indexOf('time') : kinds.indexOf('text')));
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const isDark = useStore(dark);
-  const numeric = [...kinds.keys()].filter((at) => kinds[at] === 'number' && at !== x);
-  const ys = numeric.slice(0, COLOURS.length);
+  const points = useMemo(() => pointsOf(columns, rows, x), [columns, rows, x]);
+  const series = points.series.slice(0, COLOURS.length);
   // biome-ignore lint/correctness/useExhaustiveDependencies: all else derives from the rows, which never change
   useEffect(() => {
     const target = element.current;
     if (!target) return undefined;
-    const chart = plot(target, { columns, rows, x, kind: kinds[x], ys }, isDark);
+    const chart = plot(target, { ...points, series }, { name: columns[x].name, kind: kinds[x] }, isDark);
     const observer = new ResizeObserver(() => chart.setSize({ width: target.clientWidth, height: chart.height }));
     observer.observe(target);
     return () => {
@@ -124,13 +130,15 @@ function Plot({ columns, rows, total }) {
   }, [x, isDark]);
   const omitted = [
     total > rows.length && `the first ${count(rows.length)} of ${count(total)} rows`,
-    numeric.length > ys.length && `the first ${ys.length} of ${numeric.length} numeric columns`,
+    points.series.length > series.length && `the first ${series.length} of ${count(points.series.length)} series`,
   ].filter(Boolean);
-  const label = `Chart of ${ys.map((at) => columns[at].name).join(', ')} by ${columns[x].name}`;
-  return html`${ys.length > 0 && html`<div class="chart" ref=${element} role="img" aria-label=${label}></div>`}
-    ${!ys.length && html`<${Empty} title="A chart needs a numeric column besides its horizontal axis" />`}
+  const label = `Chart of ${series.map(({ name }) => name).join(', ')} by ${columns[x].name}`;
+  return html`${series.length > 0 && html`<div class="chart" ref=${element} role="img" aria-label=${label}></div>`}
+    ${!series.length && html`<${Empty} title="A chart needs a numeric column besides its horizontal axis" />`}
     <div class="card-footer row">
-      <span class="muted">${omitted.length > 0 && `The chart shows ${omitted.join(' and ')}.`}</span>
+      <span class="muted">
+        ${omitted.length > 0 && `The chart shows ${omitted.join(' and ')}. `}${points.notes.join(' ')}
+      </span>
       <div class="actions"><span class="muted">Horizontal axis</span>
         <${Select} label="Horizontal axis" value=${String(x)}
           options=${columns.map(({ name }, at) => [String(at), name])}

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { Button, IconButton } from '../components/dialog.js';
 import { Select, useNamespaces } from '../components/fields.js';
-import { Card, Empty, loaded, PageHeader, Problem } from '../components/layout.js';
+import { Card, Empty, loaded, Notice, PageHeader, Problem } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
 import { isLive, State } from '../components/state.js';
 import { Elapsed } from '../components/time.js';
@@ -23,6 +23,7 @@ const DRAFT_RUN_KEY = 'signalbox-sql-run';
 const TASK = 'sql';
 const TABLES_LISTED_MAX = 300;
 const CHANGES_TABLES = /\b(create|drop|alter|rename|import)\b/i;
+const NO_SOURCES = 'The policy of this namespace allows no named data source. Ask a cluster admin to allow one.';
 const EXAMPLE = 'SELECT range AS n, n * n AS square FROM range(20);';
 
 /** @typedef {import('./editor.js').AceEditor} AceEditor */
@@ -66,19 +67,29 @@ function Tables({ catalog, onReload, onPick }) {
 }
 
 /**
- * Shows the program, namespace and data source of a run that this tab did not start.
+ * Shows the program, namespace and data source of the run in the URL, or else the draft. Only typing changes the draft.
  * @param {string | null} id
  * @param {AceEditor | undefined} editor
+ * @returns {(text: string) => void} saves what the user has typed
  */
-function useLinkedRun(id, editor) {
-  const { data } = useQuery(id && id !== sessionStorage.getItem(DRAFT_RUN_KEY) ? api.getRun(id) : null);
+function useDraft(id, editor) {
+  const other = id && id !== sessionStorage.getItem(DRAFT_RUN_KEY) ? id : '';
+  const { data } = useQuery(other ? api.getRun(other) : null);
+  const shown = useRef({ run: '', loading: false }).current;
   useEffect(() => {
-    const sql = data?.spec?.tasks?.find((task) => task.sql)?.sql;
-    if (!editor || !sql || !id || data?.id !== id || id === sessionStorage.getItem(DRAFT_RUN_KEY)) return;
-    sessionStorage.setItem(DRAFT_RUN_KEY, id);
-    editor.setValue(sql.text ?? '', 1);
-    setParams({ namespace: namespaceOf(data.name ?? ''), source: sql.datasource }, true);
-  }, [data, editor, id]);
+    const sql = data?.id === other ? data.spec?.tasks?.find((task) => task.sql)?.sql : undefined;
+    if (!editor || shown.run === other || (other && !sql)) return;
+    Object.assign(shown, { run: other, loading: true });
+    editor.setValue(sql?.text ?? sessionStorage.getItem(DRAFT_KEY) ?? '', 1);
+    shown.loading = false;
+    if (sql) setParams({ namespace: namespaceOf(data?.name ?? ''), source: sql.datasource }, true);
+  }, [data, editor, other, shown]);
+  return (text) => {
+    if (shown.loading) return;
+    shown.run = '';
+    sessionStorage.setItem(DRAFT_KEY, text);
+    sessionStorage.setItem(DRAFT_RUN_KEY, id ?? '');
+  };
 }
 
 /** @param {{ label: string, value: string, options: unknown[], onValue: (value: string) => void }} props */
@@ -97,7 +108,7 @@ function Workbench({ namespace, namespaces }) {
   const [editor, setEditor] = useState(/** @type {AceEditor | undefined} */ (undefined));
   const [state, setState] = useState(/** @type {{ busy?: boolean, error?: Error, reloadAfter?: string }} */ ({}));
   const withId = useRef(requestIds());
-  useLinkedRun(id, editor);
+  const saveDraft = useDraft(id, editor);
 
   async function run() {
     const text = editor?.getSelectedText().trim() || editor?.getValue();
@@ -107,9 +118,10 @@ function Workbench({ namespace, namespaces }) {
       const spec = { name: fullName(namespace, 'query'), tasks: [{ name: TASK, sql: { text, datasource } }] };
       const started = (await sendWithRetries(api.submit(withId.current({ spec })))).id ?? '';
       withId.current = requestIds();
+      saveDraft(editor?.getValue() ?? text);
       sessionStorage.setItem(DRAFT_RUN_KEY, started);
       // The user may have left the page.
-      if (editor?.container.isConnected) setParams({ run: started }, true);
+      if (editor?.container.isConnected) setParams({ run: started });
       setState(CHANGES_TABLES.test(text) ? { reloadAfter: started } : {});
     } catch (thrown) {
       setState({ error: asApiError(thrown) });
@@ -143,9 +155,10 @@ function Workbench({ namespace, namespaces }) {
       </div>
       <${Editor} initial=${sessionStorage.getItem(DRAFT_KEY) ?? ''} onRun=${run} onReady=${setEditor}
         complete=${(/** @type {string} */ before) => completions(catalog.data ?? [], source?.kind, before)}
-        onChange=${(/** @type {string} */ text) => sessionStorage.setItem(DRAFT_KEY, text)} />
+        onChange=${saveDraft} />
     <//>
     <${Problem} error=${state.error ?? listed.error} />
+    ${listed.data && !listed.outdated && !sources.length && html`<${Notice}>${NO_SOURCES}<//>`}
     ${id && html`<${Outcome} key=${id} id=${id} onEnd=${onEnd} />`}
     ${
       !id &&

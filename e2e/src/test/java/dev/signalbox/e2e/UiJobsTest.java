@@ -118,6 +118,24 @@ class UiJobsTest {
   }
 
   @Test
+  void anOverdueJobLinksToTheFailedRunThatItWaitsFor() throws Exception {
+    ui.apply("upstream", "schedule: {every: 2s}\nscript: exit 1");
+    ui.apply("blocked", "schedule: {every: 2s}\nafter: upstream\nscript: exit");
+    try {
+      Page page = ui.open("");
+      page.locator(".notice a").click();
+      link(page, "blocked").click();
+      expect(page.locator(".page-header")).containsText("Next runoverdue");
+      expect(page.getByText("That run has failed")).isVisible();
+      page.locator(".notice a").click();
+      expect(page.locator("h1")).containsText("upstream");
+    } finally {
+      ui.rest("DELETE", "jobs/blocked", "");
+      ui.rest("DELETE", "jobs/upstream", "");
+    }
+  }
+
+  @Test
   void theNextRunAdvancesUntilTheJobIsPaused() throws Exception {
     ui.apply("ticking", "schedule: {every: 2s}\nscript: 'true'");
     Page page = ui.open("jobs?search=ticking");
@@ -175,7 +193,7 @@ class UiJobsTest {
     Page page = ui.open("jobs/typed");
     button(page, "Start…").click();
     expect(field(page, "query")).hasValue("one\ntwo");
-    expect(dialog(page)).containsText(MARKUP + " Required.");
+    expect(dialog(page)).containsText("Required. " + MARKUP);
     button(page, "Start").click();
     expect(dialog(page).locator(".field :invalid")).hasCount(3);
     ui.assertSound(page);

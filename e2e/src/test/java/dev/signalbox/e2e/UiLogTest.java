@@ -267,6 +267,13 @@ class UiLogTest {
   }
 
   @Test
+  void aSearchShowsAMatchThatWasOverwritten() throws Exception {
+    String run = ui.awaitEnd(submit("printf 'FATAL disk\\r10%%\\n'"));
+    Page page = ui.open("runs/" + run + "?task=work&q=fatal");
+    expect(log(page)).hasText("FATAL disk ↵ 10%");
+  }
+
+  @Test
   void aLongSearchShowsItsProgress() throws Exception {
     Page page = CHROMIUM.newContext(Chromium.Options.DESKTOP).newPage();
     List<Route> reads = new ArrayList<>();

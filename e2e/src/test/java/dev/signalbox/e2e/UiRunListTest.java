@@ -14,6 +14,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -301,6 +302,35 @@ class UiRunListTest {
     button(page, "Retry 1 run").click();
     expect(dialog(page).getByRole(AriaRole.STATUS)).hasText("3 runs retried.");
     assertThat(runsOf("again")).hasSize(6);
+  }
+
+  @Test
+  void aRunThatWasRetriedIsNotRetriedAgainInBulk() throws Exception {
+    String first = ui.awaitEnd(ui.submit("chain", "script: exit 1"));
+    String second = ui.awaitEnd(ui.submit(RunRequest.newBuilder().setRetry(first)));
+    Page page = ui.open("runs?name=chain");
+    selectPage(page, 2);
+    button(page, "Retry…").click();
+    expect(dialog(page)).containsText("Skipped: it was retried as " + second);
+    button(page, "Retry 1 run").click();
+    expect(dialog(page).getByRole(AriaRole.STATUS)).hasText("1 run retried.");
+    assertThat(runsOf("chain").getFirst().getRetryOf()).isEqualTo(second);
+  }
+
+  @Test
+  void rowsStayInPlaceUnderThePointer() throws Exception {
+    String first = queued("steady", 1).getFirst();
+    Page page = ui.open("runs?name=default/steady");
+    rows(page).hover();
+    String second = ui.startJob("steady");
+    page.waitForCondition(
+        () -> {
+          rows(page).first().hover();
+          return page.getByText("Updates paused").isVisible();
+        });
+    expect(rows(page).locator(".id")).hasText(new String[] {first});
+    page.mouse().move(0, 0);
+    expect(rows(page).locator(".id")).hasText(new String[] {second, first});
   }
 
   @Test

@@ -120,6 +120,43 @@ class UiRunPageTest {
   }
 
   @Test
+  void aRetryThatLeavesWorkUndoneSaysSo() throws Exception {
+    ui.apply(
+        "default-pair",
+        """
+        params: {code: 1}
+        tasks:
+          setup: {script: 'true'}
+          orders: {needs: setup, script: 'exit $SIGNALBOX_PARAM_code'}
+          customers: {script: 'exit 1'}
+          publish: {needs: [orders, customers], script: 'true'}
+        """);
+    String run = ui.awaitEnd(ui.startJob("default-pair"));
+    Page page = ui.open("runs/default/default-pair");
+    expect(page.locator("h2").first()).hasText("Task orders failed");
+    button(page, "Retry from here…").first().click();
+    expect(dialog(page).getByRole(AriaRole.STATUS)).hasText("This runs 1 task: orders.");
+    expect(dialog(page)).containsText("will not run: customers, publish.");
+    dialog(page).getByLabel("code").fill("0");
+
+    Run retry = retry(page);
+
+    assertThat(retry.getPartial()).isTrue();
+    expect(page.locator(".page-header")).containsText("SucceededPartial");
+    link(page, run).click();
+    expect(page.getByText("was retried as " + retry.getId() + " (partial, succeeded)")).isVisible();
+    ui.assertSound(page);
+  }
+
+  @Test
+  void aRunThatTimedOutShowsTheTaskThatWasInterrupted() throws Exception {
+    String job =
+        "timeout: 3s\ntasks: {slow: {script: 'echo stuck; sleep 600'}, next: {needs: slow, script: exit}}";
+    Page page = ui.open("runs/" + ui.awaitEnd(ui.submit("limited", job)));
+    expect(heading(page, "Output of slow")).isVisible();
+  }
+
+  @Test
   void aGeneratedTaskIsRetriedThroughItsParent() throws Exception {
     ui.apply("inner", "tasks: {one: {script: 'true'}, two: {script: 'true'}}");
     ui.apply(
@@ -144,15 +181,15 @@ class UiRunPageTest {
     for (var entry : retried.entrySet()) {
       page.navigate(ui.url("runs/" + run + "?task=" + entry.getKey()));
       button(page, "Retry from here…").click();
+      expect(dialog(page).getByRole(AriaRole.STATUS)).containsText(entry.getValue().getLast());
       assertThat(tasksOf(retry(page))).containsExactlyInAnyOrderElementsOf(entry.getValue());
     }
 
     page.navigate(ui.url("runs/" + run));
     button(page, "Retry…").click();
     assertThat(tasksOf(retry(page))).containsExactlyInAnyOrder("late", "late.b");
+    CHROMIUM.expectFailedRequests("/retryPlan");
     button(page, "Retry from here…").click();
-    CHROMIUM.expectFailedRequests("/v1/runs");
-    button(page, "Retry").click();
     expect(dialog(page).getByRole(AriaRole.ALERT)).containsText("name the run that it retried");
   }
 

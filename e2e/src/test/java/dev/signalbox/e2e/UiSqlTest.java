@@ -55,7 +55,8 @@ final class UiSqlTest {
   }
 
   private String program(Page page) {
-    return String.valueOf(page.evaluate("sessionStorage.getItem('signalbox-sql')"));
+    return String.valueOf(
+        page.evaluate("document.querySelector('.editor > .ace_editor').env.editor.getValue()"));
   }
 
   /** Runs the editor's selection or text, and returns the run's id. */
@@ -180,6 +181,19 @@ final class UiSqlTest {
     expect(button(page, "Cancel")).hasCount(0);
     expect(page.getByText("rows so far")).hasCount(0);
     ui.assertSound(page);
+  }
+
+  @Test
+  void backShowsTheEarlierProgramAndKeepsTheDraft() throws Exception {
+    Page page = open("");
+    run(page, "select 111");
+    run(page, "select 222");
+    write(page, "select 333");
+    page.goBack();
+    expect(page.getByRole(AriaRole.CELL)).hasText("111");
+    expect(page.locator(".editor")).containsText("select 111");
+    link(page, "SQL").click();
+    expect(page.locator(".editor")).containsText("select 333");
   }
 
   @Test

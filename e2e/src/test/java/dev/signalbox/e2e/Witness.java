@@ -45,7 +45,10 @@ final class Witness {
     if (!Files.exists(file)) {
       return List.of();
     }
-    return Files.readAllLines(file).stream()
+    // A task may be in the middle of writing the last line.
+    String text = Files.readString(file);
+    return text.substring(0, text.lastIndexOf('\n') + 1)
+        .lines()
         .map(line -> line.split(" ", -1))
         .map(parts -> new Sign(parts[0], Integer.parseInt(parts[1]), parts[2]))
         .toList();

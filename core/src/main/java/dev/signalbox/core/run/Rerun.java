@@ -81,12 +81,18 @@ public final class Rerun {
 
   /** Whether the run's work is complete once this part of it has succeeded. */
   public static boolean completes(Run run, JobSpec part) {
+    return leftOut(run, part).isEmpty();
+  }
+
+  /** The tasks that did not succeed, and that this part of the run does not cover. */
+  public static List<TaskSpec> leftOut(Run run, JobSpec part) {
     Set<String> covered = named(run.spec(), part.tasks().stream().map(TaskSpec::name).toList());
     return unfinished(run).stream()
         .flatMap(job -> job.tasks().stream())
         .filter(task -> task.when().rule() != TriggerRule.ANY_FAILED)
         .filter(task -> run.task(run.spec().indexOf(task.name())).state() != TaskState.SUCCEEDED)
-        .allMatch(task -> covered.contains(task.name()));
+        .filter(task -> !covered.contains(task.name()))
+        .toList();
   }
 
   /** The tasks that these names mean: {@code load} is also {@code load.north}. */

@@ -31,22 +31,31 @@ public final class TaskOutcomes {
     return blocked;
   }
 
-  /** The tasks that failed by themselves, the earliest first. */
+  /**
+   * The tasks that failed by themselves: the one that the run's message names, then the earliest.
+   */
   public static List<Integer> failures(Run run, int countMax) {
     return run.changes().stream()
         .filter(change -> !change.ofRun() && !change.ofAttempt())
         .filter(change -> change.state() == TaskState.FAILED.ordinal())
         .map(Change::task)
         .filter(task -> !run.taskSpec(task).standsForOthers())
+        .sorted(
+            Comparator.comparing(
+                task -> !run.message().startsWith("task " + run.taskSpec(task).name() + ": ")))
         .limit(countMax)
         .toList();
   }
 
-  /** The SQL tasks and leaf tasks that have started: running ones, then the last to end. */
+  /** The SQL, leaf and interrupted tasks that have started: running ones, then the last to end. */
   public static List<Integer> results(Run run, int countMax) {
     return indexes(run)
         .filter(task -> run.task(task).attempts().stream().anyMatch(each -> each.startedMs() > 0))
-        .filter(task -> run.taskSpec(task).action() instanceof Action.Sql || isLeaf(run, task))
+        .filter(
+            task ->
+                run.taskSpec(task).action() instanceof Action.Sql
+                    || run.task(task).state() == TaskState.CANCELLED
+                    || isLeaf(run, task))
         .boxed()
         .sorted(Comparator.comparingLong(task -> endMs(run.task(task))))
         .toList()

@@ -16,6 +16,7 @@ import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
 import dev.signalbox.core.run.Lateness;
+import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -136,7 +137,10 @@ public final class RunMessages {
     }
     RunId retried = run.submission().origin().retried();
     if (retried != null) {
-      message.setRetryOf(retried.toString()).setRetryNote(run.submission().origin().note());
+      message
+          .setRetryOf(retried.toString())
+          .setRetryNote(run.submission().origin().note())
+          .setPartial(run.submission().origin().scope() == Origin.Scope.PART);
     }
     if (run.startedMs() > 0) {
       message.setStartTime(time(run.startedMs()));

@@ -1,6 +1,7 @@
 package dev.signalbox.server.service;
 
 import dev.signalbox.api.v1.RetryOptions;
+import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
@@ -23,8 +24,10 @@ import dev.signalbox.server.access.ServiceException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads a request to do an ended run's work again. Lives for one request. */
 final class Retries {
@@ -52,7 +55,7 @@ final class Retries {
     check();
     int version = before.submission().origin().version();
     Optional<RegisteredJob> kept = version > 0 ? jobs.get(before.spec().name()) : Optional.empty();
-    JobSpec job = isWhole() ? whole() : request.getUnfinished() ? unfinished() : chosen();
+    JobSpec job = job();
 
     Map<String, String> params =
         new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
@@ -74,6 +77,31 @@ final class Retries {
     RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
     return SpecConversion.retry(again, limited, before.submission().priority(), rules)
         .withOrigin(new Origin(version, before.id(), 0, scope(job), note(caller)));
+  }
+
+  RetryPlan plan() {
+    check();
+    JobSpec job = job();
+    List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
+    // Only a retry of the unfinished tasks keeps generated tasks. The others generate them again.
+    Set<String> again =
+        request.getUnfinished() ? Set.copyOf(names) : Rerun.named(before.spec(), names);
+    Stream<TaskSpec> known =
+        before.spec().tasks().stream().filter(task -> again.contains(task.name()));
+    Stream<TaskSpec> others =
+        job.tasks().stream().filter(task -> before.spec().indexOf(task.name()) < 0);
+    return RetryPlan.newBuilder()
+        .addAllTasks(workNames(Stream.concat(known, others)))
+        .addAllLeftOut(workNames(Rerun.leftOut(before, job).stream()))
+        .build();
+  }
+
+  private static List<String> workNames(Stream<TaskSpec> tasks) {
+    return tasks.filter(task -> !task.standsForOthers()).map(TaskSpec::name).toList();
+  }
+
+  private JobSpec job() {
+    return isWhole() ? whole() : request.getUnfinished() ? unfinished() : chosen();
   }
 
   /** The queue of the run that is retried, unless the new run has another name. */

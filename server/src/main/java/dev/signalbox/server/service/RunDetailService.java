@@ -3,7 +3,10 @@ package dev.signalbox.server.service;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListTasksRequest;
 import dev.signalbox.api.v1.ListTasksResponse;
+import dev.signalbox.api.v1.PlanRetryRequest;
+import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunDetailsGrpc;
+import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunSummary;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskGraph;
@@ -40,6 +43,7 @@ record RunDetailService(RunFinder runs) {
     table.blocking(RunDetailsGrpc.getGetSummaryMethod(), this::summary);
     table.blocking(RunDetailsGrpc.getListTasksMethod(), this::listTasks);
     table.blocking(RunDetailsGrpc.getGetGraphMethod(), this::graph);
+    table.blocking(RunDetailsGrpc.getPlanRetryMethod(), this::planRetry);
     table.blocking(
         RunDetailsGrpc.getCompareMethod(),
         (caller, request) -> new RunComparisons(runs, caller).compare(request));
@@ -72,6 +76,16 @@ record RunDetailService(RunFinder runs) {
     return RunMessages.task(run, task, SUMMARY_ATTEMPTS_MAX)
         .clearNeeds()
         .addAllNeeds(needs.subList(0, Math.min(needs.size(), SUMMARY_NEEDS_MAX)));
+  }
+
+  RetryPlan planRetry(Caller caller, PlanRetryRequest request) {
+    var retry =
+        RunRequest.newBuilder().setRetry(request.getRun()).setUnfinished(request.getUnfinished());
+    retry
+        .getRetryOptionsBuilder()
+        .addAllTasks(request.getTasksList())
+        .setDownstream(request.getDownstream());
+    return new Retries(retry.build(), run -> runs.found(caller, Role.VIEWER, run)).plan();
   }
 
   TaskGraph graph(Caller caller, GetRequest request) {

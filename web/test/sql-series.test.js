@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { pointsOf, tickLabel } from '../src/sql/series.js';
+import { textOf } from '../src/sql/values.js';
+
+const cell = (value) =>
+  value === null ? { null: true } : typeof value === 'number' ? { double: value } : { string: value };
+
+function chart(names, rows) {
+  const points = pointsOf(
+    names.map((name) => ({ name })),
+    rows.map((row) => ({ values: row.map(cell) })),
+    0,
+  );
+  const series = points.series.map(({ name, values }) => [name, ...points.xs.map((_, at) => textOf(values[at] ?? {}))]);
+  return { ...points, series };
+}
+
+test('each numeric column is a series with its exact values, in the order of the axis', () => {
+  const { xs, series, notes } = chart(
+    ['year', 'rate', 'note'],
+    [
+      [2021, 0.0003, 'b'],
+      [2020, null, 'a'],
+      [null, 1, 'c'],
+    ],
+  );
+  assert.deepEqual(xs, [2020, 2021]);
+  assert.deepEqual(series, [['rate', 'NULL', '0.0003']]);
+  assert.deepEqual(notes, ['Rows without a value for year are left out.']);
+});
+
+test('a text column splits rows that share a horizontal value', () => {
+  const { xs, series, notes } = chart(
+    ['year', 'region', 'sum'],
+    [
+      [1, 'north', 5],
+      [1, 'south', 6],
+      [2, 'south', 7],
+    ],
+  );
+  assert.deepEqual(xs, [1, 2]);
+  assert.deepEqual(series, [
+    ['north', '5', ''],
+    ['south', '6', '7'],
+  ]);
+  assert.deepEqual(notes, []);
+});
+
+test('rows that nothing tells apart are all drawn, with a note', () => {
+  const { labels, series, notes } = chart(
+    ['shop', 'sum'],
+    [
+      ['a', 1],
+      ['a', 2],
+    ],
+  );
+  assert.deepEqual(labels, ['a', 'a']);
+  assert.deepEqual(series, [['sum', '1', '2']]);
+  assert.deepEqual(notes, ['Several rows have the same shop.']);
+});
+
+test('axis labels lose no digits', () => {
+  assert.deepEqual([0.0001 * 3, 2020, -12_000_000, 12_345.6789].map(tickLabel), [
+    '0.0003',
+    '2020',
+    '-12,000,000',
+    '12,345.6789',
+  ]);
+});
