@@ -51,6 +51,12 @@ class LogWindowTest {
   void start(@TempDir Path directory) throws Exception {
     temp = directory;
     cluster = ThreeServers.start(directory);
+    // Until then, a new server copies every output, and these tests need one without a copy.
+    for (ServerProcess server : cluster.all()) {
+      Await.until(
+          "the earlier runs are copied",
+          () -> !Files.exists(server.dataDir().resolve("history.gap")));
+    }
   }
 
   @AfterAll
