@@ -70,7 +70,10 @@ class LogWindowTest {
 
   private String finished(RunRequest request) throws Exception {
     GetRequest run = GetRequest.newBuilder().setRun(submit(request)).build();
-    Await.until("the run's end", () -> cluster.get(0).api().get(run).hasEndTime());
+    // If the leader is killed first, a follower takes the attempt as running until the election.
+    for (ServerProcess server : cluster.all()) {
+      Await.until("the run's end", () -> server.api().get(run).hasEndTime());
+    }
     return run.getRun();
   }
 
