@@ -74,7 +74,7 @@ export const Tag = ({ tone = 'idle', children }) => html`<span class="tag tone-$
  */
 export function FullName({ name = '' }) {
   const at = name.indexOf('/') + 1;
-  return html`${at > 0 && html`<span class="namespace">${name.slice(0, at)}</span>`}${name.slice(at)}`;
+  return html`${at > 0 && html`<span class="namespace">${name.slice(0, at)}</span><wbr />`}${name.slice(at)}`;
 }
 
 /** @param {{ text?: string }} props */

@@ -57,8 +57,9 @@ function Entries() {
                 ['Time', ({ time }) => dateTime(time), 'wide'],
                 [
                   'Caller',
-                  ({ caller, address }) =>
-                    html`${caller || html`<span class="muted">Unknown</span>`}<div class="note">${address}</div>`,
+                  ({ caller, address, time }) =>
+                    html`${caller || html`<span class="muted">Unknown</span>`}
+            <div class="note">${address}</div><div class="note narrow">${dateTime(time)}</div>`,
                 ],
                 [
                   'Operation',

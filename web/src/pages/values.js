@@ -70,7 +70,7 @@ function Values({ kind, title, usage }) {
               ({ value }) =>
                 kind === 'secret'
                   ? html`<span class="muted">Hidden</span>`
-                  : html`<div class="clipped mono">${value}</div>`,
+                  : html`<div class="clipped mono" title=${value}>${value}</div>`,
               kind === 'secret' ? 'wide' : 'grow half',
             ],
             [
