@@ -67,6 +67,8 @@ function Account({ user }) {
     await send(api.logout());
     sessionStorage.clear();
     location.reload();
+    // Never returns, because the form would make the page read everything again without a session.
+    await new Promise(() => {});
   }
   return html`<${DialogForm} title=${user.name} action="Log out" onSubmit=${logOut}>
     <${Facts} stacked items=${facts} />

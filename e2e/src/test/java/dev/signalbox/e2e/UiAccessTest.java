@@ -173,6 +173,10 @@ final class UiAccessTest {
     link(page, "Sign in").click();
     expect(button(page, "sso:sso-user")).isVisible();
     expect(page).hasURL(origin + "/ui/jobs/etl/nightly?tab=versions");
+    expect(page.locator("pre.code")).isVisible();
+    Ui.assertSound(CHROMIUM, page);
+    // A live update may be in flight when the session ends.
+    CHROMIUM.expectFailedRequests("/v1/");
     button(page, "sso:sso-user").click();
     button(page, "Log out").click();
     expect(link(page, "Use single sign-on")).isVisible();
