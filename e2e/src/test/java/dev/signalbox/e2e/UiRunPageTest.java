@@ -149,10 +149,16 @@ class UiRunPageTest {
   }
 
   @Test
-  void aRunThatTimedOutShowsTheTaskThatWasInterrupted() throws Exception {
-    String job =
-        "timeout: 3s\ntasks: {slow: {script: 'echo stuck; sleep 600'}, next: {needs: slow, script: exit}}";
-    Page page = ui.open("runs/" + ui.awaitEnd(ui.submit("limited", job)));
+  void aStoppedRunShowsTheTaskThatWasInterrupted() throws Exception {
+    String job = "tasks: {slow: {script: 'sleep 600'}, next: {needs: slow, script: exit}}";
+    String run = ui.submit("stopped", job);
+    Await.until(
+        "the task starts",
+        () ->
+            ui.get(run).getTasks(0).getAttemptsList().stream()
+                .anyMatch(each -> each.hasStartTime()));
+    ui.rest("POST", "runs/" + run + ":cancel", "{}");
+    Page page = ui.open("runs/" + ui.awaitEnd(run));
     expect(heading(page, "Output of slow")).isVisible();
   }
 
