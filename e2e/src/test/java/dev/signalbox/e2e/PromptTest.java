@@ -77,8 +77,10 @@ class PromptTest {
           "(1 row, ",
           "",
           PROMPT,
-          "select count(*) from range(100000000000) a, range(100) b;" + ENTER,
-          "b;",
+          // The first result shows that the line was read. Before that, Ctrl-C discards the line.
+          "select 'line' || ' read'; select count(*) from range(100000000000) a, range(100) b;"
+              + ENTER,
+          "line read",
           CTRL_C,
           "cancelled",
           "",

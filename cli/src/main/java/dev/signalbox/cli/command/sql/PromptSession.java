@@ -87,7 +87,7 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       }
       boolean succeeded = true;
       for (int i = 0; i < statements.size() && succeeded; i++) {
-        succeeded = now.send(statements.get(i), view, () -> interrupts.get() == 0).join();
+        succeeded = now.send(statements.get(i), view, this::mayStart).join();
       }
       now.close();
       if (!succeeded && isOver(now)) {
@@ -99,6 +99,15 @@ final class PromptSession implements SqlRunner, AutoCloseable {
       say(e.line());
       return false;
     }
+  }
+
+  /** Tells the user if Ctrl-C came before a statement could start. */
+  private boolean mayStart() {
+    boolean interrupted = interrupts.get() > 0;
+    if (interrupted) {
+      say("cancelled: the remaining statements were not run");
+    }
+    return !interrupted;
   }
 
   /** Says so if it is. */
