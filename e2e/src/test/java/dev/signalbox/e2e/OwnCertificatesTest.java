@@ -46,7 +46,7 @@ class OwnCertificatesTest {
   private String subjectAt(String address) throws Exception {
     return sh("openssl s_client -alpn h2,http/1.1 -connect "
             + address
-            + " </dev/null 2>&1 | grep ^subject=")
+            + " </dev/null 2>&1 | grep -a ^subject=")
         .replace(" ", "")
         .strip();
   }
