@@ -2,11 +2,14 @@ package dev.signalbox.server;
 
 import dev.signalbox.server.config.ConfigLoader;
 import dev.signalbox.server.config.ConfigResult;
+import dev.signalbox.server.config.LogFormat;
 import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.StartException;
 import dev.signalbox.server.logging.EscapingOutput;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
+import dev.signalbox.server.runtime.SystemdService;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
@@ -31,20 +34,34 @@ public final class Main {
       System.exit(RecoveryProgram.run(given));
     }
     LogProvider.use();
-    ConfigResult config = ConfigLoader.load(given);
+    List<String> notices = new ArrayList<>();
+    ConfigResult config = ConfigLoader.load(given, notices::add);
+    startLog(config, notices);
     // No switch: its patterns would be linked anew at each start, which takes some milliseconds.
+    System.exit(config instanceof ConfigResult.Loaded loaded ? serve(loaded) : BAD_USAGE);
+  }
+
+  /** Sets up the log, and then reports the notices and errors of the configuration. */
+  static void startLog(ConfigResult config, List<String> notices) {
+    Logging.format(config.logFormat() == LogFormat.JSON);
+    notices.forEach(System.err::println);
     if (config instanceof ConfigResult.Refused refused) {
-      refused.problems().forEach(System.err::println);
-      System.exit(BAD_USAGE);
+      refused.problems().forEach(problem -> Logging.fatal(problem.toString()));
     } else if (config instanceof ConfigResult.Loaded loaded) {
-      System.exit(serve(loaded));
+      Logging.level(loaded.config().logLevel().name());
     }
   }
 
+  /** Reports why the program exits, and returns the exit code. */
+  static int fail(SystemdService service, String reason, int exitCode) {
+    Logging.fatal(reason);
+    return service.failed(reason, exitCode);
+  }
+
   private static int serve(ConfigResult.Loaded loaded) throws Exception {
-    Logging.level(loaded.config().logLevel().name());
+    SystemdService service = SystemdService.start();
     CountDownLatch ended = new CountDownLatch(1);
-    try (Server server = Server.start(loaded.config(), loaded.local())) {
+    try (Server server = Server.start(loaded.config(), loaded.local(), service)) {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> close(server, ended)));
       System.out.println(
@@ -56,15 +73,14 @@ public final class Main {
               + server.uiUrl()
               + " data="
               + loaded.config().dataDir());
+      service.ready();
       boolean healthy = server.awaitEnd();
       ended.countDown();
-      return healthy ? 0 : FAILED;
+      return healthy ? 0 : service.failed(server.failureReason(), FAILED);
     } catch (DataDir.TakenException e) {
-      System.err.println(e.getMessage());
-      return TAKEN;
+      return fail(service, String.valueOf(e.getMessage()), TAKEN);
     } catch (StartException e) {
-      System.err.println(e.getMessage());
-      return FAILED;
+      return fail(service, String.valueOf(e.getMessage()), FAILED);
     }
   }
 

@@ -43,6 +43,7 @@ import dev.signalbox.server.replica.StateApplier;
 import dev.signalbox.server.replica.Wakeups;
 import dev.signalbox.server.runtime.Closing;
 import dev.signalbox.server.runtime.CompilerPriority;
+import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.runtime.Ticker;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
@@ -72,6 +73,7 @@ final class Server implements AutoCloseable {
   private final ServerConfig config;
   private final DataDir dataDir;
   private final DataFormat format;
+  private final SystemdService service;
   private final Closing closing = new Closing();
   private final CompletableFuture<Boolean> end = new CompletableFuture<>();
   private final long startMs = System.currentTimeMillis();
@@ -85,11 +87,12 @@ final class Server implements AutoCloseable {
   private volatile @Nullable Throwable failure;
   private String member = "";
 
-  private String grpcAddress = "";
+  private volatile String grpcAddress = "";
   private volatile String httpAddress = "";
   private volatile Supplier<ServerFacts.Web> web = () -> ServerFacts.Web.NONE;
 
-  private Server(ServerConfig config, DataDir dataDir) {
+  private Server(ServerConfig config, DataDir dataDir, SystemdService service) {
+    this.service = service;
     this.files = new FileParts(config, dataDir);
     this.background = new BackgroundWork(config, dataDir, files, ticker, closing);
     this.config = config;
@@ -98,12 +101,13 @@ final class Server implements AutoCloseable {
   }
 
   /** Comes back when it is ready; nothing is left behind if it cannot start. */
-  static Server start(ServerConfig config, boolean local)
+  static Server start(ServerConfig config, boolean local, SystemdService service)
       throws IOException, DataDir.TakenException, StartException {
     DataDir dataDir = DataDir.take(config.dataDir());
-    Server server = new Server(config, dataDir);
+    Server server = new Server(config, dataDir, service);
     server.closing.add("data directory", dataDir);
     try {
+      service.status(StatusLine.opening(config, dataDir.isNew()));
       dataDir.writePid();
       server.open(local);
       return server;
@@ -192,6 +196,7 @@ final class Server implements AutoCloseable {
       StateCheck states,
       Listeners listeners)
       throws IOException {
+    service.status(new StatusLine(parts.cluster(), log, () -> grpcAddress));
     parts.node().begin();
     background.membership(parts.cluster(), parts.outputs(), states, this::broken);
     awaitReplay(loop, parts.cluster(), listeners);
@@ -442,6 +447,11 @@ final class Server implements AutoCloseable {
     }
     failure = cause;
     end.complete(false);
+  }
+
+  String failureReason() {
+    Throwable cause = failure;
+    return cause == null ? "" : StartException.reason(cause);
   }
 
   String grpcAddress() {

@@ -11,12 +11,15 @@ import dev.signalbox.server.datadir.StartException;
 import dev.signalbox.server.datadir.WorkerCredentials;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
+import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.session.ServerSession;
 import dev.signalbox.server.worker.Containers;
 import dev.signalbox.server.worker.SessionWorker;
 import dev.signalbox.worker.session.WorkerPort;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,9 +39,11 @@ final class WorkerProgram {
   private final ExecutorService blocking =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
   private final WorkerCredentials credentials;
+  private final SystemdService service;
   private boolean told;
 
-  private WorkerProgram(ServerConfig config, DataDir dataDir) {
+  private WorkerProgram(ServerConfig config, DataDir dataDir, SystemdService service) {
+    this.service = service;
     this.config = config;
     this.dataDir = dataDir;
     this.credentials = new WorkerCredentials(config, dataDir, blocking);
@@ -47,32 +52,31 @@ final class WorkerProgram {
   /** Runs until the process is ended, or cannot begin. */
   static int run(List<String> arguments) throws Exception {
     LogProvider.use();
-    ConfigResult result = ConfigLoader.loadWorker(arguments);
-    if (result instanceof ConfigResult.Refused refused) {
-      refused.problems().forEach(System.err::println);
+    List<String> notices = new ArrayList<>();
+    ConfigResult result = ConfigLoader.loadWorker(arguments, notices::add);
+    Main.startLog(result, notices);
+    if (!(result instanceof ConfigResult.Loaded loaded)) {
       return Main.BAD_USAGE;
     }
-    ServerConfig config = ((ConfigResult.Loaded) result).config();
-    Logging.level(config.logLevel().name());
+    ServerConfig config = loaded.config();
     Logging.quietJdk();
     if (config.cluster().join().isEmpty()) {
-      System.err.println(
-          "SB-WORKER-400: a worker needs a server to connect to; set --join HOST:PORT");
+      Logging.fatal("SB-WORKER-400: a worker needs a server to connect to; set --join HOST:PORT");
       return Main.BAD_USAGE;
     }
+    SystemdService service = SystemdService.start();
+    service.status(() -> "Waiting for a server at " + config.cluster().join());
     try (DataDir dataDir = DataDir.take(config.dataDir())) {
-      new WorkerProgram(config, dataDir).work();
+      new WorkerProgram(config, dataDir, service).work();
       return 0;
     } catch (DataDir.TakenException e) {
-      System.err.println(e.getMessage());
-      return Main.TAKEN;
+      return Main.fail(service, String.valueOf(e.getMessage()), Main.TAKEN);
     } catch (StartException | IOException e) {
-      System.err.println(e.getMessage());
-      return Main.FAILED;
+      return Main.fail(service, String.valueOf(e.getMessage()), Main.FAILED);
     } catch (GeneralSecurityException e) {
-      System.err.println(
-          "SB-TLS-400: cannot use " + config.dataDir().resolve("tls") + ": " + e.getMessage());
-      return Main.FAILED;
+      Path tls = config.dataDir().resolve("tls");
+      return Main.fail(
+          service, "SB-TLS-400: cannot use " + tls + ": " + e.getMessage(), Main.FAILED);
     }
   }
 
@@ -97,21 +101,29 @@ final class WorkerProgram {
   }
 
   private boolean work(ServerSession.Self self, String server) throws Exception {
-    try (Attempts attempts = new Attempts();
+    try (Attempts attempts = new Attempts(server);
         ServerSession session =
             new ServerSession(self, credentials.connect(server), attempts::begin)) {
       return session.run(credentials::refresh);
+    } finally {
+      service.status(() -> "Waiting for a server at " + config.cluster().join());
     }
   }
 
   /** What runs the attempts of one session; there is nothing before its first lease. */
   private final class Attempts implements AutoCloseable {
+    private final String server;
     private @Nullable SessionWorker worker;
+
+    Attempts(String server) {
+      this.server = server;
+    }
 
     synchronized WorkerPort begin(ServerSession session) {
       try {
         SessionWorker begun = new SessionWorker(config, dataDir, session);
         worker = begun;
+        service.status(() -> "Connected to " + server);
         ready();
         return begun.port();
       } catch (IOException e) {
@@ -131,6 +143,7 @@ final class WorkerProgram {
     if (!told) {
       told = true;
       System.out.println("ready worker=" + dataDir.member() + " data=" + dataDir.root());
+      service.ready();
     }
   }
 }

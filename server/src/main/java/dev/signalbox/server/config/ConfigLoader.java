@@ -56,7 +56,7 @@ public final class ConfigLoader {
   }
 
   /** Passes a notice to {@code notices} for each deprecated key that is set. */
-  static ConfigResult load(List<String> arguments, Consumer<String> notices) {
+  public static ConfigResult load(List<String> arguments, Consumer<String> notices) {
     return new ConfigLoader(false).read(arguments, notices);
   }
 
@@ -65,7 +65,12 @@ public final class ConfigLoader {
    * may be said without it.
    */
   public static ConfigResult loadWorker(List<String> arguments) {
-    return new ConfigLoader(true).read(arguments, System.err::println);
+    return loadWorker(arguments, System.err::println);
+  }
+
+  /** Passes a notice to {@code notices} for each deprecated key that is set. */
+  public static ConfigResult loadWorker(List<String> arguments, Consumer<String> notices) {
+    return new ConfigLoader(true).read(arguments, notices);
   }
 
   /** Every key with its default, as text. */
@@ -107,7 +112,7 @@ public final class ConfigLoader {
     problems.addAll(settings.problems());
     return problems.isEmpty()
         ? new ConfigResult.Loaded(config, local)
-        : new ConfigResult.Refused(problems);
+        : new ConfigResult.Refused(problems, config.logFormat());
   }
 
   /** Whether it joins others, or has done so before. */

@@ -48,6 +48,32 @@ public final class Logging extends ContextAwareBase implements Configurator {
    */
   public static void quietJdk() {
     java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
+    if (isStructured()) {
+      JdkLogHandler.install();
+    }
+  }
+
+  /** Switches to JSON if asked to, and adds priorities if systemd's journal reads the log. */
+  public static void format(boolean json) {
+    boolean journal = JournalLayout.standardErrorIsJournal();
+    if ((json || journal) && LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      StructuredLog.install(context, json, journal);
+    }
+  }
+
+  /** Says why the program exits: as a bare line to a person, or as an ERROR entry to a program. */
+  public static void fatal(String message) {
+    if (isStructured()) {
+      LoggerFactory.getLogger("dev.signalbox.server.Main").error("{}", message);
+    } else {
+      System.err.println(message);
+    }
+  }
+
+  private static boolean isStructured() {
+    return LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
+            instanceof ch.qos.logback.classic.Logger root
+        && root.getAppender(StructuredLog.APPENDER) != null;
   }
 
   /** Sets how much our own code says; libraries only warn. */
