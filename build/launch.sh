@@ -1,8 +1,30 @@
-# How each of the four programs is started. Sourced by bin/signalbox, which sets root, dist and JDK.
+# How each of the four programs is started. Sourced by bin/signalbox and by the launcher of the packages
+# (build/package/signalbox). Both set root, dist, JDK and JDK_VERSION.
+
+# The launcher of the packages sets this, and defines add_package_flags.
+packaged=''
 
 current_directory_is_gone() { # DIR
   echo "SB-CLI-407: the current directory $1 no longer exists; change to an existing directory, and run the same command again" >&2
   exit 2
+}
+
+# Starts the program that a command line is for.
+launch_command() { # ARGS...
+  # The server's program runs these commands, and the client has their help.
+  case " $* " in
+    " server help "*) launch cli help server ;;
+    *" --help "* | *" -h "*) [[ $1 != server && $1 != worker ]] || launch cli help "$1" ;;
+    " restore "* | " cluster recover "*) launch server "$@" ;;
+  esac
+  case ${1-} in
+    server) shift && launch server "$@" ;;
+    worker) launch server "$@" ;;
+    # A server starts these two through the launcher.
+    keeper) shift && launch keeper "$@" ;;
+    sql-program) shift && launch sql-program "$@" ;;
+    *) launch cli "$@" ;;
+  esac
 }
 
 # An AOT cache is good for the JVM flags, the jars and the JDK it was made with. The JVM does not reject one whose jars have
@@ -51,6 +73,8 @@ launch() { # PROGRAM ARGS...
       ;;
   esac
 
+  [[ -z ${packaged-} ]] || add_package_flags "$more"
+
   # With another locale a JVM reads arguments and the names of files as ASCII.
   case ${LC_ALL:-${LC_CTYPE:-${LANG-}}} in
     *.[Uu][Tt][Ff]8 | *.[Uu][Tt][Ff]-8) ;;
@@ -74,13 +98,13 @@ launch() { # PROGRAM ARGS...
   elif [[ -f $cache ]]; then
     for jar in "$dist"/lib/signalbox-*.jar; do
       # Jars rebuilt by Maven alone: the cache would be stale.
-      [[ $jar -nt $dist/stamp ]] && cache='' && break
+      [[ -z ${packaged-} && $jar -nt $dist/stamp ]] && cache='' && break
     done
     # If the JVM cannot use the cache after all (it was cut off, say) it starts without, and nobody needs to hear of it.
     [[ -n $cache ]] && flags+=("-XX:AOTCache=$cache" -Xlog:aot*=off -Xlog:cds*=off)
   fi
-  # What it starts in turn finds the same JDK, at once.
-  export JAVA_HOME=$JDK
+  # What it starts in turn finds the same JDK, at once. A package's runtime is private: worker.env-pass must not give it to tasks.
+  [[ -n ${packaged-} ]] || export JAVA_HOME=$JDK
   # shellcheck disable=SC2086  # options are split at blanks, as in JAVA_OPTS elsewhere
   exec "$JDK/bin/java" "${flags[@]}" $more -cp "${names//@LIB@/$dist/lib}" "$class" "$@"
 }

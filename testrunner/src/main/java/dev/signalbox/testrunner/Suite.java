@@ -9,6 +9,7 @@ enum Suite {
   ARGO("needs root, Kubernetes and the programs of a real Argo"),
   KUBERNETES("needs root and the programs of Kubernetes"),
   DOCKER("needs root and Docker"),
+  PACKAGES("needs root, builds the packages and installs them"),
   UPGRADE("builds an earlier release from git history"),
   AIRFLOW("installs Airflow"),
   PYTHON("needs Python and installs packages"),

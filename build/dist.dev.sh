@@ -1,0 +1,142 @@
+# shellcheck shell=bash disable=SC2154  # dev sets root, dist and JDK.
+# dist: sourced by dev. Every package is made from one relocatable tree; see docs/operations/install.md.
+
+packages=$root/target/package
+tree=$packages/tree
+
+# java.se is for the JDBC drivers that operators add, as are Kerberos, PKCS#11, DNS lookups and the HTTP server (browser logins).
+# jcmd, the flight recorder and the management agent are for diagnosis.
+dist_modules=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.localedata,jdk.management
+dist_modules+=,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
+
+do_dist() { # [tree] [tar] [deb] [image]
+  local what
+  [[ $# -gt 0 ]] || set -- tar deb image
+  for what; do
+    [[ $what =~ ^(tree|tar|deb|image)$ ]] || { say "dist: unknown package \"$what\"; expected tree, tar, deb or image" && return 2; }
+  done
+  dist_prepare
+  for what; do
+    if [[ $what == tree ]]; then say "${tree#"$root"/}"; else "dist_$what"; fi
+  done
+  (cd "$packages" && dist_checksums)
+}
+
+# Brings the tree up to date, and holds the lock on target/package until dev exits.
+dist_prepare() {
+  [[ $(uname -s) == Linux ]] || { say "Packages can be built only on Linux. On this system, use bin/signalbox." && exit 2; }
+  umask 022
+  build_is_current || { say "building…" && (do_build); } || exit 1
+  find_jdk || exit 2
+  mkdir -p "$packages"
+  exec 8>"$packages/lock"
+  flock 8
+  local key
+  key=$(dist_key)
+  [[ -d $tree && $(cat "$packages/tree.key" 2>/dev/null) == "$key" ]] && return
+  dist_runtime
+  say "assembling the package…"
+  rm -rf "$packages/tree.key" "$tree" "$packages"/signalbox[-_]* "$packages/SHA256SUMS"
+  dist_program "$tree/lib/signalbox" "$key"
+  dist_share "$tree/share"
+  mkdir "$tree/bin"
+  ln -s ../lib/signalbox/bin/signalbox "$tree/bin/signalbox"
+  chmod -R u+w,go-w,a+rX "$tree"
+  echo "$key" >"$packages/tree.key"
+}
+
+dist_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
+
+# A hash of everything that the tree is made of.
+dist_key() {
+  {
+    echo "$JDK_VERSION"
+    cat "$dist/stamp" LICENSE build/{launch,aot.dev,dist.dev,image.dev}.sh build/package/*
+    dist_documents | xargs -0 sha256sum
+  } | dist_hash
+}
+
+# Prints the files for share/signalbox, separated by NUL. Examples write files that git ignores.
+dist_documents() {
+  local paths=(README.md CHANGELOG.md SECURITY.md deploy docs examples) file
+  { { [[ -e .git ]] && git ls-files -zco --exclude-standard "${paths[@]}" 2>/dev/null; } || find "${paths[@]}" -type f -print0; } |
+    LC_ALL=C sort -z | while IFS= read -rd '' file; do
+    [[ ! -f $file || $file == */.gitignore || $file == examples/demo/load ]] || printf '%s\0' "$file"
+  done
+}
+
+# target/package/runtime changes only with the JDK, so it is reused.
+dist_runtime() {
+  local runtime=$packages/runtime key providers
+  key=$({ echo "$JDK $JDK_VERSION $dist_modules" && declare -f dist_runtime && cat build/package/PemProvider.java; } | dist_hash)
+  [[ $(cat "$runtime/key" 2>/dev/null) != "$key" ]] || return 0
+  say "linking the Java runtime…"
+  rm -rf "$runtime"
+  mkdir "$runtime"
+  if ! "$JDK/bin/jlink" --output "$runtime/java" --add-modules "$dist_modules" --no-header-files --no-man-pages \
+    --generate-cds-archive >"$runtime/log" 2>&1; then
+    cat "$runtime/log" >&2
+    say "SB-BUILD-010: jlink of $JDK cannot create a Java runtime. Set SIGNALBOX_JAVA_HOME to Temurin 25, or to a JDK that has jmods."
+    exit 1
+  fi
+  # cacerts is the build machine's, and may contain private CAs. The other archives are for heaps above 32 GB.
+  rm -f "$runtime/java/lib/security/cacerts" "$runtime/java"/lib/server/classes_nocoops*.jsa
+  "$JDK/bin/javac" -Xlint:all -Werror -d "$runtime/classes" build/package/PemProvider.java
+  "$JDK/bin/jar" --create --file "$runtime/signalbox-pem.jar" -C "$runtime/classes" .
+  providers=$(grep -c '^security\.provider\.[0-9]' "$runtime/java/conf/security/java.security")
+  echo "security.provider.$((providers + 1))=dev.signalbox.pem.PemProvider" >>"$runtime/java/conf/security/java.security"
+  echo "$key" >"$runtime/key"
+}
+
+dist_program() { # DIR STAMP
+  local name
+  mkdir -p "$1"/{bin,cp,lib}
+  cp -al "$packages/runtime/java" "$1/runtime"
+  for name in cli server keeper sql-program; do
+    echo "$(<"$dist/cp/$name"):@LIB@/signalbox-pem.jar" >"$1/cp/$name"
+  done
+  # Only the jars on a class path: target/dist/lib also has those of earlier builds.
+  cat "$dist"/cp/{cli,server,keeper,sql-program} | tr : '\n' | sort -u | while read -r name; do
+    cp "$dist/lib/${name#@LIB@/}" "$1/lib"
+  done
+  cp "$dist"/lib/libduckdb_java.* "$packages/runtime/signalbox-pem.jar" "$1/lib"
+  cp build/launch.sh "$1"
+  cp build/aot.dev.sh "$1/aot.sh"
+  for name in signalbox create-caches; do
+    sed "s/@JDK_VERSION@/$JDK_VERSION/" "build/package/$name" >"$1/bin/$name"
+    chmod +x "$1/bin/$name"
+  done
+  "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstdout.encoding=UTF-8 build/package/Libraries.java "$1/lib" "$(uname -m)" >"$packages/notices"
+  echo "$2" >"$1/stamp"
+}
+
+dist_share() { # DIR
+  mkdir -p "$1"/{signalbox,doc/signalbox}
+  dist_documents | xargs -0 cp --parents -t "$1/signalbox"
+  find "$1/signalbox/examples" -type f -exec sed -i 's:bin/signalbox:signalbox:g' {} +
+  cp LICENSE "$1/doc/signalbox"
+  cat "$packages/notices" >"$1/doc/signalbox/THIRD-PARTY-NOTICES"
+}
+
+dist_tar() {
+  local name file
+  name=signalbox-$(project_version)-linux-$(dist_architecture)
+  file=$packages/$name.tar.gz
+  if [[ ! $file -nt $packages/tree.key ]]; then
+    say "compressing the archive…"
+    tar -C "$packages" --owner=0 --group=0 --numeric-owner --sort=name --transform "s:^tree:$name:S" -c tree | gzip -n >"$file.part"
+    mv "$file.part" "$file"
+  fi
+  say "${file#"$root"/}"
+}
+
+# In target/package.
+dist_checksums() {
+  local file files=() stale=''
+  for file in signalbox*.{tar.gz,deb,tar}; do
+    [[ -f $file ]] || continue
+    files+=("$file")
+    [[ SHA256SUMS -nt $file ]] || stale=yes
+  done
+  [[ -z $stale ]] || { sha256sum "${files[@]}" >SHA256SUMS.part && mv SHA256SUMS.part SHA256SUMS; }
+}
