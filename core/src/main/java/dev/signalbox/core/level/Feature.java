@@ -34,6 +34,7 @@ public enum Feature {
   REJECTED_ALERTS(FeatureLevel.L3, "alerts that a receiver has rejected"),
   COMMITTED_SQL(FeatureLevel.L3, "SQL that has committed but lost its rows"),
   AUTH(FeatureLevel.L3, "authentication and security settings"),
+  JOB_RESULTS(FeatureLevel.L3, "the last success of each job"),
   /** See {@link FeatureLevel#wording}. */
   REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks");
 

@@ -92,6 +92,11 @@ public record Plan(
     return ticks.getFirst().timeMs() + delayMs();
   }
 
+  /** For how long the next tick has been due; 0 if it is not. */
+  public long overdueMs(long clockMs) {
+    return paused || ticks.isEmpty() ? 0 : Math.max(0, clockMs - Math.max(dueMs(), resumedMs));
+  }
+
   /** Whether the next tick waits for other jobs. */
   public boolean waits() {
     return waiting.begun();

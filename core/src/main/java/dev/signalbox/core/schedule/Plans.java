@@ -54,6 +54,19 @@ public final class Plans {
     return Collections.unmodifiableCollection(plans.values());
   }
 
+  /** A page of the plans whose job names follow this one. */
+  public List<Plan> after(String job, int countMax) {
+    List<Plan> page = new ArrayList<>();
+    // A stream would first count the whole tail.
+    for (Plan plan : plans.tailMap(job, false).values()) {
+      if (page.size() == countMax) {
+        break;
+      }
+      page.add(plan);
+    }
+    return page;
+  }
+
   /** When the next tick is due, by the wall clock. */
   public OptionalLong nextDueMs() {
     return due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.firstKey().timeMs());

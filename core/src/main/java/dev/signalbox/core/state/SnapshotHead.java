@@ -26,11 +26,12 @@ final class SnapshotHead {
   private static final Extensions.Field SERVERS_DOWN =
       new Extensions.Field(3, Feature.SERVER_ALERTS);
   private static final Extensions.Field AUTH = new Extensions.Field(4, Feature.AUTH);
+  private static final Extensions.Field RESULTS = new Extensions.Field(5, Feature.JOB_RESULTS);
 
   private SnapshotHead() {}
 
   static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH));
+    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH, RESULTS));
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
@@ -43,6 +44,7 @@ final class SnapshotHead {
     fields
         .get(AUTH)
         .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));
+    fields.get(RESULTS).ifPresent(state.results()::read);
     return state;
   }
 
@@ -60,6 +62,9 @@ final class SnapshotHead {
       List<AuthRecord> auth = state.auth().all();
       if (!auth.isEmpty()) {
         fields.put(AUTH, value -> AuthCodec.write(auth, value));
+      }
+      if (!state.results().isEmpty()) {
+        fields.put(RESULTS, state.results()::write);
       }
       fields.write(out);
     }

@@ -28,8 +28,6 @@ import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.Tick;
-import dev.signalbox.core.text.Times;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -59,6 +57,7 @@ public final class State {
   private final TreeSet<Timer> timers = new TreeSet<>();
   private final Requests requests = new Requests();
   private final Plans plans = new Plans(runs.all()::containsKey);
+  private final JobResults results = new JobResults();
   private volatile JobRegistry jobs = JobRegistry.NONE;
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
@@ -106,8 +105,6 @@ public final class State {
     return Effect.due(this);
   }
 
-  // ---- views ---------------------------------------------------------------------------------
-
   /** The active feature level. May be read by any thread, like {@link #levels}. */
   public FeatureLevel level() {
     return levels.active();
@@ -129,6 +126,10 @@ public final class State {
   /** The jobs that are kept. May be read by any thread. */
   public JobRegistry jobs() {
     return jobs;
+  }
+
+  public JobResults results() {
+    return results;
   }
 
   /** The schedules of kept jobs, at work. */
@@ -253,8 +254,6 @@ public final class State {
     return timeMs + aheadMs;
   }
 
-  // ---- change --------------------------------------------------------------------------------
-
   /** With {@link #evolve(RunEvent)} the only place where state changes. */
   void evolve(Event event) {
     switch (event) {
@@ -272,6 +271,7 @@ public final class State {
         change(jobs.with(changed, gone));
         changed.forEach(job -> plans.change(job, clockMs(), level()));
         gone.forEach(plans::remove);
+        gone.forEach(results::remove);
         alerts = alerts.without(gone);
         gone.forEach(job -> backfills = backfills.without(job, clockMs()));
       }
@@ -307,6 +307,7 @@ public final class State {
 
   private void admit(Run run) {
     runs.add(run);
+    results.record(run, this);
     nextRun = run.id().value() + 1;
     String requestId = run.submission().requestId();
     if (!requestId.isEmpty()) {
@@ -336,13 +337,13 @@ public final class State {
     }
     if (after.state().terminal()) {
       lines.ended(after);
+      results.record(after, this);
       alerts = alerts.ended(after, jobs, timeMs);
       if (after.submission().cause() == Cause.SCHEDULE) {
         plans.ended(after.spec().name());
       }
       if (after.state() == RunState.SUCCEEDED && after.submission().origin().completesTick()) {
-        Times.parse(after.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
-            .ifPresent(tickMs -> done(after.spec().name(), tickMs));
+        Tick.timeMsOf(after.submission().params()).ifPresent(ms -> done(after.spec().name(), ms));
       }
       long backfill = after.submission().origin().backfill();
       if (backfill > 0) {
