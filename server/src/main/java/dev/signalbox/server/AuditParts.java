@@ -58,8 +58,8 @@ final class AuditParts {
     listeners.dispatcher().observe(log.observer());
     listeners.dispatcher().observe(limiter);
     listeners.dispatcher().limit(limiter);
-    listeners.addMetrics(log::metrics);
-    listeners.addMetrics(limiter::metrics);
+    listeners.metrics().add(log::metrics);
+    listeners.metrics().add(limiter::metrics);
     closing.add("audit log", log);
     ticker.every(START_ROUND_MS, log::startIfEnabled);
     listeners.addHandlers(this::register);

@@ -10,8 +10,14 @@ import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.MembershipCheck;
 import dev.signalbox.server.history.History;
 import dev.signalbox.server.history.HistoryArchive;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.ratis.FsyncMetrics;
 import dev.signalbox.server.metrics.AlertMetrics;
 import dev.signalbox.server.metrics.ClusterMetrics;
+import dev.signalbox.server.metrics.DiskMetrics;
+import dev.signalbox.server.metrics.Metrics;
+import dev.signalbox.server.metrics.RunMetrics;
+import dev.signalbox.server.metrics.StateMetrics;
 import dev.signalbox.server.notify.AlertReplica;
 import dev.signalbox.server.notify.AlertSender;
 import dev.signalbox.server.notify.Receivers;
@@ -34,11 +40,16 @@ record BackgroundWork(
   private static final long INDEX_ROUND_MS = 500;
   private static final long TICK_MS = 50;
 
-  void watch(Cluster cluster, Node node, StateApplier loop, Listeners listeners) {
+  void watch(Cluster cluster, Node node, StateApplier loop, Group group, Metrics metrics) {
     ClusterWatch watch = new ClusterWatch(cluster, node, config.cluster().lease());
     loop.onWorkerLost(watch::workerLost);
     ticker.every(MEMBER_ROUND_MS, watch::round);
-    listeners.addMetrics(() -> ClusterMetrics.of(watch.counts()));
+    RunMetrics runs = new RunMetrics();
+    loop.onAppliedAsLeader(runs::applied);
+    metrics.add(runs::collect);
+    metrics.add(scrape -> new ClusterMetrics(watch, group, FsyncMetrics.fsyncs()).collect(scrape));
+    metrics.add(new DiskMetrics(dataDir.root())::collect);
+    metrics.addLast(new StateMetrics(node::read, System::currentTimeMillis)::collect);
   }
 
   /** Each may wait for another member, so each has a thread of its own. */
@@ -84,7 +95,7 @@ record BackgroundWork(
     AlertSender alerts =
         new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
     ticker.every(LEASE_ROUND_MS, alerts::round);
-    listeners.addMetrics(() -> AlertMetrics.of(alerts.counts()));
+    listeners.metrics().add(scrape -> AlertMetrics.collect(alerts.counts(), scrape));
   }
 
   void fetchEarlier(EarlierRuns runs) {

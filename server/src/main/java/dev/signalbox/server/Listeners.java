@@ -1,13 +1,17 @@
 package dev.signalbox.server;
 
 import com.google.common.base.Suppliers;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.grpc.GrpcServer;
 import dev.signalbox.server.http.HttpServer;
+import dev.signalbox.server.http.MetricsServer;
 import dev.signalbox.server.logging.Logging;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.CallMetrics;
+import dev.signalbox.server.metrics.Metrics;
+import dev.signalbox.server.metrics.ServerMetrics;
 import dev.signalbox.server.operation.AccessLog;
 import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.operation.OperationTable;
@@ -18,6 +22,7 @@ import dev.signalbox.server.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,15 +31,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The two ports, which come up on a thread of their own, beside all that they will serve: each call
- * is refused at the gate until the server is ready.
+ * The ports, which come up on a thread of their own, beside all that they will serve: each call is
+ * refused at the gate until the server is ready.
  */
 final class Listeners implements AutoCloseable {
   private final ServerConfig.Listen config;
   private final CompletableFuture<ApiParts> parts = new CompletableFuture<>();
   private final CompletableFuture<HttpServer> http;
   private final CompletableFuture<GrpcServer> grpc;
-  private final List<Supplier<List<Metric>>> metrics = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Optional<MetricsServer>> metricsPort;
+  private final Metrics metrics;
   private final List<Consumer<OperationTable>> handlers = new CopyOnWriteArrayList<>();
   private final Dispatcher dispatcher;
   private boolean closed;
@@ -52,12 +58,17 @@ final class Listeners implements AutoCloseable {
             gate,
             Suppliers.memoize(() -> parts.join().security().authenticator()),
             AccessLog::write);
+    metrics = new Metrics(config.metrics().seriesMax());
+    CallMetrics calls = new CallMetrics(config.metrics().seriesMax());
+    dispatcher.observe(calls);
+    metrics.add(calls::collect);
+    metrics.add(scrape -> ServerMetrics.certificates(tls.certificates(), scrape));
+    HttpServer.Served served = new HttpServer.Served(api, metrics);
     Executor starter = task -> Thread.ofPlatform().name("signalbox-listen").start(task);
     http =
         CompletableFuture.supplyAsync(
             () -> {
               Logging.quietJdk();
-              HttpServer.Served served = new HttpServer.Served(api, this::metrics);
               return listen(
                   config.http(),
                   "http",
@@ -65,8 +76,9 @@ final class Listeners implements AutoCloseable {
                       HttpServer.start(new Binding(socket, tls), hostNames, served, dispatcher));
             },
             starter);
+    metricsPort = http.thenApply(first -> listenForMetrics(served, gate));
     grpc =
-        http.thenApply(
+        metricsPort.thenApply(
             first ->
                 listen(
                     config.grpc(),
@@ -75,9 +87,17 @@ final class Listeners implements AutoCloseable {
                         GrpcServer.start(new Binding(socket, tls), api, dispatcher, blocking)));
   }
 
+  private Optional<MetricsServer> listenForMetrics(HttpServer.Served served, Gate gate) {
+    Opening<MetricsServer> opening = socket -> MetricsServer.start(socket, served, gate);
+    return config.metrics().listen().map(address -> listen(address, "metrics.listen", opening));
+  }
+
   /** Supplies what the ports serve. The gRPC port waits for it. */
   void serve(ApiParts served) {
-    addMetrics(served.armada()::metrics);
+    metrics.add(served.armada()::metrics);
+    metrics.add(
+        scrape ->
+            ServerMetrics.collect(served.services().cluster().serverInfo(Caller.NOBODY), scrape));
     parts.complete(served);
   }
 
@@ -96,12 +116,8 @@ final class Listeners implements AutoCloseable {
     return dispatcher;
   }
 
-  void addMetrics(Supplier<List<Metric>> source) {
-    metrics.add(source);
-  }
-
-  private List<Metric> metrics() {
-    return metrics.stream().flatMap(source -> source.get().stream()).toList();
+  Metrics metrics() {
+    return metrics;
   }
 
   private interface Opening<S> {
@@ -142,7 +158,7 @@ final class Listeners implements AutoCloseable {
   }
 
   /**
-   * Waits until both listen.
+   * Waits until all listen.
    *
    * @throws IOException if an address cannot be listened at
    */
@@ -184,6 +200,7 @@ final class Listeners implements AutoCloseable {
     // Whoever is still coming up is waited for, and closed.
     parts.cancel(false);
     grpc.handle((server, failure) -> server).thenAccept(Listeners::closeIfThere).join();
+    metricsPort.exceptionally(failure -> Optional.empty()).join().ifPresent(MetricsServer::close);
     http.handle((server, failure) -> server).thenAccept(Listeners::closeIfThere).join();
   }
 

@@ -162,7 +162,7 @@ final class Server implements AutoCloseable {
     var apis = new Apis(armada, backups, security);
     Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
-    background.watch(cluster, node, loop, listeners);
+    background.watch(cluster, node, loop, log.group(), listeners.metrics());
     log.start();
     MembershipCheck.refuseLocalMember(local && config.cluster().join().isEmpty(), cluster, dataDir);
     security.start(listeners.dispatcher(), closing, this::broken);

@@ -17,7 +17,7 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.config.ArmadaKeys;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.operation.OperationTable;
@@ -25,7 +25,6 @@ import dev.signalbox.server.secret.PasswordReference;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -170,35 +169,30 @@ public final class ArmadaServices implements AutoCloseable {
     }
   }
 
-  public List<Metric> metrics() {
-    return jobs.map(each -> metrics(each.figures())).orElse(List.of());
+  public void metrics(Scrape scrape) {
+    jobs.ifPresent(each -> metrics(each.figures(), scrape));
   }
 
-  private static List<Metric> metrics(ArmadaFigures figures) {
-    return List.of(
-        Metric.gauge("signalbox_armada_jobs", "Armada's jobs in memory.", figures.getJobs()),
-        Metric.gauge(
-            "signalbox_armada_streams",
-            "Job sets with an open event stream.",
-            figures.getStreams()),
-        Metric.counter(
-            "signalbox_armada_stream_failures_total",
-            "Event streams that ended unexpectedly.",
-            figures.getStreamFailures()),
-        Metric.counter(
-            "signalbox_armada_events_total", "Events received from Armada.", figures.getEvents()),
-        Metric.gauge(
-            "signalbox_armada_event_age_seconds",
-            "Age of the last event on arrival.",
-            figures.getEventAgeSeconds()),
-        Metric.counter(
-            "signalbox_armada_answered_total",
-            "Requests answered from the cache.",
-            figures.getAnswered()),
-        Metric.counter(
-            "signalbox_armada_passed_on_total",
-            "Requests forwarded to Armada.",
-            figures.getPassedOn()));
+  private static void metrics(ArmadaFigures figures, Scrape scrape) {
+    scrape.gauge("signalbox_armada_jobs", "Armada's jobs in memory.", figures.getJobs());
+    scrape.gauge(
+        "signalbox_armada_streams", "Job sets with an open event stream.", figures.getStreams());
+    scrape.counter(
+        "signalbox_armada_stream_failures_total",
+        "Event streams that ended unexpectedly.",
+        figures.getStreamFailures());
+    scrape.counter(
+        "signalbox_armada_events_total", "Events received from Armada.", figures.getEvents());
+    scrape.gauge(
+        "signalbox_armada_event_age_seconds",
+        "Age of the last event on arrival.",
+        figures.getEventAgeSeconds());
+    scrape.counter(
+        "signalbox_armada_answered_total",
+        "Requests answered from the cache.",
+        figures.getAnswered());
+    scrape.counter(
+        "signalbox_armada_passed_on_total", "Requests forwarded to Armada.", figures.getPassedOn());
   }
 
   /** Answers all who wait for a change. */

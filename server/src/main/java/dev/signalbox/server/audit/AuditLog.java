@@ -7,7 +7,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.auth.AuthStore;
 import dev.signalbox.server.fetch.RunLookup;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.CallObserver;
 import dev.signalbox.server.operation.ClientAddresses;
 import dev.signalbox.server.operation.OperationTable;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** A server's audit log. It has no file and no thread until the cluster has authentication. */
 public final class AuditLog implements AutoCloseable {
@@ -164,8 +163,9 @@ public final class AuditLog implements AutoCloseable {
     return writer.origin();
   }
 
-  public List<Metric> metrics() {
-    return Stream.concat(Stream.of(recorder.metric()), writer.metrics().stream()).toList();
+  public void metrics(Scrape scrape) {
+    recorder.metrics(scrape);
+    writer.metrics(scrape);
   }
 
   @Override

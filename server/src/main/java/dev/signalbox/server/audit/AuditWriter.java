@@ -3,7 +3,7 @@ package dev.signalbox.server.audit;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Caller;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -193,19 +193,16 @@ final class AuditWriter {
     }
   }
 
-  List<Metric> metrics() {
-    return List.of(
-        Metric.counter(
-            "signalbox_audit_entries_total",
-            "Audit entries that this server has recorded.",
-            written.sum()),
-        Metric.counter(
-            "signalbox_audit_entries_dropped_total",
-            "Audit entries that were lost because they could not be written.",
-            dropped.sum()),
-        Metric.gauge(
-            "signalbox_audit_write_failing",
-            "1 while the audit log cannot be written.",
-            failing ? 1 : 0));
+  void metrics(Scrape scrape) {
+    scrape.counter(
+        "signalbox_audit_entries_total",
+        "Audit entries that this server has recorded.",
+        written.sum());
+    scrape.counter(
+        "signalbox_audit_entries_dropped_total",
+        "Audit entries that were lost because they could not be written.",
+        dropped.sum());
+    scrape.gauge(
+        "signalbox_audit_write_failing", "1 while the audit log cannot be written.", failing);
   }
 }

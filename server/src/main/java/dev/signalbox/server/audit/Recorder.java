@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.CallKind;
 import dev.signalbox.server.operation.CallObserver;
 import dev.signalbox.server.operation.ClientAddresses;
@@ -182,8 +182,8 @@ final class Recorder implements CallObserver {
     }
   }
 
-  Metric metric() {
-    return Metric.counter(
+  void metrics(Scrape scrape) {
+    scrape.counter(
         "signalbox_denied_calls_total",
         "Calls that were denied for their credentials, roles or rate.",
         denied.sum());

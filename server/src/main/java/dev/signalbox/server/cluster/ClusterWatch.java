@@ -29,6 +29,8 @@ public final class ClusterWatch {
       boolean hasLeader,
       long servers,
       long unreachable,
+      long voters,
+      long unreachableVoters,
       long leaderChanges,
       long lostWorkers,
       long lostAttempts) {}
@@ -152,10 +154,14 @@ public final class ClusterWatch {
   }
 
   public Counts counts() {
+    List<Group.Member> voters = cluster.group().members().voters();
+    Set<String> silent = unreachable;
     return new Counts(
         cluster.led(),
         cluster.group().members().all().count(),
-        unreachable.size(),
+        silent.size(),
+        voters.size(),
+        voters.stream().filter(voter -> silent.contains(voter.id())).count(),
         leaderChanges.get(),
         lostWorkers.get(),
         lostAttempts.get());

@@ -82,7 +82,8 @@ public record ServerConfig(
       Optional<PublicUrl> publicUrl,
       List<Network> trustedProxies,
       TlsConfig tls,
-      boolean trusted) {
+      boolean trusted,
+      MetricsConfig metrics) {
     public Listen {
       httpHosts = List.copyOf(httpHosts);
       trustedProxies = List.copyOf(trustedProxies);
@@ -177,7 +178,8 @@ public record ServerConfig(
             settings.oneUnshown("public-url", "none", PublicUrl::setting),
             settings.many("trusted-proxies", Network::parse),
             tls,
-            trusted),
+            trusted,
+            MetricsConfig.from(settings)),
         settings.one("log.level", "INFO", ServerConfig::logLevel),
         settings.one("log.format", "text", LogFormat::parse),
         settings.one("retention", "15d", duration(Duration.ofSeconds(1), Duration.ofDays(36_500))),

@@ -3,7 +3,7 @@ package dev.signalbox.server.http;
 import com.google.common.base.Suppliers;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceLimits;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Metrics;
 import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.Services;
@@ -52,9 +52,8 @@ public final class HttpServer implements AutoCloseable {
    * What is served.
    *
    * @param api first asked for by a request, which may wait for it
-   * @param metrics those that the API does not have
    */
-  public record Served(Supplier<Api> api, Supplier<List<Metric>> metrics) {}
+  public record Served(Supplier<Api> api, Metrics metrics) {}
 
   private HttpServer(ServerTls tls, Connections connections) {
     this.connector = connector(jetty, tls);
@@ -115,7 +114,7 @@ public final class HttpServer implements AutoCloseable {
     return routes;
   }
 
-  private static QueuedThreadPool threads() {
+  static QueuedThreadPool threads() {
     QueuedThreadPool threads = new QueuedThreadPool(PLATFORM_THREADS_MAX, 1);
     threads.setName("http");
     threads.setDaemon(true);

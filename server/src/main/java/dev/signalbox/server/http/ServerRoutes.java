@@ -5,26 +5,23 @@ import com.google.protobuf.Message;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.HttpRoute;
 import dev.signalbox.api.v1.Permission;
-import dev.signalbox.api.v1.ServerInfo;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.access.Caller;
+import dev.signalbox.server.metrics.Metrics;
 import dev.signalbox.server.operation.CallContext;
 import dev.signalbox.server.operation.Operation;
 import dev.signalbox.server.service.ClusterService;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The routes that have no RPC: health checks, metrics and the OpenAPI document. */
 record ServerRoutes(
-    ClusterService cluster,
-    Answers answers,
-    Supplier<List<Metric>> metrics,
-    Supplier<byte[]> openApi) {
+    ClusterService cluster, Answers answers, Metrics metrics, Supplier<byte[]> openApi) {
   /** Responds while the server replays a long log, so that a liveness probe does not kill it. */
   static final String LIVENESS = "/healthz";
 
-  private static final String READINESS = "/readyz";
+  static final String READINESS = "/readyz";
+  static final String METRICS = "/metrics";
   private static final String OPEN_API = "/openapi.json";
 
   List<Route> routes() {
@@ -35,7 +32,7 @@ record ServerRoutes(
             "Reports that the server is alive.",
             (exchange, call, request) -> text(exchange, 200, "ok\n")),
         route(READINESS, "ready", "Reports whether the server is ready for calls.", this::ready),
-        route("/metrics", "metrics", "Returns metrics for Prometheus.", this::sendMetrics),
+        route(METRICS, "metrics", "Returns metrics for Prometheus.", this::sendMetrics),
         route(
             OPEN_API,
             "openapi",
@@ -57,28 +54,21 @@ record ServerRoutes(
   }
 
   private void ready(Exchange exchange, CallContext call, Message request) {
-    // Any server takes every call, as long as there is a leader.
-    boolean ready =
-        cluster.describe(call.caller()).getMembersList().stream()
-            .anyMatch(ClusterInfo.Member::getLeads);
+    boolean ready = isReady(cluster);
     text(exchange, ready ? 200 : 503, ready ? "ready\n" : "not ready\n");
   }
 
+  /** Any server takes every call, as long as there is a leader. */
+  static boolean isReady(ClusterService cluster) {
+    return cluster.describe(Caller.NOBODY).getMembersList().stream()
+        .anyMatch(ClusterInfo.Member::getLeads);
+  }
+
   private void sendMetrics(Exchange exchange, CallContext call, Message request) {
-    ServerInfo info = cluster.serverInfo(call.caller());
-    List<Metric> all = new ArrayList<>();
-    all.add(Metric.gauge("signalbox_live_runs", "Queued and running runs.", info.getLiveRuns()));
-    all.add(
-        Metric.gauge("signalbox_finished_runs", "Runs in the history.", info.getFinishedRuns()));
-    all.add(Metric.gauge("signalbox_leads", "1 on the leader.", info.getLeader() ? 1 : 0));
-    all.add(
-        Metric.gauge(
-            "signalbox_accepts", "1 if submissions are accepted.", info.getAccepting() ? 1 : 0));
-    all.add(
-        Metric.gauge("signalbox_log_entry", "The last applied log index.", info.getAppliedIndex()));
-    all.addAll(Metric.ofProcess());
-    all.addAll(metrics.get());
-    text(exchange, 200, Metric.text(all));
+    String text = metrics.text();
+    answers.guard(exchange);
+    String accepted = exchange.header("Accept-Encoding").orElse("");
+    exchange.send(MetricsBody.encode(text, accepted, exchange::setHeader));
   }
 
   private void text(Exchange exchange, int status, String text) {

@@ -76,7 +76,7 @@ public interface Group {
    */
   boolean confirmed();
 
-  /** How far each member has the log, in the order of {@link #members()}; only the leader knows. */
+  /** How far each member has the log, this one first. Only the leader knows of the others. */
   List<Progress> progress();
 
   /**
@@ -86,6 +86,13 @@ public interface Group {
    * @param silentMs since it last answered
    */
   record Progress(String member, long index, long silentMs) {}
+
+  /** As this member knows it; zeros while its log is not open. */
+  default Position position() {
+    return new Position(0, 0);
+  }
+
+  record Position(long term, long commitIndex) {}
 
   /** Answers a call that another member made by its {@link MemberCalls}. May wait for the disk. */
   byte[] receive(byte[] request) throws IOException;

@@ -14,7 +14,7 @@ import dev.signalbox.core.text.Spans;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.auth.NodeSecurity;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.CallKind;
 import dev.signalbox.server.operation.CallObserver;
 import dev.signalbox.server.operation.ClientAddresses;
@@ -23,7 +23,6 @@ import dev.signalbox.server.operation.Throttle;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -187,11 +186,8 @@ public final class RateLimiter implements Throttle, CallObserver {
         && caller.grants().allowsEverywhere(Role.ADMIN);
   }
 
-  public List<Metric> metrics() {
-    return List.of(
-        Metric.counter(
-            "signalbox_rate_limited_calls_total",
-            "Calls that a rate limit rejected.",
-            limited.sum()));
+  public void metrics(Scrape scrape) {
+    scrape.counter(
+        "signalbox_rate_limited_calls_total", "Calls that a rate limit rejected.", limited.sum());
   }
 }

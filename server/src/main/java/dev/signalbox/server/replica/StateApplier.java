@@ -75,6 +75,7 @@ public final class StateApplier implements Applier {
   private final AttachedWorker own;
   private boolean stopping;
   private volatile BiConsumer<Command.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
+  private volatile BiConsumer<State, Decision.Accepted> appliedAsLeader = (_, _) -> {};
 
   public StateApplier(Ports ports) {
     this(ports, Replay.DEFAULT);
@@ -136,9 +137,11 @@ public final class StateApplier implements Applier {
         Leader now = leader;
         if (now != null) {
           now.applied(command, decision);
-          if (command instanceof Command.LoseWorker loss
-              && decision instanceof Decision.Accepted accepted) {
-            losses.accept(loss, accepted);
+          if (decision instanceof Decision.Accepted accepted) {
+            appliedAsLeader.accept(state, accepted);
+            if (command instanceof Command.LoseWorker loss) {
+              losses.accept(loss, accepted);
+            }
           }
         }
       }
@@ -289,6 +292,11 @@ public final class StateApplier implements Applier {
   /** The listener hears of each worker that is lost while this member leads. It must not block. */
   public void onWorkerLost(BiConsumer<Command.LoseWorker, Decision.Accepted> listener) {
     losses = listener;
+  }
+
+  /** The same for each accepted command, with the state after it. A replay does not call it. */
+  public void onAppliedAsLeader(BiConsumer<State, Decision.Accepted> listener) {
+    appliedAsLeader = listener;
   }
 
   // ---- workers ------------------------------------------------------------------

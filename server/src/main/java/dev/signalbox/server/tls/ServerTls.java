@@ -7,8 +7,11 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -22,6 +25,7 @@ public final class ServerTls {
 
   private record Contexts(SslContext grpc, SSLContext http) {}
 
+  private final Map<String, X509Certificate> certificates = new ConcurrentHashMap<>();
   private volatile @Nullable SslContext forNodes;
   private volatile @Nullable Contexts issued;
   private volatile @Nullable Contexts configured;
@@ -34,11 +38,19 @@ public final class ServerTls {
             .trustManager(new DeferredTrust())
             .build();
     issued = contexts(identity);
+    certificates.put("node", identity.certificate());
+    certificates.put("ca", identity.chain().getLast());
   }
 
   /** Sets the operator's own certificate, which users' clients get instead. */
   void useConfigured(CertifiedKey identity) throws IOException, GeneralSecurityException {
     configured = contexts(identity);
+    certificates.put("configured", identity.certificate());
+  }
+
+  /** The certificates in use, as {@code node}, {@code ca} and {@code configured}. */
+  public Map<String, X509Certificate> certificates() {
+    return Map.copyOf(certificates);
   }
 
   public boolean isOn() {

@@ -27,7 +27,7 @@ import dev.signalbox.core.auth.Credential;
 import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.metrics.Metric;
+import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.CallKind;
 import dev.signalbox.server.operation.ClientAddresses;
 import dev.signalbox.server.operation.Dispatcher;
@@ -298,14 +298,20 @@ final class RecorderTest {
       }
       assertThatThrownBy(writer::flush).isInstanceOf(IOException.class);
     }
-    assertThat(Metric.text(writer.metrics())).contains("\nsignalbox_audit_write_failing 1");
+    assertThat(metrics()).contains("\nsignalbox_audit_write_failing 1");
     diskFull = false;
     assertThat(lines().getLast()).isEqualTo("Audit/Dropped cluster [] failed SB-AUDIT-507");
     long dropped = written.getLast().getCount();
     assertThat(dropped).isBetween(1L, 9_000L).isEqualTo(10_000 - (written.size() - 1));
-    assertThat(Metric.text(writer.metrics()))
+    assertThat(metrics())
         .contains(
             "\nsignalbox_audit_entries_dropped_total " + dropped,
             "\nsignalbox_audit_write_failing 0");
+  }
+
+  private String metrics() {
+    Scrape scrape = new Scrape(1_000);
+    writer.metrics(scrape);
+    return scrape.text();
   }
 }

@@ -6,8 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceLimits;
+import dev.signalbox.server.metrics.Metrics;
+import dev.signalbox.server.metrics.ServerMetrics;
 import dev.signalbox.server.operation.RecordedCalls;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.FakeReplica;
@@ -58,7 +61,10 @@ final class HttpFixture implements AutoCloseable {
     Services service = engine.service(ServiceLimits.DEFAULT, threads);
     Api api = new Api(service, service.operations());
     try {
-      HttpServer.Served served = new HttpServer.Served(() -> api, List::of);
+      Metrics metrics = new Metrics(1_000);
+      metrics.add(
+          scrape -> ServerMetrics.collect(service.cluster().serverInfo(Caller.NOBODY), scrape));
+      HttpServer.Served served = new HttpServer.Served(() -> api, metrics);
       return HttpServer.start(
           new Binding(address, new ServerTls()),
           List.of("box.example"),

@@ -196,6 +196,18 @@ final class RatisGroup implements Group {
   }
 
   @Override
+  public Position position() {
+    RatisNode open = node.get();
+    // Ratis has no log to ask until its server has started.
+    if (open == null || !open.division().getInfo().isAlive()) {
+      return Group.super.position();
+    }
+    return new Position(
+        open.division().getInfo().getCurrentTerm(),
+        Math.max(0, open.division().getRaftLog().getLastCommittedIndex()));
+  }
+
+  @Override
   public byte[] receive(byte[] request) throws IOException {
     RatisNode open = node.get();
     if (open == null) {

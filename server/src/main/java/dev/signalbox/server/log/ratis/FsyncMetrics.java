@@ -1,5 +1,6 @@
 package dev.signalbox.server.log.ratis;
 
+import dev.signalbox.server.runtime.DurationHistogram;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,13 +12,14 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Ratis' own metrics, off: setting them up was more than half of the time that opening the log
- * took, and nobody reads them. Ratis finds it as a service, so it is public.
+ * Of Ratis' metrics, records only the time of the log's fsyncs. Setting up all of them took more
+ * than half of the time to open the log. Ratis loads one instance per JVM as a service.
  */
-public final class NoMetrics extends MetricRegistries {
+public final class FsyncMetrics extends MetricRegistries {
   private static final Timekeeper TIMER = () -> () -> 0;
 
   private static final LongCounter COUNTER =
@@ -34,10 +36,29 @@ public final class NoMetrics extends MetricRegistries {
         }
       };
 
-  private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry {
+  private final DurationHistogram fsyncs =
+      new DurationHistogram(
+          0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10);
+
+  /** The fsyncs of this JVM's log. */
+  public static DurationHistogram fsyncs() {
+    return ((FsyncMetrics) MetricRegistries.global()).fsyncs;
+  }
+
+  private record Registry(MetricRegistryInfo info, DurationHistogram fsyncs)
+      implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
-      return TIMER;
+      return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_SYNC_TIME) ? this::timeFsync : TIMER;
+    }
+
+    private Timekeeper.Context timeFsync() {
+      long startNs = System.nanoTime();
+      return () -> {
+        long ns = System.nanoTime() - startNs;
+        fsyncs.recordNs(ns);
+        return ns;
+      };
     }
 
     @Override
@@ -64,7 +85,7 @@ public final class NoMetrics extends MetricRegistries {
 
   @Override
   public RatisMetricRegistry create(MetricRegistryInfo info) {
-    return new Registry(info);
+    return new Registry(info, fsyncs);
   }
 
   @Override
