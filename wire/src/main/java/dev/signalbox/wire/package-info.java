@@ -1,3 +1,3 @@
-/** Conversions to and from API messages that the server and the CLI share. Opens no connection. */
+/** What the server and the CLI share, such as conversions of API messages. Opens no connection. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.wire;

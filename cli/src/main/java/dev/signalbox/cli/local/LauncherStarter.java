@@ -2,6 +2,7 @@ package dev.signalbox.cli.local;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.wire.DataDirOwner;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Starts a node through bin/signalbox, in a session of its own, so that it outlives the terminal.
@@ -49,6 +51,7 @@ public final class LauncherStarter implements NodeStarter {
               + " bin/signalbox; use that script, or specify a server with --server");
     }
     try {
+      checkOwner(dataDir);
       createPrivate(dataDir);
       createPrivate(dataDir.resolve("log"));
       File log = log(dataDir).toFile();
@@ -68,6 +71,19 @@ public final class LauncherStarter implements NodeStarter {
               + reason(e)
               + "; choose another directory with --data-dir or SIGNALBOX_DATA_DIR",
           e);
+    }
+  }
+
+  /** The server checks this too, but by then its log file would exist. */
+  private static void checkOwner(Path dataDir) throws IOException {
+    Optional<String> conflict = DataDirOwner.conflict(dataDir);
+    if (conflict.isPresent()) {
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          "SB-SERVER-403: no server is running on "
+              + dataDir
+              + ", and this command cannot start one: "
+              + conflict.get());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.signalbox.server.datadir;
 import dev.signalbox.server.config.ConfigLoader;
 import dev.signalbox.server.disk.Disk;
 import dev.signalbox.server.history.HistoryArchive;
+import dev.signalbox.wire.DataDirOwner;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -116,15 +117,11 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
-  /** Root may do all, and would leave files there that its owner cannot use. */
   private static void checkOwner(Path path, Path root) throws IOException, StartException {
-    Path lock = root.resolve("server.lock");
-    if (Files.exists(lock)) {
-      String owner = Files.getOwner(lock).getName();
-      String self = Files.getOwner(Path.of("/proc/self")).getName();
-      if (!owner.equals(self)) {
-        throw unusable(path, "it belongs to the user " + owner + ", and you are " + self, null);
-      }
+    Optional<String> conflict = DataDirOwner.conflict(root);
+    if (conflict.isPresent()) {
+      throw new StartException(
+          "SB-SERVER-403: cannot use the data directory " + path + ": " + conflict.get(), null);
     }
   }
 

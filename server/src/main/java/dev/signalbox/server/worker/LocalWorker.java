@@ -12,6 +12,7 @@ import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.runtime.Ticker;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
@@ -69,7 +70,7 @@ public final class LocalWorker implements AutoCloseable {
       throws IOException {
     DataSources sources = stores.sources();
     Path directory = dataDir.dir("worker");
-    keepers = Supervisors.of(directory, launcher("keeper"));
+    keepers = supervisors(directory);
     Map<String, String> env =
         SupervisedEngine.baseEnv(System.getenv(), new HashSet<>(config.worker().envPass()));
     SupervisedEngine.Config places =
@@ -120,6 +121,12 @@ public final class LocalWorker implements AutoCloseable {
     return CompletableFuture.supplyAsync(
         () -> RunAssets.of(run, task),
         work -> Thread.ofVirtual().name("assets-" + run.id()).start(work));
+  }
+
+  /** After {@code systemctl restart}, tasks are expected to get the unit's new settings. */
+  static Supervisors supervisors(Path directory) {
+    Supervisors supervisors = Supervisors.of(directory, launcher("keeper"));
+    return SystemdService.isActive() ? supervisors.replaceInherited() : supervisors;
   }
 
   /** The program's own launcher with a word that only it and the server know. */

@@ -43,7 +43,7 @@ public final class SessionWorker implements AutoCloseable {
   public SessionWorker(ServerConfig config, DataDir dataDir, ServerSession session)
       throws IOException {
     Path directory = dataDir.dir("worker");
-    keepers = Supervisors.of(directory, LocalWorker.launcher("keeper"));
+    keepers = LocalWorker.supervisors(directory);
     SupervisedEngine.Config places =
         new SupervisedEngine.Config(
             directory,

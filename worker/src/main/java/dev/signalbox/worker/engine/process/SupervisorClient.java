@@ -116,6 +116,14 @@ final class SupervisorClient implements AutoCloseable {
   /** Null until it is said: a supervisor that was told by the server before goes by that. */
   private volatile @Nullable Long leaseEndNs;
 
+  private volatile boolean replacesInherited;
+
+  /** The connected supervisor, if it is to be replaced. */
+  private @Nullable ProcessHandle inherited;
+
+  /** Whether the connection ends because this client has killed the supervisor. */
+  private volatile boolean replacing;
+
   private int engines;
   private int recovered;
   private long listing;
@@ -123,6 +131,11 @@ final class SupervisorClient implements AutoCloseable {
   SupervisorClient(SupervisorStarter starter) {
     this.starter = starter;
     thread = Thread.ofPlatform().daemon().name("keeper-client").unstarted(this::run);
+  }
+
+  /** As {@link Supervisors#replaceInherited}. */
+  void replaceInherited() {
+    replacesInherited = true;
   }
 
   /** Connects, or starts a supervisor, in the background. */
@@ -162,6 +175,7 @@ final class SupervisorClient implements AutoCloseable {
       if (recovered == engines) {
         Map.copyOf(strangers).values().forEach(this::endStranger);
         strangers.clear();
+        replaceIfIdle();
       }
     }
     return unheard;
@@ -256,6 +270,21 @@ final class SupervisorClient implements AutoCloseable {
     }
     inputs.remove(key);
     send(new Message.Forget(key));
+    replaceIfIdle();
+  }
+
+  /**
+   * An order is in {@link #entries} before it is sent, so none can be on its way. Later ones are
+   * sent to the next supervisor, as after a crash.
+   */
+  private synchronized void replaceIfIdle() {
+    if (inherited != null && isDone()) {
+      LOG.info("keeper=replaced pid={} cause=\"started before this process\"", inherited.pid());
+      replacing = true;
+      inherited.destroyForcibly();
+      inherited = null;
+      hangUp();
+    }
   }
 
   /** Leaves the supervisor alone with what runs. */
@@ -306,7 +335,7 @@ final class SupervisorClient implements AutoCloseable {
           handle(now.receive());
         }
       } catch (IOException e) {
-        if (!closed) {
+        if (!closed && !(replacing && waitMs < RECONNECT_MS_MAX)) {
           LOG.warn("keeper=lost action=reconnect wait_ms={} cause={}", waitMs, e.toString());
         }
       } catch (InterruptedException e) {
@@ -337,6 +366,8 @@ final class SupervisorClient implements AutoCloseable {
     synchronized (this) {
       // Orders that come from now on reach this supervisor: only what is older may need repeating.
       listing++;
+      replacing = false;
+      inherited = replacesInherited ? ifInherited(welcome.pid()) : null;
     }
     knowsLeases = welcome.version() >= LEASES_SINCE;
     Long endNs = leaseEndNs;
@@ -348,6 +379,11 @@ final class SupervisorClient implements AutoCloseable {
     }
     to.send(new Message.ListAll());
     LOG.info("keeper=connected pid={} version={}", welcome.pid(), welcome.version());
+  }
+
+  private static @Nullable ProcessHandle ifInherited(long pid) {
+    boolean own = ProcessHandle.current().descendants().anyMatch(child -> child.pid() == pid);
+    return own ? null : ProcessHandle.of(pid).orElse(null);
   }
 
   private void handle(Message message) throws IOException {

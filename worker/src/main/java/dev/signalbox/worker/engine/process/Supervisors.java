@@ -52,6 +52,15 @@ public final class Supervisors implements AutoCloseable {
     }
   }
 
+  /**
+   * Replaces a supervisor that an earlier process started, as soon as it has no attempts. It has
+   * the build, limits and capabilities of that process. To be called before {@link #begin}.
+   */
+  public Supervisors replaceInherited() {
+    own.replaceInherited();
+    return this;
+  }
+
   /** Connects to them, or starts them, in the background. */
   public Supervisors begin() {
     own.begin();
