@@ -57,6 +57,9 @@ launch() { # PROGRAM ARGS...
       flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
       # A node of one user's commands is here for seconds, and its start is felt.
       [[ " $* " != *" --local "* ]] || flags+=(-XX:TieredStopAtLevel=1)
+      # Only the service itself reports to systemd: neither its children, nor a local server that another service's command starts.
+      [[ -z ${NOTIFY_SOCKET-} || " $* " == *" --local "* ]] || flags+=("-Dsignalbox.notify.socket=$NOTIFY_SOCKET")
+      unset NOTIFY_SOCKET
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}

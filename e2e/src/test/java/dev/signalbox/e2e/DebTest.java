@@ -230,7 +230,8 @@ final class DebTest {
     // The old supervisors start these.
     assertThat(run(USER + "signalbox run " + job("separate", "id, -un")))
         .contains("signalbox-worker");
-    assertThat(run(USER + "signalbox sql 'select count(*) from seattle_weather'")).contains("1461");
+    assertThat(run(USER + "signalbox sql -e 'select count(*) from seattle_weather'"))
+        .contains("1461");
   }
 
   private void finishTasks(List<String> runs) throws Exception {
@@ -270,10 +271,7 @@ final class DebTest {
     assertThat(run("find /usr/lib/signalbox-builds -mindepth 1 -maxdepth 1 -type d").lines())
         .hasSize(2);
     // A task of another user gets a new SQL process, from the server's build.
-    assertThat(
-            run(
-                USER
-                    + "signalbox sql --namespace etl \"select 'still' || ' works'\" --data-source duckdb:"))
+    assertThat(run(USER + "signalbox sql --namespace etl -e \"select 'still' || ' works'\""))
         .contains("still works");
   }
 
