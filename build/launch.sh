@@ -15,7 +15,7 @@ launch_command() { # ARGS...
   case " $* " in
     " server help "*) launch cli help server ;;
     *" --help "* | *" -h "*) [[ $1 != server && $1 != worker ]] || launch cli help "$1" ;;
-    " restore "* | " cluster recover "*) launch server "$@" ;;
+    " restore "* | " cluster recover "* | " auth bootstrap "*) launch server "$@" ;;
   esac
   case ${1-} in
     server) shift && launch server "$@" ;;

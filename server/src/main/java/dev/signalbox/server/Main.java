@@ -11,6 +11,7 @@ import dev.signalbox.server.logging.Logging;
 import dev.signalbox.server.runtime.SystemdService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 
 /**
@@ -26,9 +27,13 @@ public final class Main {
 
   public static void main(String[] arguments) throws Exception {
     EscapingOutput.install();
+    shortenDnsCaches();
     List<String> given = List.of(arguments);
     if (!given.isEmpty() && given.getFirst().equals("worker")) {
       System.exit(WorkerProgram.run(given.subList(1, given.size())));
+    }
+    if (given.size() > 1 && given.subList(0, 2).equals(List.of("auth", "bootstrap"))) {
+      System.exit(BootstrapProgram.run(given.subList(2, given.size())));
     }
     if (!given.isEmpty() && List.of("restore", "cluster").contains(given.getFirst())) {
       System.exit(RecoveryProgram.run(given));
@@ -56,6 +61,14 @@ public final class Main {
   static int fail(SystemdService service, String reason, int exitCode) {
     Logging.fatal(reason);
     return service.failed(reason, exitCode);
+  }
+
+  /** A restarted container has a new address. The default of 30 s would use up a whole lease. */
+  private static void shortenDnsCaches() {
+    Properties properties = System.getProperties();
+    properties.putIfAbsent("sun.net.inetaddr.ttl", "2");
+    properties.putIfAbsent("sun.net.inetaddr.negative.ttl", "1");
+    properties.putIfAbsent("networkaddress.cache.ttl", "2"); // As a system property, it is gRPC's.
   }
 
   private static int serve(ConfigResult.Loaded loaded) throws Exception {

@@ -139,6 +139,7 @@ final class SecurityParts {
 
     /** Called once the log is replayed, before users are let in. */
     void replayed() throws IOException {
+      rounds.completeBootstrap();
       rounds.follow();
       if (!local && !node.enforced()) {
         LOG.warn(

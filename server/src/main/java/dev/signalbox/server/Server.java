@@ -394,7 +394,7 @@ final class Server implements AutoCloseable {
       }
       LockSupport.parkNanos(1_000_000);
     }
-    if (!config.cluster().join().isEmpty()) {
+    if (!config.cluster().join().isEmpty() && config.listen().tls().bootstrap().isEmpty()) {
       MembershipCheck.refuseFounder(cluster, dataDir);
     }
   }

@@ -64,6 +64,10 @@ public final class JoinCalls {
             .setKey(ByteString.copyFrom(clusterKey))
             .setFirstFeatureLevel(cluster.firstLevel().number());
     if (caller.kind() == Caller.Kind.NEW_SERVER) {
+      if (store.now().get(NodeIdentity.KIND, node.self().id()).isEmpty()) {
+        // A founder can register its own key only while it is alone.
+        throw Gate.starting();
+      }
       admitted.accept(admit(new NodeName(request.getId(), true), request.getPublicKey()));
       response.setCaCertificate(Pem.text(ca().certificate())).setCaKey(Pem.text(ca().own().key()));
     }

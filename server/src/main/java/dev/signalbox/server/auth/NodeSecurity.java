@@ -5,6 +5,7 @@ import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.tls.BootstrapDirectory;
 import dev.signalbox.server.tls.CertificateAuthority;
 import dev.signalbox.server.tls.CertifiedKey;
 import dev.signalbox.server.tls.NodeName;
@@ -15,11 +16,8 @@ import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyPair;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,10 +107,7 @@ public final class NodeSecurity {
         return;
       }
       CertificateAuthority ca = found.get();
-      KeyPair keys = files.keys();
-      X509Certificate own =
-          ca.issue(self, keys.getPublic(), HostNames.of(config), Instant.now(), lifetime());
-      CertifiedKey identity = new CertifiedKey(keys.getPrivate(), List.of(own, ca.certificate()));
+      CertifiedKey identity = ca.certify(self, files.keys(), HostNames.of(config), lifetime());
       tls.useIssued(identity);
       Credential owner =
           files
@@ -128,7 +123,8 @@ public final class NodeSecurity {
       if (files.ownerToken().isEmpty()) {
         files.saveOwnerToken(owner);
       }
-      LOG.info("event=certificate-issued expires={}", own.getNotAfter().toInstant());
+      LOG.info(
+          "event=certificate-issued expires={}", identity.certificate().getNotAfter().toInstant());
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "SB-TLS-400: cannot use " + files.dataDir().resolve("tls") + ": " + e.getMessage(), e);
@@ -142,6 +138,10 @@ public final class NodeSecurity {
   /** Whether the data directory says so. The replicated state may be a moment ahead. */
   public boolean enforced() {
     return enforced;
+  }
+
+  Optional<BootstrapDirectory> bootstrap() {
+    return config.listen().tls().bootstrap();
   }
 
   NodeName self() {

@@ -1,6 +1,7 @@
 package dev.signalbox.server.auth;
 
 import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.NodeIdentity;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.log.Group;
@@ -10,6 +11,7 @@ import dev.signalbox.server.tls.ClientTls;
 import dev.signalbox.server.tls.NodeName;
 import dev.signalbox.server.tls.Pem;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.util.List;
@@ -74,6 +76,32 @@ public final class SecurityRounds {
   }
 
   /**
+   * Records the CA of a cluster that this server has founded from a bootstrap directory, and then
+   * this server's key. Waits for the leader.
+   */
+  public void completeBootstrap() throws IOException {
+    NodeSecurity node = nodes.node();
+    if (!node.enforced() || !alone()) {
+      return;
+    }
+    if (nodes.store().now().authority().isEmpty()) {
+      Authority sealed;
+      try {
+        sealed = node.seal(node.certified().orElseThrow().ca());
+      } catch (GeneralSecurityException e) {
+        throw new IOException(e);
+      }
+      var enforced = new Authority(sealed.certificate(), sealed.sealedKey(), true);
+      nodes.store().update(Authority.KIND, "", before -> before.or(() -> Optional.of(enforced)));
+      var _ = register();
+    }
+  }
+
+  private boolean alone() {
+    return group.members().all().map(Member::id).toList().equals(List.of(nodes.node().self().id()));
+  }
+
+  /**
    * Registers this server's key while the cluster is being secured, or after a restore. May wait
    * for the leader.
    *
@@ -88,11 +116,10 @@ public final class SecurityRounds {
     NodeName self = node.self();
     String key = Pem.base64(node.certified().get().identity().certificate().getPublicKey());
     Optional<NodeIdentity> known = state.get(NodeIdentity.KIND, self.id());
-    boolean alone = group.members().all().map(Member::id).toList().equals(List.of(self.id()));
     if (known.filter(NodeIdentity::revoked).isPresent()) {
       return Optional.of("SB-AUTH-401: " + NodeCheck.revoked(self));
     }
-    if (known.isEmpty() && group.leader().isPresent() && (alone || !node.enforced())) {
+    if (known.isEmpty() && group.leader().isPresent() && (alone() || !node.enforced())) {
       var own = new NodeIdentity(self.id(), true, key, System.currentTimeMillis(), false);
       nodes
           .store()

@@ -10,15 +10,22 @@ import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.operation.PeerConnection;
+import dev.signalbox.server.tls.BootstrapDirectory;
+import dev.signalbox.server.tls.BootstrapDirectory.Joiner;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Identifies the holder of a token. */
 record TokenCheck(AuthStore store, NodeSecurity node) {
+  private static final Logger LOG = LoggerFactory.getLogger(TokenCheck.class);
+
   /**
    * Verifies a token.
    *
@@ -37,6 +44,10 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
       Caller caller = asOwner(connection);
       requireSecret(given, owner.orElseThrow().hash());
       return Optional.of(caller);
+    }
+    Optional<Joiner> joiner = Joiner.ofTokenId(given.id());
+    if (joiner.isPresent()) {
+      return mayBlock ? Optional.of(asJoiner(given, joiner.get())) : Optional.empty();
     }
     Optional<ApiToken> token = find(given.id(), mayBlock);
     token.ifPresent(found -> requireSecret(given, found.hash()));
@@ -72,6 +83,27 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     return new Caller(kind, token.holder().name(), token.id(), token.grants(store.now()));
   }
 
+  private Caller asJoiner(Credential given, Joiner joiner) {
+    BootstrapDirectory bootstrap =
+        node.bootstrap()
+            .filter(files -> files.has(joiner))
+            .orElseThrow(
+                () ->
+                    rejected(
+                        "this server has no bootstrap secret for such a node; use --join-token"));
+    try {
+      if (!matches(given, bootstrap.joinToken(joiner).hash())) {
+        throw rejected("the node's bootstrap secret differs from this server's")
+            .withToken(given.id(), "");
+      }
+    } catch (IOException e) {
+      LOG.warn("event=bootstrap-unusable reason=\"{}\"", e.getMessage());
+      throw rejected("this server cannot use its bootstrap secret; see its log");
+    }
+    var kind = joiner == Joiner.SERVER ? Caller.Kind.NEW_SERVER : Caller.Kind.NEW_WORKER;
+    return new Caller(kind, "bootstrap", given.id(), Grants.NONE);
+  }
+
   private Caller asOwner(PeerConnection connection) {
     InetAddress from = connection.remote().getAddress();
     if (node.certified().isEmpty()
@@ -83,12 +115,15 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
   }
 
   private static void requireSecret(Credential given, String hash) {
-    if (!MessageDigest.isEqual(
-        given.hash().getBytes(StandardCharsets.US_ASCII),
-        hash.getBytes(StandardCharsets.US_ASCII))) {
+    if (!matches(given, hash)) {
       throw rejected("the token is forged or mistyped: its secret does not match")
           .withToken(given.id(), "");
     }
+  }
+
+  private static boolean matches(Credential given, String hash) {
+    return MessageDigest.isEqual(
+        given.hash().getBytes(StandardCharsets.US_ASCII), hash.getBytes(StandardCharsets.US_ASCII));
   }
 
   private ServiceException unknown() {
@@ -100,7 +135,8 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
 
   /** Why a caller that was admitted with a token would not be admitted now. */
   Optional<ServiceException> lapsed(Caller caller) {
-    if (caller.tokenId().equals(NodeSecurity.OWNER_ID)) {
+    if (caller.tokenId().equals(NodeSecurity.OWNER_ID)
+        || Joiner.ofTokenId(caller.tokenId()).isPresent()) {
       return Optional.empty();
     }
     AuthState state = store.now();

@@ -7,11 +7,13 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -28,10 +30,16 @@ public final class Founding implements AutoCloseable {
 
   private final Server listener;
 
-  /** Listens at the server's gRPC address until it is closed. */
-  public Founding(InetSocketAddress address) throws IOException {
+  /**
+   * Listens at the server's gRPC address until it is closed.
+   *
+   * @param tls present if the new cluster will be secured
+   */
+  public Founding(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(address);
+    tls.ifPresent(builder::sslContext);
     listener =
-        NettyServerBuilder.forAddress(address)
+        builder
             .directExecutor()
             .addService(
                 new MembersGrpc.MembersImplBase() {

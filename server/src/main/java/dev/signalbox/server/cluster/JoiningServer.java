@@ -47,6 +47,7 @@ public final class JoiningServer {
   private final Optional<Credential> token;
   private final Optional<ClientTls> tls;
   private final Executor blocking;
+  private boolean endless;
 
   /**
    * Prepares to ask a cluster.
@@ -60,6 +61,15 @@ public final class JoiningServer {
     this.token = token;
     this.tls = token.isPresent() ? Optional.of(ClientTls.joining(token.get())) : Optional.empty();
     this.blocking = blocking;
+  }
+
+  /**
+   * Keeps asking until a server answers. Nodes that are started together, and restarted with a
+   * growing delay when they exit, might otherwise never be up at the same time.
+   */
+  public JoiningServer withoutDeadline(boolean wanted) {
+    endless = wanted;
+    return this;
   }
 
   /**
@@ -148,7 +158,7 @@ public final class JoiningServer {
         LOG.info("event=no-member-answers reasons=\"{}\"", failures);
       }
       LockSupport.parkNanos(PAUSE_NS);
-    } while (System.nanoTime() - deadlineNs < 0);
+    } while (endless || System.nanoTime() - deadlineNs < 0);
     throw new IOException(
         "SB-CLUSTER-503: no member of the cluster is responding ("
             + failures

@@ -21,6 +21,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.util.Comparator;
@@ -45,6 +46,11 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
 
   /** Members that do not answer for so long are asked again; a slow disk may need it. */
   private static final long RAFT_MS_MAX = 5_000;
+
+  /**
+   * A replaced pod's old address drops packets, and gRPC resolves a name again only on a failure.
+   */
+  private static final int CONNECT_MS_MAX = 4_000;
 
   private static final long KEEP_ALIVE_S = 10;
   private static final long RETIRE_S = 5;
@@ -202,6 +208,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     return tls.map(each -> each.channel(address))
         .orElseGet(() -> NettyChannelBuilder.forTarget(address).usePlaintext())
         .executor(blocking)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
   }

@@ -164,7 +164,10 @@ public record ServerConfig(
             && !join.isEmpty()
             && !Files.exists(dataDir.resolve("server.key"));
     Function<String, Address> listen =
-        trusted || joinsSecurely || new TlsDirectory(dataDir).enforced()
+        trusted
+                || joinsSecurely
+                || tls.bootstrap().isPresent()
+                || new TlsDirectory(dataDir).enforced()
             ? Address::parse
             : ServerConfig::loopback;
     WorkerConfig worker = worker(settings, trusted);

@@ -1,6 +1,7 @@
 package dev.signalbox.server.config;
 
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.server.tls.BootstrapDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,13 +16,15 @@ import java.util.Optional;
  * @param lifetime of the certificates that this server issues
  * @param required false if users' tokens are also accepted without TLS
  * @param joinToken a token, {@code env:NAME} or {@code file:/PATH}; empty for none
+ * @param bootstrap the files from which new nodes form a secured cluster
  */
 public record TlsConfig(
     Optional<Pair> files,
     List<String> hosts,
     Duration lifetime,
     boolean required,
-    String joinToken) {
+    String joinToken,
+    Optional<BootstrapDirectory> bootstrap) {
   /** Two PEM files. */
   public record Pair(Path certificate, Path key) {}
 
@@ -43,7 +46,8 @@ public record TlsConfig(
             "90d",
             ServerConfig.duration(Duration.ofSeconds(5), Duration.ofDays(825))),
         settings.one("tls.required", "true", ServerConfig::yesOrNo),
-        settings.oneUnshown("join-token", "none", TlsConfig::joinToken));
+        settings.oneUnshown("join-token", "none", TlsConfig::joinToken),
+        settings.one("bootstrap", "none", TlsConfig::file).map(BootstrapDirectory::new));
   }
 
   private static Optional<Path> file(String text) {

@@ -6,11 +6,19 @@ import dev.signalbox.server.cluster.Founding;
 import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.config.TlsConfig;
+import dev.signalbox.server.tls.BootstrapDirectory;
+import dev.signalbox.server.tls.CertificateAuthority;
+import dev.signalbox.server.tls.NodeName;
 import dev.signalbox.server.tls.Pem;
+import dev.signalbox.server.tls.ServerTls;
 import dev.signalbox.server.tls.TlsDirectory;
+import dev.signalbox.wire.ClusterTrust;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -28,11 +36,47 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
     if (condemned.isPresent()) {
       throw new IOException(condemned.get());
     }
-    if (!dataDir.isNew()) {
+    Optional<BootstrapDirectory> bootstrap = config.listen().tls().bootstrap();
+    try {
+      if (bootstrap.isPresent()) {
+        check(bootstrap.get());
+      }
+      if (dataDir.isNew()) {
+        enterNew(bootstrap, blocking);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException(
+          "SB-TLS-400: cannot use " + dataDir.root().resolve("tls") + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** The setting promises a secured cluster, so a directory of any other cluster is an error. */
+  private void check(BootstrapDirectory bootstrap) throws IOException, GeneralSecurityException {
+    bootstrap.checkSecrets();
+    String wanted = ClusterTrust.clusterOf(bootstrap.authority().certificate());
+    if (dataDir.isNew()) {
       return;
     }
+    if (!tls().enforced()) {
+      throw new IOException(
+          "SB-CLUSTER-410: %s belongs to a cluster that is not secured, and bootstrap secures only new clusters. Omit bootstrap, and run: signalbox auth init"
+              .formatted(dataDir.root()));
+    }
+    if (tls()
+        .authority()
+        .filter(own -> !ClusterTrust.clusterOf(own.certificate()).equals(wanted))
+        .isPresent()) {
+      throw new IOException(
+          "SB-CLUSTER-410: %s belongs to a cluster with another CA than that in %s. To use this data, replace ca.crt and ca.key there with tls/ca.pem and tls/ca.key from the data directory"
+              .formatted(dataDir.root(), bootstrap.path()));
+    }
+  }
+
+  private void enterNew(Optional<BootstrapDirectory> bootstrap, Executor blocking)
+      throws IOException, GeneralSecurityException {
     List<String> members = config.cluster().join().stream().map(Address::toString).toList();
-    if (new TlsDirectory(dataDir.root()).enforced()
+    if (tls().enforced()
+        && bootstrap.isEmpty()
         && (members.isEmpty() || config.listen().tls().joinToken().isEmpty())) {
       throw new IOException(
           "SB-CLUSTER-410: "
@@ -40,44 +84,79 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
               + " has begun to join a secured cluster; start with --join and --join-token, or choose a new --data-dir");
     }
     if (members.isEmpty()) {
+      found(bootstrap);
       dataDir.founding(true);
       return;
     }
     String id = JoiningServer.newId("n");
-    Optional<Credential> token = JoinToken.of(config);
-    JoiningServer joining = new JoiningServer(members, token, blocking);
-    Optional<JoinResponse> cluster =
-        token.isPresent() ? joinSecured(joining, id) : find(joining, id);
+    Optional<Credential> token = JoinToken.of(config, BootstrapDirectory.Joiner.SERVER);
+    JoiningServer joining =
+        new JoiningServer(members, token, blocking).withoutDeadline(bootstrap.isPresent());
+    String publicKey = token.isPresent() ? Pem.base64(tls().keys().getPublic()) : "";
+    Optional<JoinResponse> cluster;
+    if (mayFound()) {
+      Address own = config.listen().grpc();
+      var address = new InetSocketAddress(own.host(), own.port());
+      try (Founding founding = new Founding(address, foundingTls(bootstrap, id))) {
+        cluster = joining.join(id, publicKey, founding::founds);
+      }
+    } else {
+      cluster = joining.join(id, publicKey, answers -> false);
+    }
     if (cluster.isEmpty()) {
+      found(bootstrap);
       dataDir.mark(DataDir.FOUNDED_WITH_JOIN);
       return;
+    }
+    if (token.isPresent()) {
+      secure(cluster.get().getCaCertificate(), cluster.get().getCaKey());
     }
     format.joins(cluster.get().getFirstFeatureLevel());
     dataDir.join(id, cluster.get().getKey().toByteArray());
   }
 
-  private Optional<JoinResponse> joinSecured(JoiningServer joining, String id) throws IOException {
-    TlsDirectory tls = new TlsDirectory(dataDir.root());
-    try {
-      JoinResponse cluster =
-          joining.join(id, Pem.base64(tls.keys().getPublic()), answers -> false).orElseThrow();
-      tls.saveAuthority(cluster.getCaCertificate(), cluster.getCaKey());
-      tls.enforce();
-      return Optional.of(cluster);
-    } catch (GeneralSecurityException e) {
-      throw new IOException(e);
+  /**
+   * Whether the {@code join} list may name this server, and no token says that a cluster exists.
+   */
+  private boolean mayFound() {
+    Address own = config.listen().grpc();
+    TlsConfig tls = config.listen().tls();
+    return tls.joinToken().isEmpty()
+        && (config.cluster().join().size() > 1 || tls.bootstrap().isPresent())
+        && own.port() != 0
+        && !own.orNext();
+  }
+
+  private Optional<SslContext> foundingTls(Optional<BootstrapDirectory> bootstrap, String id)
+      throws IOException, GeneralSecurityException {
+    if (bootstrap.isEmpty()) {
+      return Optional.empty();
+    }
+    ServerTls server = new ServerTls();
+    // It is not renewed, and the other servers may come much later.
+    Duration lifetime = Duration.ofDays(365);
+    server.useIssued(
+        bootstrap
+            .get()
+            .authority()
+            .certify(new NodeName(id, true), tls().keys(), List.of(), lifetime));
+    return server.grpc(true);
+  }
+
+  private void found(Optional<BootstrapDirectory> bootstrap)
+      throws IOException, GeneralSecurityException {
+    if (bootstrap.isPresent()) {
+      CertificateAuthority ca = bootstrap.get().authority();
+      secure(Pem.text(ca.certificate()), Pem.text(ca.own().key()));
     }
   }
 
-  /** Empty if this server is to found the cluster. */
-  private Optional<JoinResponse> find(JoiningServer joining, String id) throws IOException {
-    Address own = config.listen().grpc();
-    if (config.cluster().join().size() < 2 || own.port() == 0 || own.orNext()) {
-      // The list cannot name this server beside others.
-      return joining.join(id, "", answers -> false);
-    }
-    try (Founding founding = new Founding(new InetSocketAddress(own.host(), own.port()))) {
-      return joining.join(id, "", founding::founds);
-    }
+  private void secure(String caCertificate, String caKey) throws IOException {
+    tls().saveAuthority(caCertificate, caKey);
+    tls().enforce();
+  }
+
+  private TlsDirectory tls() {
+    return new TlsDirectory(dataDir.root());
   }
 }

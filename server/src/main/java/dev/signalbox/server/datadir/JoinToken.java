@@ -3,17 +3,22 @@ package dev.signalbox.server.datadir;
 import dev.signalbox.core.auth.Credential;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.secret.PasswordReference;
+import dev.signalbox.server.tls.BootstrapDirectory;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reads the setting {@code join-token}. */
+/** Finds the join token in the settings: {@code join-token}, or else {@code bootstrap}. */
 final class JoinToken {
   private JoinToken() {}
 
-  static Optional<Credential> of(ServerConfig config) throws IOException {
+  static Optional<Credential> of(ServerConfig config, BootstrapDirectory.Joiner joiner)
+      throws IOException {
     String given = config.listen().tls().joinToken();
     if (given.isEmpty()) {
-      return Optional.empty();
+      Optional<BootstrapDirectory> bootstrap = config.listen().tls().bootstrap();
+      return bootstrap.isPresent()
+          ? Optional.of(bootstrap.get().joinToken(joiner))
+          : Optional.empty();
     }
     try {
       String text =

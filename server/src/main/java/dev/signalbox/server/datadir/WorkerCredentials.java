@@ -10,6 +10,8 @@ import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.config.Address;
 import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.config.TlsConfig;
+import dev.signalbox.server.tls.BootstrapDirectory;
 import dev.signalbox.server.tls.CertificateAuthority;
 import dev.signalbox.server.tls.CertifiedKey;
 import dev.signalbox.server.tls.ClientTls;
@@ -64,14 +66,16 @@ public final class WorkerCredentials {
         certified
             .filter(own -> own.certificate().getNotAfter().toInstant().isAfter(Instant.now()))
             .isPresent();
-    if (known && (valid || config.listen().tls().joinToken().isEmpty())) {
+    TlsConfig tls = config.listen().tls();
+    if (known && (valid || (tls.joinToken().isEmpty() && tls.bootstrap().isEmpty()))) {
       return;
     }
     String id = known ? dataDir.member() : JoiningServer.newId("w");
     List<String> servers = config.cluster().join().stream().map(Address::toString).toList();
-    Optional<Credential> token = JoinToken.of(config);
+    Optional<Credential> token = JoinToken.of(config, BootstrapDirectory.Joiner.WORKER);
     EnrollResponse response =
         new JoiningServer(servers, token, blocking)
+            .withoutDeadline(tls.bootstrap().isPresent())
             .enroll(id, token.isPresent() ? publicKey() : "");
     save(response);
     dataDir.enroll(id, response.getKey());

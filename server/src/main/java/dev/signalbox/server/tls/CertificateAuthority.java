@@ -116,6 +116,14 @@ public record CertificateAuthority(CertifiedKey own) {
     }
   }
 
+  /** Issues a certificate, valid from now, to a node whose keys are at hand. */
+  public CertifiedKey certify(
+      NodeName node, KeyPair keys, Collection<String> hosts, Duration lifetime)
+      throws GeneralSecurityException {
+    X509Certificate issued = issue(node, keys.getPublic(), hosts, Instant.now(), lifetime);
+    return new CertifiedKey(keys.getPrivate(), List.of(issued, certificate()));
+  }
+
   /** Whether two thirds of a certificate's lifetime have passed, or the clock was set back. */
   public static boolean isDue(X509Certificate certificate, Instant now) {
     Instant from = certificate.getNotBefore().toInstant();

@@ -6,12 +6,8 @@ import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.util.Objects;
 import java.util.Optional;
 
 /** The {@code tls} directory of a data directory: a node's own key, and what it has of the CA. */
@@ -88,18 +84,8 @@ public record TlsDirectory(Path dataDir) {
   }
 
   private void write(String name, String text) throws IOException {
-    Path file = dataDir.resolve(name);
-    Path directory = Objects.requireNonNull(file.getParent());
-    Path fresh = dataDir.resolve(name + ".new");
-    Files.createDirectories(directory, mode("rwx------"));
-    Files.deleteIfExists(fresh);
-    Disk.sync(Files.writeString(Files.createFile(fresh, mode("rw-------")), text));
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-    Disk.sync(directory);
+    Files.createDirectories(dataDir.resolve("tls"), PrivateFiles.DIRECTORY);
+    PrivateFiles.write(dataDir.resolve(name), text);
     Disk.sync(dataDir);
-  }
-
-  private static FileAttribute<?> mode(String mode) {
-    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
   }
 }

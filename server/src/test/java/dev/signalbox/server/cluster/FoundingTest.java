@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 class FoundingTest {
   private static Founding listening() throws Exception {
-    return new Founding(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    return new Founding(
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty());
   }
 
   private static StatusRuntimeException answerOf(Founding server) throws Exception {

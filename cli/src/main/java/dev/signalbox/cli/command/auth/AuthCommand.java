@@ -6,10 +6,12 @@ import dev.signalbox.api.v1.CreateJoinTokenRequest;
 import dev.signalbox.api.v1.EnforceAuthRequest;
 import dev.signalbox.api.v1.GetAuthStatusRequest;
 import dev.signalbox.cli.session.CommandGroup;
+import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,6 +70,31 @@ public final class AuthCommand extends CommandGroup {
       throw CliException.usage("SB-AUTH-409: the cluster has no CA yet; run: signalbox auth init");
     }
     target.printer(context).document(status, status::getCaCertificate);
+  }
+
+  /** For the help only: the launcher runs the server's program for this command. */
+  @Command(
+      name = "bootstrap",
+      sortOptions = false,
+      description = {
+        "Create the files from which new nodes form a secured cluster.",
+        "",
+        "Writes a CA and two join secrets, and never replaces a file. Give the",
+        "directory to each server as --bootstrap. No server needs to be running.",
+        ""
+      },
+      footer = {"", "Example:", "  signalbox auth bootstrap for-servers --workers for-workers"})
+  @SuppressWarnings("DoNotCallSuggester") // Only picocli calls it.
+  void bootstrap(
+      @Parameters(paramLabel = "DIR", description = "The directory for servers.") String directory,
+      @Option(
+              names = "--workers",
+              paramLabel = "DIR",
+              description = "Also copy the files that workers need to this directory.")
+          @Nullable String workers,
+      @Mixin HelpOption help) {
+    throw CliException.usage(
+        "SB-CLI-406: auth bootstrap takes no options before its name; run: signalbox auth bootstrap DIR");
   }
 
   @Command(
