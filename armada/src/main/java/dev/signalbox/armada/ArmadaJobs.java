@@ -74,7 +74,7 @@ public final class ArmadaJobs implements AutoCloseable {
     return new ArmadaJobs(config, file, Subscription.Patience.DEFAULT, peers);
   }
 
-  private static ChannelCredentials security(ArmadaConfig config) throws IOException {
+  static ChannelCredentials security(ArmadaConfig config) throws IOException {
     if (!config.tls()) {
       return InsecureChannelCredentials.create();
     }
@@ -107,7 +107,7 @@ public final class ArmadaJobs implements AutoCloseable {
     return "SB-ARMADA-403: armada.ca: " + file + " contains no certificate; it must be a PEM file";
   }
 
-  private static ManagedChannel channel(String target, ChannelCredentials security) {
+  static ManagedChannel channel(String target, ChannelCredentials security) {
     return NettyChannelBuilder.forTarget(target, security)
         // What is done with a message takes microseconds.
         .directExecutor()

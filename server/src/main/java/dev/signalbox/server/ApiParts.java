@@ -9,6 +9,7 @@ import dev.signalbox.server.armada.ArmadaServices;
 import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.MemberBlobCalls;
 import dev.signalbox.server.cluster.MembersCalls;
+import dev.signalbox.server.doctor.DoctorService;
 import dev.signalbox.server.operation.CallContext;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
@@ -29,6 +30,7 @@ record ApiParts(
     Backups backups,
     Internal internal,
     SecurityParts.Connected security,
+    DoctorService doctor,
     Executor blocking) {
 
   /** The handlers for other servers and for workers. */
@@ -43,6 +45,7 @@ record ApiParts(
         .register(table);
     armada.register(table);
     security.register(table);
+    doctor.register(table);
     internal.members().register(table);
     internal.blobs().register(table);
     internal.workers().register(table);

@@ -5,6 +5,7 @@ import dev.signalbox.server.config.ConfigResult;
 import dev.signalbox.server.config.LogFormat;
 import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.StartException;
+import dev.signalbox.server.doctor.MachineCheck;
 import dev.signalbox.server.logging.EscapingOutput;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
@@ -37,6 +38,9 @@ public final class Main {
     }
     if (!given.isEmpty() && List.of("restore", "cluster").contains(given.getFirst())) {
       System.exit(RecoveryProgram.run(given));
+    }
+    if (!given.isEmpty() && given.getFirst().equals(MachineCheck.COMMAND)) {
+      System.exit(MachineCheck.run(given.subList(1, given.size())));
     }
     LogProvider.use();
     List<String> notices = new ArrayList<>();

@@ -28,6 +28,7 @@ import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.datadir.DataFormat;
 import dev.signalbox.server.datadir.MembershipCheck;
 import dev.signalbox.server.datadir.StartException;
+import dev.signalbox.server.doctor.DoctorService;
 import dev.signalbox.server.history.HistoryArchive;
 import dev.signalbox.server.history.OpeningHistory;
 import dev.signalbox.server.log.Group;
@@ -159,7 +160,9 @@ final class Server implements AutoCloseable {
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
     Backups backups = backups(parts, output, ownSecurity, log.group(), channels);
     audit(listeners, node, AuditParts.member(member, log.group(), channels));
-    var apis = new Apis(armada, backups, security);
+    var self = new DoctorService.Self(member, config, ownSecurity.tls(), worker::supervisorPid);
+    var doctor = new DoctorService(self, node, log.group(), channels);
+    var apis = new Apis(armada, backups, security, doctor);
     Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
     background.watch(cluster, node, loop, log.group(), listeners.metrics());
@@ -243,7 +246,11 @@ final class Server implements AutoCloseable {
   }
 
   /** The handlers that are wired apart from the services. */
-  private record Apis(ArmadaServices armada, Backups backups, SecurityParts.Connected security) {}
+  private record Apis(
+      ArmadaServices armada,
+      Backups backups,
+      SecurityParts.Connected security,
+      DoctorService doctor) {}
 
   private ApiParts api(SubmissionRules rules, WorkerCalls.Parts parts, StateCheck states, Apis apis)
       throws IOException {
@@ -259,6 +266,7 @@ final class Server implements AutoCloseable {
             new MemberBlobCalls(files.blobs()),
             workers),
         apis.security(),
+        apis.doctor(),
         blocking);
   }
 

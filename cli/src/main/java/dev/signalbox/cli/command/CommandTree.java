@@ -20,6 +20,7 @@ import dev.signalbox.cli.command.auth.LoginCommand;
 import dev.signalbox.cli.command.auth.LogoutCommand;
 import dev.signalbox.cli.command.auth.PolicyCommand;
 import dev.signalbox.cli.command.auth.WhoAmICommand;
+import dev.signalbox.cli.command.doctor.DoctorCommand;
 import dev.signalbox.cli.command.job.BackfillCommand;
 import dev.signalbox.cli.command.job.EventCommand;
 import dev.signalbox.cli.command.job.ImportCommand;
@@ -122,6 +123,7 @@ final class CommandTree {
     commands.put("worker", _ -> new WorkerCommand());
     commands.put("cluster", ClusterCommand::new);
     commands.put("workers", WorkersCommand::new);
+    commands.put("doctor", DoctorCommand::new);
     commands.put("login", LoginCommand::new);
     commands.put("logout", LogoutCommand::new);
     commands.put("whoami", WhoAmICommand::new);

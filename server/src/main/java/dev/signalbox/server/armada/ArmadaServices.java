@@ -12,6 +12,7 @@ import dev.signalbox.armada.ArmadaConfig;
 import dev.signalbox.armada.ArmadaConfig.Login;
 import dev.signalbox.armada.ArmadaJobs;
 import dev.signalbox.armada.ArmadaMethods;
+import dev.signalbox.armada.ArmadaProbe;
 import dev.signalbox.armada.Peers;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.server.access.Caller;
@@ -25,6 +26,7 @@ import dev.signalbox.server.secret.PasswordReference;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -52,6 +54,11 @@ public final class ArmadaServices implements AutoCloseable {
     }
     ArmadaJobs jobs = ArmadaJobs.open(config(keys.get()), dataDir.resolve("armada.db"), peers);
     return new ArmadaServices(Optional.of(jobs));
+  }
+
+  /** See {@link ArmadaProbe#ping}. */
+  public static void ping(ArmadaKeys keys, Duration timeout) throws IOException {
+    ArmadaProbe.ping(config(keys), timeout);
   }
 
   private static ArmadaConfig config(ArmadaKeys keys) throws IOException {

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.util.Optional;
 
 /** Finds the join token in the settings: {@code join-token}, or else {@code bootstrap}. */
-final class JoinToken {
+public final class JoinToken {
   private JoinToken() {}
 
-  static Optional<Credential> of(ServerConfig config, BootstrapDirectory.Joiner joiner)
+  public static Optional<Credential> of(ServerConfig config, BootstrapDirectory.Joiner joiner)
       throws IOException {
     String given = config.listen().tls().joinToken();
     if (given.isEmpty()) {

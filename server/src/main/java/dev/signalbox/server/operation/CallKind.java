@@ -25,7 +25,7 @@ public enum CallKind {
       case PERMISSION_PUBLIC ->
           operation.isProbe() || operation.name().equals(Operation.WEB_UI)
               ? INTERNAL
-              : isLoginOptions(operation) ? READ : PUBLIC;
+              : isPublicRead(operation) ? READ : PUBLIC;
       default -> reads(operation) ? READ : isChunked(operation.rpc()) ? CHUNK : CHANGE;
     };
   }
@@ -50,8 +50,11 @@ public enum CallKind {
         && rpc.getInputType().findFieldByName("data") != null;
   }
 
-  /** Each load of the web UI asks for them, which must not use up an address's logins. */
-  private static boolean isLoginOptions(Operation operation) {
-    return operation.name().equals("signalbox.v1.Auth/GetLoginOptions");
+  /**
+   * The web UI and signalbox doctor call these often, which must not use up an address's logins.
+   */
+  private static boolean isPublicRead(Operation operation) {
+    return operation.name().equals("signalbox.v1.Auth/GetLoginOptions")
+        || operation.name().equals("signalbox.v1.Doctor/GetTime");
   }
 }

@@ -148,6 +148,11 @@ public final class LocalWorker implements AutoCloseable {
     return worker;
   }
 
+  /** The process id of the task supervisor; 0 while none is connected. */
+  public long supervisorPid() {
+    return keepers.pid();
+  }
+
   public Suspensions suspensions() {
     return suspensions;
   }

@@ -67,7 +67,10 @@ public final class SqlProgram {
     try (FileOutputStream frames = frames(terminal);
         DataInputStream orders = new DataInputStream(new FileInputStream(FileDescriptor.in));
         FileOutputStream answers = new FileOutputStream(FileDescriptor.in)) {
-      code = new SqlProgram(terminal, cancellation, frames).serve(orders, answers);
+      code =
+          args.length > 0 && args[0].equals("connect")
+              ? ConnectionCheck.run(orders, frames)
+              : new SqlProgram(terminal, cancellation, frames).serve(orders, answers);
     } catch (IOException | MalformedException e) {
       terminal.line("SB-SQL-400: cannot read the SQL request: " + e);
       code = 2;

@@ -111,6 +111,7 @@ final class SupervisorClient implements AutoCloseable {
   private volatile boolean knowsLeases = true;
 
   private volatile @Nullable SupervisorConnection link;
+  private volatile int pid;
   private volatile boolean closed;
 
   /** Null until it is said: a supervisor that was told by the server before goes by that. */
@@ -179,6 +180,11 @@ final class SupervisorClient implements AutoCloseable {
       }
     }
     return unheard;
+  }
+
+  /** 0 while no supervisor is connected. */
+  int pid() {
+    return pid;
   }
 
   /** Whether the supervisor has the attempt, or was asked for it. */
@@ -350,6 +356,7 @@ final class SupervisorClient implements AutoCloseable {
   private void hangUp() {
     SupervisorConnection now = link;
     link = null;
+    pid = 0;
     if (now != null) {
       try {
         now.close();
@@ -369,6 +376,7 @@ final class SupervisorClient implements AutoCloseable {
       replacing = false;
       inherited = replacesInherited ? ifInherited(welcome.pid()) : null;
     }
+    pid = welcome.pid();
     knowsLeases = welcome.version() >= LEASES_SINCE;
     Long endNs = leaseEndNs;
     if (endNs != null && knowsLeases) {

@@ -98,6 +98,11 @@ public final class Supervisors implements AutoCloseable {
     return never;
   }
 
+  /** The process id of this version's supervisor; 0 while none is connected. */
+  public long pid() {
+    return own.pid();
+  }
+
   /** Who has this attempt, or shall have it. */
   SupervisorClient with(AttemptKey key) {
     return others.stream().filter(other -> other.has(key)).findFirst().orElse(own);

@@ -1,0 +1,204 @@
+package dev.signalbox.server.doctor;
+
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
+import dev.signalbox.api.members.v1.MemberDoctorGrpc;
+import dev.signalbox.api.members.v1.PingRequest;
+import dev.signalbox.api.members.v1.PingResponse;
+import dev.signalbox.api.v1.Check;
+import dev.signalbox.api.v1.DiagnoseRequest;
+import dev.signalbox.api.v1.Diagnosis;
+import dev.signalbox.api.v1.DoctorGrpc;
+import dev.signalbox.api.v1.ServerTime;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.config.ServerConfig;
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.operation.OperationTable;
+import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.tls.ServerTls;
+import dev.signalbox.server.tls.TlsDirectory;
+import dev.signalbox.wire.doctor.Checks;
+import dev.signalbox.wire.doctor.ClockOffset;
+import dev.signalbox.wire.doctor.ClusterChecks;
+import dev.signalbox.wire.doctor.ConnectionProblem;
+import dev.signalbox.wire.doctor.Probes;
+import io.grpc.Deadline;
+import io.grpc.StatusRuntimeException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Checks a running server, and collects the checks of the others. It needs no leader. */
+public record DoctorService(Self self, Node node, Group group, MemberChannels channels) {
+  /** Another server reports its own timeouts, which takes a little longer than they do. */
+  private static final Duration COLLECT_MARGIN = Duration.ofSeconds(3);
+
+  /**
+   * This server.
+   *
+   * @param supervisorPid 0 while no supervisor is connected
+   */
+  public record Self(String id, ServerConfig config, ServerTls tls, LongSupplier supervisorPid) {}
+
+  public void register(OperationTable table) {
+    table.blocking(DoctorGrpc.getDiagnoseMethod(), (_, request) -> diagnose(request));
+    table.nonBlocking(
+        DoctorGrpc.getGetTimeMethod(),
+        (_, _) -> CompletableFuture.completedStage(ServerTime.newBuilder().setTime(now()).build()));
+    table.blocking(
+        MemberDoctorGrpc.getCheckSelfMethod(),
+        (_, request) -> diagnosis(checkSelf(timeout(request), new ConcurrentSkipListMap<>())));
+    table.nonBlocking(
+        MemberDoctorGrpc.getPingMethod(),
+        (_, _) ->
+            CompletableFuture.completedStage(
+                PingResponse.newBuilder().setId(self.id()).setTime(now()).build()));
+  }
+
+  private static Timestamp now() {
+    return Timestamps.fromMillis(System.currentTimeMillis());
+  }
+
+  private static Diagnosis diagnosis(List<Check> checks) {
+    return Diagnosis.newBuilder().addAllChecks(checks).build();
+  }
+
+  private static Duration timeout(DiagnoseRequest request) {
+    if (!request.hasTimeout()) {
+      return Checks.TIMEOUT_DEFAULT;
+    }
+    long seconds = request.getTimeout().getSeconds();
+    if (seconds < Checks.TIMEOUT_MIN.toSeconds() || seconds > Checks.TIMEOUT_MAX.toSeconds()) {
+      throw new ServiceException(
+          ServiceException.Kind.INVALID, "SB-REQUEST-400", "timeout must be from 1s to 120s");
+    }
+    return Duration.ofSeconds(seconds);
+  }
+
+  private Diagnosis diagnose(DiagnoseRequest request) throws InterruptedException {
+    Duration timeout = timeout(request);
+    Probes probes = new Probes(timeout.plus(COLLECT_MARGIN));
+    String busy = "Check the load and the log of the server " + self.id() + ".";
+    probes.start("quorum", busy, () -> ClusterChecks.judge(node.admin().describe(), true));
+    probes.start("state", busy, this::checkState);
+    SortedMap<String, ClockOffset> clocks = new ConcurrentSkipListMap<>();
+    clocks.put(self.id(), ClockOffset.NONE);
+    probes.start("server", busy, () -> checkSelf(timeout, clocks));
+    for (Group.Member other : others()) {
+      probes.start("server", busy, () -> collect(other, request, probes.timeout()));
+    }
+    List<Check> checks = new ArrayList<>(Checks.on("cluster", probes.results()));
+    checks.addAll(ClockOffset.judge(clocks));
+    for (Group.Member other : others()) {
+      if (!clocks.containsKey(other.id())) {
+        String summary = "not checked: " + self.id() + " could not ask for its time";
+        checks.add(
+            Checks.on(
+                other.id(), Checks.unknown("clock", summary, "Run there: timedatectl status")));
+      }
+    }
+    return diagnosis(checks);
+  }
+
+  private List<Group.Member> others() {
+    return group.members().except(self.id()).toList();
+  }
+
+  private List<Check> checkState() {
+    if (node.stale()) {
+      return List.of(
+          Checks.unknown(
+              "state",
+              "tokens and waiting tasks were not checked: this server's state may be stale",
+              "Check again when the cluster has a leader."));
+    }
+    return StateChecks.judge(node.state(), self.config().listen().tls().lifetime(), Instant.now());
+  }
+
+  private List<Check> collect(Group.Member other, DiagnoseRequest request, Duration timeout) {
+    try {
+      return stub(other, timeout).checkSelf(request).getChecksList();
+    } catch (StatusRuntimeException e) {
+      boolean old = ConnectionProblem.isUnimplemented(e);
+      return List.of(
+          Checks.on(
+              other.id(),
+              Checks.unknown(
+                  "server",
+                  "its disk, certificates, engines and data sources were not checked: "
+                      + (old ? "it runs an earlier release" : ConnectionProblem.of(e).cause()),
+                  old ? "Upgrade it." : "Run on its machine: signalbox doctor --config FILE")));
+    }
+  }
+
+  private MemberDoctorGrpc.MemberDoctorBlockingStub stub(Group.Member other, Duration timeout) {
+    return MemberDoctorGrpc.newBlockingStub(channels.awake(other.address()))
+        .withDeadline(Deadline.after(timeout.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  /** Adds the offsets of the other servers' clocks to {@code clocks}. */
+  private List<Check> checkSelf(Duration timeout, Map<String, ClockOffset> clocks)
+      throws InterruptedException {
+    ServerConfig config = self.config();
+    Probes probes = new Probes(timeout);
+    for (Group.Member other : others()) {
+      probes.start("port", "Check DNS.", () -> List.of(reach(other, timeout, clocks)));
+    }
+    DiskChecks.start(probes, config.dataDir(), config.diskFreeMin().value());
+    probes.start("certificate", "Check the disks of the certificate files.", this::checkSecurity);
+    EngineChecks.startSupervisor(probes, config, self.supervisorPid());
+    EngineChecks.startContainers(probes, config, true);
+    new DataSourceChecks(config, true).start(probes);
+    EngineChecks.startArmada(probes, config);
+    return Checks.on(self.id(), probes.results());
+  }
+
+  private List<Check> checkSecurity() {
+    ServerConfig config = self.config();
+    AuthState auth = node.state().auth();
+    Optional<X509Certificate> issued = Optional.ofNullable(self.tls().certificates().get("node"));
+    // Without a leader a restarted server may not have replayed its log.
+    boolean enforced = auth.enforced() || new TlsDirectory(config.dataDir()).enforced();
+    List<Check> checks = new ArrayList<>();
+    checks.add(
+        CertificateChecks.security(
+            issued.isPresent(), enforced, CertificateChecks.exposed(config)));
+    checks.addAll(CertificateChecks.check(config, issued, Instant.now()));
+    return checks;
+  }
+
+  private Check reach(Group.Member other, Duration timeout, Map<String, ClockOffset> clocks) {
+    String peer = other.id() + " at " + other.address();
+    try {
+      var stub = stub(other, timeout);
+      String found = stub.ping(PingRequest.getDefaultInstance()).getId();
+      if (!found.equals(other.id())) {
+        return Checks.failed(
+            "port",
+            "the server " + found + " responds in place of " + peer,
+            "Set advertise on each server to an address that leads to that server only.");
+      }
+      clocks.put(
+          other.id(),
+          ClockOffset.measure(() -> stub.ping(PingRequest.getDefaultInstance()).getTime()));
+    } catch (StatusRuntimeException e) {
+      if (!ConnectionProblem.isUnimplemented(e)) {
+        ConnectionProblem problem = ConnectionProblem.of(e);
+        return Checks.failed(
+            "port", "cannot reach " + peer + ": " + problem.cause(), problem.advice());
+      }
+    }
+    return Checks.ok("port", "reaches " + peer);
+  }
+}

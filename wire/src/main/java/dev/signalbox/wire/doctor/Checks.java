@@ -1,0 +1,88 @@
+package dev.signalbox.wire.doctor;
+
+import dev.signalbox.api.v1.Check;
+import dev.signalbox.core.text.Spans;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Creates the results of checks, and the parts of their texts. */
+public final class Checks {
+  public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+  public static final Duration TIMEOUT_MIN = Duration.ofSeconds(1);
+  public static final Duration TIMEOUT_MAX = Duration.ofMinutes(2);
+
+  /** Starts the line in which the server's program passes a result to the CLI, in Base64. */
+  public static final String RESULT_PREFIX = "diagnosis=";
+
+  private static final int LISTED_MAX = 5;
+
+  private Checks() {}
+
+  public static Check ok(String name, String summary) {
+    return of(Check.Status.OK, name, summary, "");
+  }
+
+  public static Check warning(String name, String summary, String advice) {
+    return of(Check.Status.WARNING, name, summary, advice);
+  }
+
+  public static Check failed(String name, String summary, String advice) {
+    return of(Check.Status.FAILED, name, summary, advice);
+  }
+
+  /** For a check that could not be made. */
+  public static Check unknown(String name, String summary, String advice) {
+    return of(Check.Status.UNKNOWN, name, summary, advice);
+  }
+
+  public static Check of(Check.Status status, String name, String summary, String advice) {
+    return Check.newBuilder()
+        .setStatus(status)
+        .setName(name)
+        .setSummary(summary.strip().replaceAll("\\s*\\R\\s*", " "))
+        .setAdvice(advice)
+        .build();
+  }
+
+  public static Check on(String node, Check check) {
+    return check.toBuilder().setNode(node).build();
+  }
+
+  /** Sets the node of the checks that have none. */
+  public static List<Check> on(String node, List<Check> checks) {
+    return checks.stream().map(each -> each.getNode().isEmpty() ? on(node, each) : each).toList();
+  }
+
+  /** A duration, rounded down to its largest unit or two. */
+  public static String span(long ms) {
+    long unitMs;
+    if (ms >= Duration.ofDays(2).toMillis()) {
+      return Duration.ofMillis(ms).toDays() + " days";
+    } else if (ms >= Duration.ofHours(1).toMillis()) {
+      unitMs = 60_000;
+    } else {
+      unitMs = ms >= 1_000 ? 1_000 : 1;
+    }
+    return Spans.text(Math.max(1, ms / unitMs * unitMs));
+  }
+
+  public static String bytes(long count) {
+    return count >= 1L << 30
+        ? String.format(Locale.ROOT, "%.1f GiB", count / (double) (1L << 30))
+        : (count >> 20) + " MiB";
+  }
+
+  /** A number with its noun, such as "1 voter" or "3 voters". */
+  public static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /** The first few items, and the number of the others. */
+  public static String some(Collection<String> items) {
+    return items.stream().limit(LISTED_MAX).collect(Collectors.joining(", "))
+        + (items.size() > LISTED_MAX ? " and " + (items.size() - LISTED_MAX) + " more" : "");
+  }
+}
