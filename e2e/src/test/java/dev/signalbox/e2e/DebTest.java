@@ -122,7 +122,8 @@ final class DebTest {
     }
     assertThat(debian().file("/var/lib/signalbox")).isEmptyDirectory();
 
-    run(OWNER + "auth init" + DATA + " >/srv/admin.token");
+    // From a directory that the service's user cannot enter.
+    run("cd /root; " + OWNER + "auth init" + DATA + " >/srv/admin.token");
     // A restart on a loaded machine may take longer than the default lease.
     run("echo 'lease: 20m' >>/etc/signalbox/server.yaml");
     run(
@@ -168,7 +169,8 @@ final class DebTest {
         .contains("SB-AUTH-401");
     run(USER + "signalbox login --server 127.0.0.1:7070 --token-file /srv/admin.token");
     assertThat(run(USER + "signalbox run /usr/share/signalbox/examples/weather.sql"))
-        .contains("1461");
+        .contains("1461")
+        .doesNotContain("WARNING");
   }
 
   private String job(String place, String command) throws Exception {
@@ -246,7 +248,7 @@ final class DebTest {
   private void tasksGetTheNewBuildAndTheUnitsNewSettings() throws Exception {
     await("[ $(pgrep -cf 'next-runtime.*keeper[.]Keeper') = 2 ]");
     run("useradd --system --create-home etl-user");
-    run(USER + "signalbox namespace policy set etl --user etl-user");
+    run(USER + "signalbox namespace policy set etl --user etl-user --data-sources default");
     assertThat(
             run(
                 USER
