@@ -46,7 +46,8 @@ deb_files() { # ROOT
   [[ ! -d $share/man ]] || find "$share/man" -type f ! -name '*.gz' -exec gzip -9n {} +
   [[ ! -d $share/zsh/site-functions ]] || mv "$share"/zsh/{site-functions,vendor-completions}
   mv "$share"/doc/signalbox/{LICENSE,copyright}
-  gzip -9n <"$root/CHANGELOG.md" >"$share/doc/signalbox/changelog.gz"
+  printf 'signalbox (%s) unstable; urgency=medium\n\n  * See /usr/share/signalbox/CHANGELOG.md.\n\n -- %s  %s\n' "$(deb_version)" \
+    "$(sed -n 's/^Maintainer: //p' "$root/deploy/deb/control")" "$(date -uR -r "$packages/tree.key")" | gzip -9n >"$share/doc/signalbox/changelog.gz"
 }
 
 deb_control() { # ROOT VERSION

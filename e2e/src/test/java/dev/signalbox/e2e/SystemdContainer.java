@@ -10,6 +10,10 @@ import org.junit.jupiter.api.Assumptions;
 /** A minimal Debian without Java, booted by systemd-nspawn. Its only network is loopback. */
 final class SystemdContainer {
   private static final Path SCRIPTS = Launcher.root().resolve("e2e/systemd");
+
+  /** Outside the checkout, whose owner could neither read nor delete it. CI creates it early. */
+  private static final String CACHE = "/opt/signalbox-debian";
+
   private static final String PATH = "PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
   private final Path root;
@@ -34,7 +38,7 @@ final class SystemdContainer {
     Shell.run(
             "\"$0\" \"$1\" && cp -a \"$1\" \"$2\"",
             SCRIPTS.resolve("make-root").toString(),
-            Launcher.root().resolve("e2e/target/debian").toString(),
+            CACHE,
             root.toString())
         .orThrow();
     SystemdContainer container = new SystemdContainer(root);
