@@ -75,13 +75,13 @@ public record DoctorService(Self self, Node node, Group group, MemberChannels ch
   }
 
   private static Duration timeout(DiagnoseRequest request) {
-    if (!request.hasTimeout()) {
+    if (request.getTimeoutSeconds() == 0) {
       return Checks.TIMEOUT_DEFAULT;
     }
-    long seconds = request.getTimeout().getSeconds();
+    long seconds = request.getTimeoutSeconds();
     if (seconds < Checks.TIMEOUT_MIN.toSeconds() || seconds > Checks.TIMEOUT_MAX.toSeconds()) {
       throw new ServiceException(
-          ServiceException.Kind.INVALID, "SB-REQUEST-400", "timeout must be from 1s to 120s");
+          ServiceException.Kind.INVALID, "SB-REQUEST-400", "timeout_seconds must be from 1 to 120");
     }
     return Duration.ofSeconds(seconds);
   }

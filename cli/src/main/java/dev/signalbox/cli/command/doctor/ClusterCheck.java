@@ -232,8 +232,7 @@ final class ClusterCheck {
   }
 
   private List<Check> diagnose(Contact server, Optional<ClusterInfo> info, Duration deadline) {
-    var request = DiagnoseRequest.newBuilder();
-    request.getTimeoutBuilder().setSeconds(timeout.toSeconds());
+    var request = DiagnoseRequest.newBuilder().setTimeoutSeconds((int) timeout.toSeconds());
     try {
       return DoctorGrpc.newBlockingStub(server.channel())
           .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
