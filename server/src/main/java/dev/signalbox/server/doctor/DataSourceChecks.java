@@ -36,11 +36,11 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
 
   void start(Probes probes) {
     if (!config.dataSources().isEmpty()) {
-      probes.start(NAME, "Check the disks of the data sources.", () -> check(probes.timeout()));
+      probes.start(NAME, "Check the disks of the data sources.", () -> check(probes));
     }
   }
 
-  private List<Check> check(Duration timeout) throws IOException {
+  private List<Check> check(Probes probes) throws IOException {
     SortedMap<String, Check> checks = new TreeMap<>();
     SortedMap<String, Map<String, String>> remote = new TreeMap<>();
     config
@@ -58,7 +58,7 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
               }
             });
     if (!remote.isEmpty()) {
-      checks.putAll(connect(remote, timeout));
+      checks.putAll(connect(remote, probes));
     }
     return List.copyOf(checks.values());
   }
@@ -103,38 +103,45 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
         config.dataDir().resolve("drivers").toString());
   }
 
+  /**
+   * Whether a setting names a variable that this process lacks, although the server may have it.
+   */
+  static boolean isUnsetVariable(String reference) {
+    return reference.startsWith("env:")
+        && System.getenv(reference.substring("env:".length())) == null;
+  }
+
+  static Check withoutVariable(String check, String what, String reference) {
+    return Checks.unknown(
+        check,
+        what + " was not checked: " + reference + " is not set here",
+        "Set the variable as for the server, and check again.");
+  }
+
   private Check withoutPassword(String name, DataSourceConfig source, IOException cause) {
-    boolean variable = source.password().startsWith("env:");
-    if (variable && !inServer) {
-      return Checks.unknown(
-          NAME,
-          name + " was not checked: its password " + source.password() + " is not set here",
-          "Set the variable as for the server, and check again.");
+    if (!inServer && isUnsetVariable(source.password())) {
+      return withoutVariable(NAME, name, source.password());
     }
     return Checks.failed(
         NAME,
         name + " has no password: " + cause.getMessage(),
-        variable
+        source.password().startsWith("env:")
             ? "Set the variable in the server's environment, and restart the server."
             : "Create the file, and let the server's user read it.");
   }
 
-  private Map<String, Check> connect(Map<String, Map<String, String>> sources, Duration timeout)
+  private Map<String, Check> connect(Map<String, Map<String, String>> sources, Probes probes)
       throws IOException {
     Process child = startChild();
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
             // Unlike the Process, its handle leaves the output readable.
             () -> child.toHandle().destroyForcibly(),
-            CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS));
-    long endNs = System.nanoTime() + timeout.toNanos();
+            CompletableFuture.delayedExecutor(
+                probes.remaining().toMillis(), TimeUnit.MILLISECONDS));
     Map<String, Check> checks = new TreeMap<>();
     try (BufferedReader results = child.inputReader(StandardCharsets.UTF_8)) {
-      try (OutputStream in = child.getOutputStream()) {
-        for (var source : sources.entrySet()) {
-          in.write(new SqlHandover(source.getKey(), "", source.getValue(), true, false).toBytes());
-        }
-      }
+      send(sources, child);
       results
           .lines()
           .map(line -> line.split("\t", 2))
@@ -144,9 +151,21 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
       limit.cancel(false);
       child.destroyForcibly();
     }
-    boolean late = endNs - System.nanoTime() < Probes.GRACE.toNanos() / 2;
-    sources.keySet().forEach(name -> checks.putIfAbsent(name, noResult(name, late, timeout)));
+    boolean late = probes.remaining().toMillis() <= 1;
+    sources
+        .keySet()
+        .forEach(name -> checks.putIfAbsent(name, noResult(name, late, probes.timeout())));
     return checks;
+  }
+
+  private static void send(Map<String, Map<String, String>> sources, Process child) {
+    try (OutputStream in = child.getOutputStream()) {
+      for (var source : sources.entrySet()) {
+        in.write(new SqlHandover(source.getKey(), "", source.getValue(), true, false).toBytes());
+      }
+    } catch (IOException ended) {
+      // The data sources get no result, which is reported for each.
+    }
   }
 
   private Process startChild() throws IOException {

@@ -2,6 +2,7 @@ package dev.signalbox.server.doctor;
 
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.server.config.ConfigLoader;
 import dev.signalbox.wire.doctor.Checks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,6 +14,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +27,7 @@ final class DirectoryChecks {
   private static final String NAME = "data-dir";
   private static final int DEPTH = 3;
   private static final int KEY_BYTES = 32;
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
   /** What tasks and operators put there may belong to other users. */
   private static final List<String> NOT_THE_SERVERS = List.of("worker", "drivers", "lost+found");
@@ -83,19 +87,23 @@ final class DirectoryChecks {
       return Optional.of(
           Checks.failed(NAME, nearest + " is not a directory", "Choose another data-dir."));
     }
-    boolean own =
-        nearest.equals(path) && Files.getOwner(path).getName().equals(Processes.ownUser());
-    if (Files.isExecutable(nearest) && (own || Files.isWritable(nearest))) {
+    String self = Processes.ownUser();
+    String owner = Files.getOwner(nearest).getName();
+    // A server sets the mode of its directory, which only the owner and root can do.
+    boolean usable =
+        nearest.equals(path)
+            ? owner.equals(self) || self.equals("root")
+            : Files.isExecutable(nearest) && Files.isWritable(nearest);
+    if (usable) {
       return Optional.empty();
     }
-    String owner = Files.getOwner(nearest).getName();
     return Optional.of(
         Checks.failed(
             NAME,
-            "%s cannot write in %s, which belongs to %s"
-                .formatted(Processes.ownUser(), nearest, owner),
-            "Run the server and this command as the directory's user (sudo -u USER), or create %s for this user."
-                .formatted(path)));
+            "%s cannot use %s, which belongs to %s".formatted(self, nearest, owner),
+            "Run the server and this command as its user (sudo -u USER), or make this user the owner of "
+                + path
+                + "."));
   }
 
   static List<Check> check(Path path) throws IOException {
@@ -119,6 +127,10 @@ final class DirectoryChecks {
                     String.join(" ", Processes.lines(path.resolve("raft/VERSION"))).strip(),
                     String.join(" ", Processes.lines(path.resolve("condemned"))),
                     used ? foreign(path, owner) : Optional.empty())));
+    Path started = path.resolve(ConfigLoader.LAST_ADDRESSES);
+    if (Files.exists(started)) {
+      clock(Files.getLastModifiedTime(started).toInstant(), Instant.now()).ifPresent(checks::add);
+    }
     Path key = path.resolve("server.key");
     if (Files.exists(key) && Files.size(key) != KEY_BYTES) {
       checks.add(
@@ -126,6 +138,19 @@ final class DirectoryChecks {
               NAME, key + " is damaged", "Copy it from another server, or restore a backup."));
     }
     return checks;
+  }
+
+  /** Without another machine to ask, only a clock that went back can be seen. */
+  static Optional<Check> clock(Instant lastStart, Instant now) {
+    return now.plus(CLOCK_TOLERANCE).isBefore(lastStart)
+        ? Optional.of(
+            Checks.warning(
+                "clock",
+                "the clock is "
+                    + Checks.span(Duration.between(now, lastStart).toMillis())
+                    + " before the server's last start",
+                "Synchronize it with NTP (see timedatectl status) before you start the server."))
+        : Optional.empty();
   }
 
   private static boolean isEmpty(Path path) throws IOException {

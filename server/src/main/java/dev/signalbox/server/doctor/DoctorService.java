@@ -44,6 +44,8 @@ public record DoctorService(Self self, Node node, Group group, MemberChannels ch
   /** Another server reports its own timeouts, which takes a little longer than they do. */
   private static final Duration COLLECT_MARGIN = Duration.ofSeconds(3);
 
+  private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(8);
+
   /**
    * This server.
    *
@@ -90,15 +92,19 @@ public record DoctorService(Self self, Node node, Group group, MemberChannels ch
     Duration timeout = timeout(request);
     Probes probes = new Probes(timeout.plus(COLLECT_MARGIN));
     String busy = "Check the load and the log of the server " + self.id() + ".";
-    probes.start("quorum", busy, () -> ClusterChecks.judge(node.admin().describe(), true));
-    probes.start("state", busy, this::checkState);
     SortedMap<String, ClockOffset> clocks = new ConcurrentSkipListMap<>();
     clocks.put(self.id(), ClockOffset.NONE);
     probes.start("server", busy, () -> checkSelf(timeout, clocks));
     for (Group.Member other : others()) {
       probes.start("server", busy, () -> collect(other, request, probes.timeout()));
     }
-    List<Check> checks = new ArrayList<>(Checks.on("cluster", probes.results()));
+    List<Check> ofServers = probes.results();
+    // Last, so that the leader has had time to notice a server that did not respond above.
+    Probes ofCluster = new Probes(DESCRIBE_TIMEOUT);
+    ofCluster.start("quorum", busy, () -> ClusterChecks.judge(node.admin().describe(), true));
+    ofCluster.start("state", busy, this::checkState);
+    List<Check> checks = new ArrayList<>(Checks.on("cluster", ofCluster.results()));
+    checks.addAll(Checks.on("cluster", ofServers));
     checks.addAll(ClockOffset.judge(clocks));
     for (Group.Member other : others()) {
       if (!clocks.containsKey(other.id())) {

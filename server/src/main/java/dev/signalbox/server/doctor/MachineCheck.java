@@ -3,6 +3,7 @@ package dev.signalbox.server.doctor;
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.api.v1.Diagnosis;
 import dev.signalbox.server.config.Address;
+import dev.signalbox.server.config.ArmadaKeys;
 import dev.signalbox.server.config.ConfigLoader;
 import dev.signalbox.server.config.ConfigResult;
 import dev.signalbox.server.config.ServerConfig;
@@ -106,9 +107,9 @@ public final class MachineCheck {
                 EngineChecks.openFiles(
                     Processes.openFilesMax(ProcessHandle.current().pid()),
                     config.worker().slots())));
-    Optional<Check> otherUser = startAsOwner();
+    Optional<Check> skipped = startAsOwner();
     checks.addAll(PortChecks.withoutAnyPeer(probes.results()));
-    otherUser.ifPresent(checks::add);
+    skipped.ifPresent(checks::add);
     return checks;
   }
 
@@ -127,6 +128,8 @@ public final class MachineCheck {
   /**
    * These checks load drivers and run credential programs that the directory's user may control.
    * Root must not run those, and would not find out what that user can reach.
+   *
+   * @return what was not checked
    */
   private Optional<Check> startAsOwner() throws IOException {
     String self = Processes.ownUser();
@@ -146,6 +149,10 @@ public final class MachineCheck {
     EngineChecks.startContainers(probes, config, !worker);
     if (!worker) {
       new DataSourceChecks(config, false).start(probes);
+      String password = config.armada().flatMap(ArmadaKeys::password).orElse("");
+      if (DataSourceChecks.isUnsetVariable(password)) {
+        return Optional.of(DataSourceChecks.withoutVariable("armada", "Armada", password));
+      }
       EngineChecks.startArmada(probes, config);
     }
     return Optional.empty();
@@ -193,6 +200,10 @@ public final class MachineCheck {
     boolean joins = isNew() && startsSecured() && !config.cluster().join().isEmpty();
     if (!joins && (worker || bootstrap.isEmpty())) {
       return List.of();
+    }
+    String token = config.listen().tls().joinToken();
+    if (joins && DataSourceChecks.isUnsetVariable(token)) {
+      return List.of(DataSourceChecks.withoutVariable("join-token", "the token", token));
     }
     try {
       if (!worker && bootstrap.isPresent()) {

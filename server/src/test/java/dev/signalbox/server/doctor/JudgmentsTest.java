@@ -165,6 +165,12 @@ class JudgmentsTest {
   }
 
   @Test
+  void aClockBeforeTheLastStartWarns() {
+    assertThat(DirectoryChecks.clock(NOW.plusSeconds(60), NOW)).isEmpty();
+    assertThat(DirectoryChecks.clock(NOW.plusSeconds(61), NOW)).isPresent();
+  }
+
+  @Test
   void aDatabaseFileIsInspectedAndNotCreated(@TempDir Path temp) {
     assertThat(DataSourceChecks.embedded("a", "sqlite://" + temp + "/a.db").getStatus())
         .isEqualTo(OK);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 /** Runs checks at the same time, so that one that hangs neither delays nor hides the others. */
 public final class Probes {
   /** Lets a probe that has its own timeout report first, since it knows more. */
-  public static final Duration GRACE = Duration.ofSeconds(1);
+  private static final Duration GRACE = Duration.ofSeconds(1);
 
   private record Running(String name, String advice, Future<List<Check>> result) {}
 
@@ -29,6 +29,11 @@ public final class Probes {
 
   public Duration timeout() {
     return timeout;
+  }
+
+  /** What is left of the timeout. */
+  public Duration remaining() {
+    return Duration.ofNanos(endNs - System.nanoTime()).minus(GRACE);
   }
 
   /**

@@ -121,14 +121,16 @@ public final class DoctorCommand extends ClientCommand {
       if (result.reached()) {
         return result.checks();
       }
-      checks.addAll(result.checks());
+      result.checks().stream()
+          .filter(check -> check.getStatus() == Check.Status.FAILED)
+          .forEach(checks::add);
     } else {
       checks.add(
           Checks.on(
               "cluster",
               Checks.unknown(
                   "server",
-                  "no server is ready on " + dataDir + ", so only this machine was checked",
+                  "found no ready server on " + dataDir + ", so only this machine was checked",
                   "To check a cluster, add --server ADDRESS.")));
     }
     List<String> arguments = new ArrayList<>(List.of("directory", "--data-dir=" + dataDir));
