@@ -99,6 +99,14 @@ tests:
         values: 5000x30
       - series: 'signalbox_raft_follower_lag_entries{job="signalbox", namespace="good", instance="a", follower="n2"}'
         values: 5000x5 3x25
+      - series: 'signalbox_raft_follower_silence_seconds{job="signalbox", namespace="bad", instance="a", follower="n2"}'
+        values: 0x30
+      - series: 'signalbox_raft_follower_silence_seconds{job="signalbox", namespace="good", instance="a", follower="n2"}'
+        values: 0x30
+      - series: 'signalbox_raft_follower_lag_entries{job="signalbox", namespace="good", instance="a", follower="down"}'
+        values: 5000x30
+      - series: 'signalbox_raft_follower_silence_seconds{job="signalbox", namespace="good", instance="a", follower="down"}'
+        values: 100+60x30
     promql_expr_test:
       - expr: count by (namespace) (ALERTS{alertname="SignalboxFollowerLagging", alertstate="firing"})
         eval_time: 20m
@@ -336,9 +344,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'signalbox_disk_free_bytes{job="signalbox", namespace="bad", instance="a"}'
-        values: 19000000000-200000000x30
+        values: 9000000000-200000000x30
       - series: 'signalbox_disk_free_bytes{job="signalbox", namespace="good", instance="a"}'
-        values: 19000000000-1000000x30
+        values: 9000000000-1000000x30
       - series: 'signalbox_disk_size_bytes{job="signalbox", namespace="bad", instance="a"}'
         values: 100000000000x30
       - series: 'signalbox_disk_size_bytes{job="signalbox", namespace="good", instance="a"}'

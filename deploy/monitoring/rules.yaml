@@ -50,7 +50,7 @@ groups:
           summary: "The leader rejects new runs."
           runbook: "Free disk space on the leader, or run `signalbox cluster transfer-leader` to move to a server that has some."
       - alert: SignalboxFollowerLagging
-        expr: signalbox_raft_follower_lag_entries > 1000
+        expr: signalbox_raft_follower_lag_entries > 1000 and signalbox_raft_follower_silence_seconds < 60
         for: 15m
         labels:
           severity: warning
@@ -187,7 +187,7 @@ groups:
           signalbox_disk_free_bytes < 256 * 1024 * 1024
           or (
             predict_linear(signalbox_disk_free_bytes[1h], 2 * 3600) < 0
-            and signalbox_disk_free_bytes / signalbox_disk_size_bytes < 0.2
+            and signalbox_disk_free_bytes / signalbox_disk_size_bytes < 0.1
           )
         for: 5m
         labels:
