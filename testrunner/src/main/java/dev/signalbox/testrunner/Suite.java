@@ -17,6 +17,7 @@ enum Suite {
   PROXY("needs HAProxy, nginx and Chromium"),
   DATABASES("needs MySQL 8 and PgBouncer"),
   KEYCLOAK("downloads and starts Keycloak"),
+  MONITORING("needs promtool"),
   BROWSER("needs Chromium"),
   ROOT("needs root, to mount disks and trace processes"),
   LONG("takes long"),
