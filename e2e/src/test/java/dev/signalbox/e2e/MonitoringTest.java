@@ -41,7 +41,7 @@ class MonitoringTest {
   private Path temp;
   private ServerSocket armada;
   private ThreeServers servers;
-  private Scraped leader;
+  private Scraped leader = new Scraped("");
 
   @BeforeAll
   void runSomeJobs(@TempDir Path directory) throws Exception {
