@@ -191,9 +191,7 @@ public record ServerConfig(
         worker,
         EnginesConfig.from(settings, worker.kubernetes().isPresent()),
         settings.one("disk.free-min", "64MiB", size("16MiB", "1TiB")),
-        new SqlConfig(
-            settings.one("sql.memory", "512MiB", size("64MiB", "1TiB")),
-            settings.one("sql.output-max", "4GiB", size("64KiB", "1TiB"))),
+        sql(settings),
         dataSources(settings),
         AlertConfig.from(settings),
         settings.one("fake", "false", ServerConfig::yesOrNo),
@@ -204,6 +202,12 @@ public record ServerConfig(
         ArmadaKeys.from(settings),
         settings.one(
             "local.idle-timeout", "60s", duration(Duration.ofMillis(100), Duration.ofDays(1))));
+  }
+
+  private static SqlConfig sql(Settings settings) {
+    return new SqlConfig(
+        settings.one("sql.memory", "512MiB", size("64MiB", "1TiB")),
+        settings.one("sql.output-max", "4GiB", size("64KiB", "1TiB")));
   }
 
   private static ClusterConfig cluster(Settings settings, List<Address> join) {
