@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154  # dev sets root, dist and JDK.
+# shellcheck shell=bash disable=SC2154  # dev sets root, caller, dist and JDK.
 # dist: sourced by dev. Every package is made from one relocatable tree; see docs/operations/install.md.
 
 packages=$root/target/package
@@ -20,6 +20,16 @@ do_dist() { # [tree] [tar] [deb] [image]
     if [[ $what == tree ]]; then say "${tree#"$root"/}"; else "dist_$what"; fi
   done
   (cd "$packages" && dist_checksums)
+}
+
+do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
+  local script=$root/build/package/install
+  if [[ ! " $* " =~ \ (--uninstall|--dry-run|--help|-h)\  ]]; then
+    (cd "$caller" && "$script" --dry-run "$@")
+    dist_prepare
+    script=$tree/lib/signalbox/bin/install
+  fi
+  (cd "$caller" && "$script" "$@")
 }
 
 # Brings the tree up to date, and holds the lock on target/package until dev exits.
@@ -102,7 +112,7 @@ dist_program() { # DIR STAMP
   cp "$dist"/lib/libduckdb_java.* "$packages/runtime/signalbox-pem.jar" "$1/lib"
   cp build/launch.sh "$1"
   cp build/aot.dev.sh "$1/aot.sh"
-  for name in signalbox create-caches; do
+  for name in signalbox create-caches install; do
     sed "s/@JDK_VERSION@/$JDK_VERSION/" "build/package/$name" >"$1/bin/$name"
     chmod +x "$1/bin/$name"
   done
@@ -115,7 +125,9 @@ dist_share() { # DIR
   dist_documents | xargs -0 cp --parents -t "$1/signalbox"
   find "$1/signalbox/examples" -type f -exec sed -i 's:bin/signalbox:signalbox:g' {} +
   cp LICENSE "$1/doc/signalbox"
-  cat "$packages/notices" >"$1/doc/signalbox/THIRD-PARTY-NOTICES"
+  cat build/package/third-party.txt "$packages/notices" >"$1/doc/signalbox/THIRD-PARTY-NOTICES"
+  "$tree/lib/signalbox/bin/signalbox" manual "$1"
+  gzip -9n "$1"/man/man1/*.1
 }
 
 dist_tar() {

@@ -177,7 +177,7 @@ image_config() {
   cat <<END
 {"Entrypoint": ["signalbox"], "User": "65532:65532", "WorkingDir": "/tmp",
  "Env": ["PATH=/usr/local/bin:/usr/bin:/bin", "HOME=/tmp", "LANG=C.UTF-8", "SIGNALBOX_DATA_DIR=/var/lib/signalbox",
-   "SIGNALBOX_SQL_DRIVERS=/opt/signalbox/drivers"],
+   "SIGNALBOX_DEFAULT_DATA_DIR=/var/lib/signalbox", "SIGNALBOX_SQL_DRIVERS=/opt/signalbox/drivers"],
  "Labels": {"org.opencontainers.image.title": "Signalbox",
    "org.opencontainers.image.description": "A highly available job run service",
    "org.opencontainers.image.version": "$(project_version)",

@@ -135,6 +135,7 @@ final class CommandTree {
     commands.put("armada", ArmadaCommand::new);
     commands.put("version", VersionCommand::new);
     commands.put("completion", CompletionCommand::new);
+    commands.put("manual", ManualCommand::new);
     commands.put("rehearse", RehearseCommand::new);
   }
 

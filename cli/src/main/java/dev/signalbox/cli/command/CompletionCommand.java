@@ -1,5 +1,7 @@
 package dev.signalbox.cli.command;
 
+import dev.signalbox.cli.manual.FishCompletion;
+import dev.signalbox.cli.manual.ZshCompletion;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -16,13 +19,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "completion",
     sortOptions = false,
-    customSynopsis = "signalbox completion bash|zsh",
+    customSynopsis = "signalbox completion bash|zsh|fish",
     description = {"Print a shell completion script for commands and options.", ""},
     footer = {
       "",
       "Examples:",
       "  source <(signalbox completion bash)",
-      "  signalbox completion zsh > ~/.signalbox-completion && source ~/.signalbox-completion"
+      "  signalbox completion zsh > ~/.signalbox-completion && source ~/.signalbox-completion",
+      "  signalbox completion fish > ~/.config/fish/completions/signalbox.fish"
     })
 final class CompletionCommand implements Callable<Integer> {
   private final ProcessContext context;
@@ -32,14 +36,14 @@ final class CompletionCommand implements Callable<Integer> {
     private static final long serialVersionUID = 1L;
 
     Shells() {
-      super(List.of("bash", "zsh"));
+      super(List.of("bash", "zsh", "fish"));
     }
   }
 
   @Parameters(
       paramLabel = "SHELL",
       completionCandidates = Shells.class,
-      description = "The shell: bash or zsh.")
+      description = "The shell: bash, zsh or fish.")
   private String shell = "";
 
   @Mixin HelpOption help = new HelpOption();
@@ -50,11 +54,14 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!shell.equals("bash") && !shell.equals("zsh")) {
-      throw CliException.invalid("SHELL", shell, "bash or zsh");
-    }
-    // One script serves both: it turns on zsh's way of reading bash completions by itself.
-    String script = AutoComplete.bash("signalbox", CommandTree.all(context));
+    CommandLine tree = CommandTree.all(context);
+    String script =
+        switch (shell) {
+          case "bash" -> AutoComplete.bash("signalbox", tree);
+          case "zsh" -> ZshCompletion.of(tree.getCommandSpec());
+          case "fish" -> FishCompletion.of(tree.getCommandSpec());
+          default -> throw CliException.invalid("SHELL", shell, "bash, zsh or fish");
+        };
     context.terminal().printOut(script + "\n");
     return ExitCode.SUCCEEDED;
   }

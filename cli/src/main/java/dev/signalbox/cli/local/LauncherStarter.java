@@ -48,7 +48,7 @@ public final class LauncherStarter implements NodeStarter {
       throw new CliException(
           ExitCode.UNREACHABLE,
           "SB-NODE-501: cannot start a local server because this program was not started by"
-              + " bin/signalbox; use that script, or specify a server with --server");
+              + " the signalbox script; use that script, or specify a server with --server");
     }
     try {
       checkOwner(dataDir);

@@ -132,7 +132,8 @@ class HelpTest {
     Process bash = new ProcessBuilder("bash", "-c", ask).redirectErrorStream(true).start();
     String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(output.lines())
-        .containsExactly("status", "--follow", "bash zsh", "failed", "stdout stderr", "--listen");
+        .containsExactly(
+            "status", "--follow", "bash zsh fish", "failed", "stdout stderr", "--listen");
   }
 
   private static Stream<CommandLine> withSubcommands(CommandLine command) {

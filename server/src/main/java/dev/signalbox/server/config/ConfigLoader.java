@@ -31,6 +31,7 @@ public final class ConfigLoader {
   private static final String ANY_PORT = "127.0.0.1:0";
   private static final int EPHEMERAL_PORT_MIN = 32_768;
   private static final int EPHEMERAL_PORT_MAX = 60_999;
+  private static final String DEFAULT_DATA_DIR = "SIGNALBOX_DEFAULT_DATA_DIR";
   private static final String WORKER_DATA_DIR = "~/.signalbox-worker";
   static final List<String> WORKER_OPTIONS = List.of("slots", "labels", "env-pass");
   private static final String NEXT_GRPC = "127.0.0.1:7070+";
@@ -89,6 +90,11 @@ public final class ConfigLoader {
     }
     if (worker) {
       given.add(new Given("data-dir", List.of(WORKER_DATA_DIR), false, "worker"));
+    }
+    // The container image sets it to its volume.
+    String defaultDataDir = System.getenv().getOrDefault(DEFAULT_DATA_DIR, "");
+    if (!defaultDataDir.isEmpty()) {
+      given.add(new Given("data-dir", List.of(defaultDataDir), false, DEFAULT_DATA_DIR));
     }
     if (!file.isEmpty()) {
       given.addAll(file());

@@ -127,7 +127,7 @@ public final class ClusterCommand extends ClientCommand {
     }
     if (action.equals("recover")) {
       throw CliException.usage(
-          "SB-CLI-406: recover is part of the server's program; run it with: bin/signalbox cluster"
+          "SB-CLI-406: recover is part of the server's program; run it with: signalbox cluster"
               + " recover --data-dir DIR");
     }
     if (action.equals("status") && !server.isEmpty()) {

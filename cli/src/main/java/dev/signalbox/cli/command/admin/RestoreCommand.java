@@ -33,6 +33,6 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: restore is part of the server's program; run it with: bin/signalbox restore");
+        "SB-CLI-406: restore is part of the server's program; run it with: signalbox restore");
   }
 }

@@ -84,6 +84,6 @@ public final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: the server is a separate program; start it with: bin/signalbox server");
+        "SB-CLI-406: the server is a separate program; start it with: signalbox server");
   }
 }

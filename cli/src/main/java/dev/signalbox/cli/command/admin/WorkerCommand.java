@@ -68,6 +68,6 @@ public final class WorkerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: the worker is a separate program; start it with: bin/signalbox worker");
+        "SB-CLI-406: the worker is a separate program; start it with: signalbox worker");
   }
 }
