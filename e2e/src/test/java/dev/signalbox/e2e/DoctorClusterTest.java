@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.DoctorGrpc;
 import dev.signalbox.api.v1.DrainRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,6 +208,13 @@ class DoctorClusterTest {
                     && found.has("FAILED n1 port", "refused"))
         .expect("FAILED n1 port", "connection refused", "Start the server")
         .expect("OK n1 security");
+
+    String unknown =
+        Credential.parse(first.admin)
+            .map(admin -> new Credential(admin.cluster(), "f".repeat(10), admin.secret()).text())
+            .orElseThrow();
+    Findings.parse(first.cli(unknown, "doctor", "--json", "--timeout=1m").out())
+        .expect("FAILED client quorum", "cannot verify the token");
 
     Launcher.Result owner =
         Launcher.run("doctor", "--timeout=1m", "--data-dir", first.process.dataDir().toString());

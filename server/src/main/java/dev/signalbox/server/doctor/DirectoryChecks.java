@@ -259,6 +259,6 @@ final class DirectoryChecks {
     String summary = "pid " + holder.get() + " uses the data directory";
     return stopped
         ? Checks.failed("lock", summary + ", and is suspended", "Run: kill -CONT " + holder.get())
-        : Checks.ok("lock", summary + ", so no second server can start on it");
+        : Checks.ok("lock", summary + ", so no other process can start on it");
   }
 }

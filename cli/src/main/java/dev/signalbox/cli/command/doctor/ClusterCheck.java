@@ -147,6 +147,13 @@ final class ClusterCheck {
 
   private static Check rejected(String address, StatusRuntimeException e) {
     String cause = ConnectionProblem.of(e).cause();
+    if (cause.contains("cannot reach a leader")) {
+      // It has restarted without a quorum, so it could not replay its log.
+      return Checks.failed(
+          "quorum",
+          address + " has no leader, and cannot verify the token without one",
+          "Start or reconnect the other servers.");
+    }
     return switch (e.getStatus().getCode()) {
       case UNAUTHENTICATED, PERMISSION_DENIED ->
           Checks.failed(

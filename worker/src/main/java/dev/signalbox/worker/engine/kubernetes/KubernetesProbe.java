@@ -76,7 +76,7 @@ public final class KubernetesProbe {
       throw new IOException(
           e.getStatus() != null
               ? Pods.words(e)
-              : Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName()),
+              : Objects.requireNonNullElse(root.getMessage(), "the connection failed"),
           e);
     }
   }
