@@ -128,8 +128,7 @@ final class Server implements AutoCloseable {
   }
 
   private void open(boolean local) throws IOException {
-    new ClusterEntry(config, dataDir, format).enter(blocking);
-    member = dataDir.member();
+    enterCluster();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     SecurityParts ownSecurity = new SecurityParts(config, dataDir, local);
     WebAddress address = new WebAddress(config, local);
@@ -160,8 +159,7 @@ final class Server implements AutoCloseable {
     ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
     Backups backups = backups(parts, output, ownSecurity, log.group(), channels);
     audit(listeners, node, AuditParts.member(member, log.group(), channels));
-    var self = new DoctorService.Self(member, config, ownSecurity.tls(), worker::supervisorPid);
-    var doctor = new DoctorService(self, node, log.group(), channels);
+    var doctor = new DoctorService(checked(ownSecurity, worker), node, log.group(), channels);
     var apis = new Apis(armada, backups, security, doctor);
     Services services = serve(listeners, api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
@@ -178,6 +176,15 @@ final class Server implements AutoCloseable {
     ready(local, worker);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
+  }
+
+  private void enterCluster() throws IOException {
+    new ClusterEntry(config, dataDir, format).enter(blocking);
+    member = dataDir.member();
+  }
+
+  private DoctorService.Self checked(SecurityParts security, LocalWorker worker) {
+    return new DoctorService.Self(member, config, security.tls(), worker::supervisorPid);
   }
 
   private OpeningHistory openHistory() throws IOException {
