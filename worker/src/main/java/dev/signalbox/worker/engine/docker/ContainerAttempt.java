@@ -78,6 +78,7 @@ final class ContainerAttempt {
 
   private boolean startTold;
   private boolean resultsWhole;
+  private boolean outputWhole;
 
   /** And the container was not seen running since. */
   private boolean daemonWasAway;
@@ -190,7 +191,7 @@ final class ContainerAttempt {
         if (!Thread.interrupted()) {
           LOG.warn("SB-CONTAINER-503: attempt={} is waiting for Docker: {}", key, e.toString());
           tools.listener().waiting(key, "SB-CONTAINER-503: Docker is not responding");
-          daemonWasAway = startTold;
+          daemonWasAway |= startTold && !outputWhole;
           pause(waitMs);
           waitMs = Math.min(RETRY_MS_MAX, waitMs * 2);
         }
@@ -313,12 +314,12 @@ final class ContainerAttempt {
     try (OutputWriter writer = writer()) {
       copy(output, writer);
       Optional<ContainerState> state = tools.docker().inspect(container);
-      if (state.isPresent() && state.get().running()) {
-        throw new IOException(
-            "the daemon closed the connection while the container is still running");
+      if (state.isEmpty() || !state.get().running()) {
+        return judge(state, writer);
       }
-      return judge(state, writer);
     }
+    // Podman ends the output before it records the exit. The daemon has answered, so it is there.
+    return follow();
   }
 
   private void started(long startedMs) {
@@ -355,6 +356,7 @@ final class ContainerAttempt {
   private End judge(Optional<ContainerState> state, OutputWriter writer)
       throws IOException, InterruptedException {
     long bytes = writer.finish();
+    outputWhole = true;
     long endedMs = state.map(ContainerState::endedMs).orElseGet(System::currentTimeMillis);
     int code = state.map(ContainerState::exitCode).orElse(-1);
     Optional<AttemptState> asked = asked();

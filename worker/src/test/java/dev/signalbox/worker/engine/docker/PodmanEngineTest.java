@@ -16,6 +16,7 @@ import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import dev.signalbox.worker.engine.tck.Recorder;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +38,7 @@ final class PodmanEngineTest extends ProgramContract {
 
   private final DockerEngine.Owner owner = new DockerEngine.Owner("t" + System.nanoTime(), "w1");
   private Container container = Container.of(DockerDaemon.IMAGE);
+  private DockerHost host = podman().host();
 
   @BeforeAll
   static void begin() throws Exception {
@@ -64,8 +66,7 @@ final class PodmanEngineTest extends ProgramContract {
 
   @Override
   protected Engine open(AttemptListener listener) {
-    var config =
-        new DockerEngine.Config(podman().host(), directory, owner, 4 << 20, SqlContainers.NONE);
+    var config = new DockerEngine.Config(host, directory, owner, 4 << 20, SqlContainers.NONE);
     return new DockerEngine(config, Objects.requireNonNull(SUPERVISORS.get()), listener);
   }
 
@@ -100,6 +101,21 @@ final class PodmanEngineTest extends ProgramContract {
     Outcome outcome = run(1, new Action.Script("#!/bin/sh\necho a=1 > $SIGNALBOX_VALUES"));
     assertThat(outcome.message()).isEmpty();
     assertThat(outcome.values()).isEqualTo(Map.of("a", "1"));
+  }
+
+  /** Podman ends the output before it records the exit. Under load, the gap is noticeable. */
+  @Test
+  void aContainerThatSeemsToRunAfterItsOutputHasEndedIsNoOutage() throws Exception {
+    Path socket = podman().root().resolve("lagging");
+    try (var proxy = new LaggingDaemon(socket, podman().root().resolve("s"))) {
+      host = DockerHost.parse("unix://" + socket);
+      reopen();
+      assertThat(current().recover(Set.of())).isEmpty();
+      Outcome outcome = run(1, new Action.Script("echo once"));
+      assertThat(proxy.hasLagged()).isTrue();
+      assertThat(outcome.message()).isEmpty();
+      assertThat(Recorder.text(output(key(1)), StreamKind.STDOUT)).isEqualTo("once\n");
+    }
   }
 
   @Test
