@@ -58,6 +58,7 @@ public final class KubernetesCluster {
         "kubelet",
         "kubectl",
         "etcd",
+        "coredns",
         "containerd",
         "ctr",
         "runc",
