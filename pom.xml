@@ -15,6 +15,7 @@
     <module>wire</module>
     <module>jobfile</module>
     <module>sql</module>
+    <module>ml</module>
     <module>worker</module>
     <module>armada</module>
     <module>server</module>

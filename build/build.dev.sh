@@ -30,7 +30,7 @@ do_build() { # [--first-use]
 
 # Only what runs, without the tests: for somebody who waits.
 build_programs() {
-  find_jdk && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,sql -am && dist_assemble || return 1
+  find_jdk && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,ml -am && dist_assemble || return 1
   echo '[INFO] Building Signalbox start-up caches: so that the next command starts in a third of a second'
   aot_is_made || do_aot || true
 }
@@ -96,6 +96,9 @@ dist_assemble() {
     cp -pu "$module"/target/lib/* "$dist/lib" || return 1
     printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
   done
+  # Extended SQL. The SQL process loads these classes only for a program that uses them.
+  cp -pu ml/target/lib/* "$dist/lib" || return 1
+  printf '%s:@LIB@/signalbox-ml-%s.jar:%s\n' "$(cat "$dist/cp/sql-program")" "$version" "$(cat ml/target/class-path)" >"$dist/cp/sql-program" || return 1
   # Left by a build of another version.
   find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1
   dist_upgrade_classes picocli || return 1

@@ -47,6 +47,7 @@ final class ArchitectureTest {
           Map.entry("arrow", List.of("core", "api")),
           Map.entry("jobfile", List.of("core")),
           Map.entry("sql", List.of("core")),
+          Map.entry("ml", List.of("core", "sql")),
           Map.entry("files", List.of("core")),
           Map.entry("wire", List.of("core", "api", "files")),
           Map.entry("worker", List.of("core", "files")),
@@ -61,6 +62,7 @@ final class ArchitectureTest {
                   "files",
                   "jobfile",
                   "sql.split",
+                  "sql.extended",
                   "wire",
                   "worker")));
 

@@ -97,7 +97,10 @@ public final class DockerDaemon {
             // Else it would remove the bridge of another daemon on this machine.
             "unshare",
             "--net",
-            "sh", "-c", "busybox ip link set lo up && exec \"$@\"", "sh",
+            "sh",
+            "-c",
+            "busybox ip link set lo up && exec \"$@\"",
+            "sh",
             "dockerd",
             "--containerd=" + root.resolve("c.sock"),
             "--live-restore",

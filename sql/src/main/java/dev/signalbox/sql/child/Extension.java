@@ -1,0 +1,42 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.sql.database.Cancellation;
+import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.StderrLog;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import dev.signalbox.sql.split.Statement;
+import java.io.IOException;
+import java.sql.SQLException;
+
+/** Runs extended statements. The module {@code ml} implements it, and is loaded on first use. */
+public interface Extension {
+  /**
+   * What a statement can use.
+   *
+   * @param source the whole statement, as it was written
+   * @param results writes a result to the program's output; a statement may have several
+   * @param log for progress and metrics
+   */
+  record Context(
+      Database database,
+      Statement source,
+      Database.ResultReader results,
+      StderrLog log,
+      Cancellation cancellation) {}
+
+  /**
+   * Runs a statement whose syntax and attributes have been checked.
+   *
+   * @return how many rows it gave or wrote; -1 if that does not apply
+   * @throws SQLException if the database fails, or the statement is cancelled
+   * @throws IOException if nobody reads the output any more
+   */
+  long run(ExtendedStatement statement, Context context) throws SQLException, IOException;
+
+  static Extension load() throws ReflectiveOperationException {
+    return Class.forName("dev.signalbox.ml.ModelStatements")
+        .asSubclass(Extension.class)
+        .getConstructor()
+        .newInstance();
+  }
+}
