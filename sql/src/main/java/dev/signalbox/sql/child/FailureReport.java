@@ -3,22 +3,40 @@ package dev.signalbox.sql.child;
 import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.split.Statement;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Shows a failure in the program as the user wrote it. */
 final class FailureReport {
   private static final int WIDTH = 100;
+  private static final Pattern CODE = Pattern.compile("SB-[A-Z]+-\\d{3}: ");
 
   private FailureReport() {}
 
   /** Of a statement of the program itself. */
   static String ofStatement(String program, Statement statement, Failure failure) {
-    String subject = "statement " + statement.number() + " failed";
-    if (failure.message().startsWith(LimitExceeded.CODE)) {
-      String told = failure.message().substring(LimitExceeded.CODE.length());
-      Failure limit = Failure.withoutPlace(told, failure.sqlState());
-      return text(LimitExceeded.CODE + subject, program, statement, limit);
+    return coded("statement " + statement.number() + " failed", program, statement, failure);
+  }
+
+  /** Of a statement that is rejected before the program runs. */
+  static String ofInvalid(String program, Statement statement, Failure failure) {
+    return coded("statement " + statement.number() + " is invalid", program, statement, failure);
+  }
+
+  /** Moves the error code of Signalbox's own messages to the front. */
+  private static String coded(
+      String subject, String program, Statement statement, Failure failure) {
+    String message = failure.message();
+    Matcher code = CODE.matcher(message);
+    boolean own =
+        statement.kind() == Statement.Kind.EXTENDED || message.startsWith(LimitExceeded.CODE);
+    if (!own || !code.lookingAt()) {
+      return text("SB-SQL-422: " + subject, program, statement, failure);
     }
-    return text("SB-SQL-422: " + subject, program, statement, failure);
+    Failure rest =
+        new Failure(
+            message.substring(code.end()), failure.sqlState(), failure.line(), failure.column());
+    return text(code.group() + subject, program, statement, rest);
   }
 
   /**

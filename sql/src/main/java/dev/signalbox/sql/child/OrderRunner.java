@@ -9,11 +9,9 @@ import dev.signalbox.sql.database.RefusedException;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.split.Defect;
 import dev.signalbox.sql.split.Dialect;
-import dev.signalbox.sql.split.ExtendedSql;
 import dev.signalbox.sql.split.SplitProgram;
 import dev.signalbox.sql.split.Splitter;
 import dev.signalbox.sql.split.Statement;
-import dev.signalbox.sql.split.TextPosition;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -79,10 +77,12 @@ final class OrderRunner {
       throws RefusedException, SQLException, IOException, InterruptedException {
     String text = order.sql().text();
     List<Statement> statements = split(database.dialect()).statements();
-    rejectUnrunnable(text, split(database.dialect()), database.dialect());
+    rejectUnrunnable(split(database.dialect()), database.dialect());
+    ExtendedStatements extended = ExtendedStatements.check(text, statements, database.dialect());
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);
+    runner.use(extended);
     StatementRetry retry = new StatementRetry(order, database, runner, terminal, cancellation);
     for (; done < Math.min(range.to(), statements.size()); done++) {
       Statement statement = statements.get(done);
@@ -114,23 +114,8 @@ final class OrderRunner {
     return new SqlSession(from, output, handedOn, terminal, cancellation).run(database, before);
   }
 
-  /**
-   * Rejects machine learning clauses, psql commands and unterminated COPY data before anything
-   * runs.
-   */
-  static void rejectUnrunnable(String text, SplitProgram program, Dialect dialect)
-      throws RefusedException {
-    for (Statement statement : program.statements()) {
-      Optional<ExtendedSql> extended = ExtendedSql.find(text, statement, dialect);
-      if (extended.isPresent()) {
-        TextPosition at = extended.get().place();
-        throw new RefusedException(
-            ("SB-SQL-501: statement %d cannot run: %s at line %d, column %d is a machine learning"
-                    + " clause, which this version does not support. No statement of the program was run.")
-                .formatted(
-                    statement.number(), extended.get().verb().phrase(), at.line(), at.column()));
-      }
-    }
+  /** Rejects psql commands and unterminated COPY data before anything runs. */
+  static void rejectUnrunnable(SplitProgram program, Dialect dialect) throws RefusedException {
     if (dialect == Dialect.POSTGRES && !program.defects().isEmpty()) {
       Defect first = program.defects().getFirst();
       throw new RefusedException(

@@ -16,6 +16,7 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -113,6 +114,7 @@ final class SqlSession {
         output.write(new Frame.StatementEnd(number, 0, 0, "", ""));
         return true;
       }
+      runner.use(ExtendedStatements.check(text, List.of(statement.get()), database.dialect()));
       StatementRunner.Ended end = run(runner, database, statement.get());
       if (end.failure().isPresent()) {
         terminal.line(FailureReport.ofStatement(text, statement.get(), end.failure().get()));
@@ -147,7 +149,7 @@ final class SqlSession {
   private static Optional<Statement> statement(Database database, String text, int number)
       throws RefusedException {
     SplitProgram split = Splitter.split(text, database.dialect());
-    OrderRunner.rejectUnrunnable(text, split, database.dialect());
+    OrderRunner.rejectUnrunnable(split, database.dialect());
     if (split.statements().size() > 1) {
       throw new RefusedException(
           "SB-SQL-402: the text contains "

@@ -74,6 +74,9 @@ final class StatementRetry {
     if (runner.hasOutput()) {
       return Optional.of("it has already returned rows");
     }
+    if (statement.kind() == Statement.Kind.EXTENDED) {
+      return Optional.of("it is an extended statement");
+    }
     StatementEffects effects = new StatementEffects(statement, database.dialect());
     if (!effects.looksReadOnly()) {
       return Optional.of("it is not a read-only query");

@@ -12,11 +12,14 @@ import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.database.ReadOnlyException;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.database.StderrLog;
+import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Runs statements on one connection, one at a time. */
 final class StatementRunner {
@@ -34,6 +37,7 @@ final class StatementRunner {
   private final Cancellation cancellation;
   private final HandedOn handedOn;
   private boolean hasOutput;
+  private @Nullable ExtendedStatements extended;
 
   StatementRunner(
       Database database,
@@ -67,11 +71,20 @@ final class StatementRunner {
     int number = statement.number();
     long start = System.nanoTime();
     try {
-      long rows = execute(database, statement, reader(statement), cancellation);
+      long rows =
+          statement.kind() == Statement.Kind.EXTENDED
+              ? Objects.requireNonNull(extended)
+                  .run(
+                      new Extension.Context(
+                          database, statement, reader(statement), terminal, cancellation))
+              : execute(database, statement, reader(statement), cancellation);
       long took = System.nanoTime() - start;
       return new Ended(new Frame.StatementEnd(number, rows, took, "", ""), Optional.empty());
     } catch (ReadOnlyException e) {
       throw e;
+    } catch (ExtendedException e) {
+      Failure failure = ExtendedStatements.failure(e, statement).without(terminal.secrets());
+      return cancellation.cancelled() ? cancelled(number, start) : failed(number, start, failure);
     } catch (LimitExceeded e) {
       return failed(number, start, e.failure());
     } catch (OutOfMemoryError e) {
@@ -84,6 +97,11 @@ final class StatementRunner {
       Failure failure = failure(e, statement);
       return cancelled ? cancelled(number, start) : failed(number, start, failure);
     }
+  }
+
+  /** Sets the extended statements of the text whose statements run next. */
+  void use(ExtendedStatements statements) {
+    extended = statements;
   }
 
   /** Whether the last statement wrote part of a result. */

@@ -10,9 +10,11 @@ package dev.signalbox.sql.database;
  */
 public record Failure(String message, String sqlState, int line, int column) {
   /**
+   * A failure at a known place.
+   *
    * @param offset of the place in the statement's body, in chars
    */
-  static Failure at(String message, String sqlState, String body, int offset) {
+  public static Failure at(String message, String sqlState, String body, int offset) {
     int lineStart = body.lastIndexOf('\n', offset - 1) + 1;
     int line = 1 + (int) body.substring(0, lineStart).chars().filter(c -> c == '\n').count();
     return new Failure(message, sqlState, line, offset - lineStart);

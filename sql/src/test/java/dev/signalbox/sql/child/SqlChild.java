@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A running child, started as the product starts it: its own JVM, the driver without library. */
-final class SqlChild {
-  final Process process;
+public final class SqlChild {
+  public final Process process;
   private final DataInputStream frames;
   private final ByteArrayOutputStream stderr = new ByteArrayOutputStream();
   private final CompletableFuture<Void> stderrEnd;
@@ -43,22 +43,22 @@ final class SqlChild {
   }
 
   /** All that a child gave. */
-  record Result(int exitCode, List<Frame> frames, String stderr) {
-    List<Frame.StatementEnd> ends() {
+  public record Result(int exitCode, List<Frame> frames, String stderr) {
+    public List<Frame.StatementEnd> ends() {
       return all(Frame.StatementEnd.class);
     }
 
-    <T extends Frame> List<T> all(Class<T> type) {
+    public <T extends Frame> List<T> all(Class<T> type) {
       return frames.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** The types of the only head. */
-    List<String> types() {
+    public List<String> types() {
       return all(Frame.Head.class).getFirst().columns().stream().map(Frame.Column::type).toList();
     }
 
     /** The rows of one statement, as the frames' order assigns them. */
-    List<List<Value>> rows(int statement) {
+    public List<List<Value>> rows(int statement) {
       List<List<Value>> rows = new ArrayList<>();
       int current = 0;
       for (Frame frame : frames) {
@@ -77,21 +77,21 @@ final class SqlChild {
    *
    * @param program all of the program but its text
    */
-  record Setup(
+  public record Setup(
       Path dir,
       Path workdir,
       Action.Sql program,
       Map<String, String> params,
       Map<String, String> env) {
-    static Setup in(Path dir) {
+    public static Setup in(Path dir) {
       return new Setup(dir, dir, new Action.Sql("", "default"), Map.of(), Map.of());
     }
 
-    Setup datasource(String name) {
+    public Setup datasource(String name) {
       return program(new Action.Sql("", name, program.setup()));
     }
 
-    Setup setup(String setup) {
+    public Setup setup(String setup) {
       return program(new Action.Sql("", program.datasource(), setup));
     }
 
@@ -99,27 +99,27 @@ final class SqlChild {
       return new Setup(dir, workdir, sql, params, env);
     }
 
-    Setup params(Map<String, String> values) {
+    public Setup params(Map<String, String> values) {
       return new Setup(dir, workdir, program, values, env);
     }
 
-    Setup workdir(Path path) {
+    public Setup workdir(Path path) {
       return new Setup(dir, path, program, params, env);
     }
 
-    Setup env(Map<String, String> variables) {
+    public Setup env(Map<String, String> variables) {
       return new Setup(dir, workdir, program, params, variables);
     }
 
-    Result run(String program, String... jvmFlags) throws Exception {
+    public Result run(String program, String... jvmFlags) throws Exception {
       return start(program, jvmFlags).finish();
     }
 
-    SqlChild start(String text, String... jvmFlags) throws IOException {
+    public SqlChild start(String text, String... jvmFlags) throws IOException {
       return ofOrder(order(text, RetryPolicy.NONE), workdir, env, jvmFlags);
     }
 
-    SqlChild startRetrying(String text, int retries, long delayMs) throws IOException {
+    public SqlChild startRetrying(String text, int retries, long delayMs) throws IOException {
       return ofOrder(order(text, new RetryPolicy(retries, delayMs, 1, 0, 0)), workdir, env);
     }
 
@@ -138,13 +138,13 @@ final class SqlChild {
     }
 
     /** Begins a session: its statements are sent to its process. */
-    SqlChild session() throws IOException {
+    public SqlChild session() throws IOException {
       return begin(order("-- typed", RetryPolicy.NONE), workdir, env, true);
     }
   }
 
-  static SqlChild ofOrder(Path order, Path workdir, Map<String, String> env, String... jvmFlags)
-      throws IOException {
+  public static SqlChild ofOrder(
+      Path order, Path workdir, Map<String, String> env, String... jvmFlags) throws IOException {
     SqlChild child = begin(order, workdir, env, false, jvmFlags);
     child.process.getOutputStream().close();
     return child;
@@ -183,7 +183,10 @@ final class SqlChild {
     for (String path : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (path.endsWith("/classes")
           || path.matches(
-              ".*/(signalbox-core|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client)-[^/]*")) {
+              ".*/(signalbox-core|signalbox-sql|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client"
+                  // The libraries of ml, when its tests use this class.
+                  + "|xgboost4j_2.12|kryo|reflectasm|objenesis|minlog|commons-logging|ortools|jna"
+                  + "|protobuf-java|jackson)-[^/]*(?<!-tests\\.jar)")) {
         paths.add(path);
       }
     }
@@ -191,7 +194,7 @@ final class SqlChild {
   }
 
   /** The next frame, with a row that comes in pieces as one; null at the end. */
-  @Nullable Frame next() throws IOException {
+  public @Nullable Frame next() throws IOException {
     ByteArrayOutputStream row = new ByteArrayOutputStream();
     @Nullable Frame frame = read();
     while (frame instanceof Frame.RowPiece piece) {
@@ -217,19 +220,19 @@ final class SqlChild {
     return FrameCodec.read(new ByteReader(frames.readNBytes(length)));
   }
 
-  void send(SqlMessage message) throws IOException {
+  public void send(SqlMessage message) throws IOException {
     process.getOutputStream().write(message.toBytes());
     process.getOutputStream().flush();
   }
 
   /** Runs a statement of a session; gives all that comes of it. */
-  Result ask(String statement) throws IOException {
+  public Result ask(String statement) throws IOException {
     send(SqlMessage.statement(statement));
     return awaitEnd();
   }
 
   /** Up to the end of the next statement. */
-  Result awaitEnd() throws IOException {
+  public Result awaitEnd() throws IOException {
     List<Frame> all = new ArrayList<>();
     StringBuilder said = new StringBuilder();
     for (@Nullable Frame frame = next(); frame != null; frame = next()) {
@@ -243,7 +246,7 @@ final class SqlChild {
     throw new IOException("the session has ended: " + stderrSoFar() + said);
   }
 
-  Result finish() throws Exception {
+  public Result finish() throws Exception {
     List<Frame> all = new ArrayList<>();
     for (@Nullable Frame frame = next(); frame != null; frame = next()) {
       all.add(frame);
@@ -257,7 +260,7 @@ final class SqlChild {
   }
 
   /** Waits until the child has said this. */
-  void awaitStderr(String text) throws InterruptedException {
+  public void awaitStderr(String text) throws InterruptedException {
     synchronized (stderr) {
       while (!stderrSoFar().contains(text)) {
         if (stderrEnd.isDone()) {

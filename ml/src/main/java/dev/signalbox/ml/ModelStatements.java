@@ -1,0 +1,32 @@
+package dev.signalbox.ml;
+
+import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import java.io.IOException;
+import java.sql.SQLException;
+
+/** The entry point of this module, which the SQL process loads by name. */
+public final class ModelStatements implements Extension {
+  @Override
+  public long run(ExtendedStatement statement, Extension.Context context)
+      throws SQLException, IOException {
+    return switch (statement) {
+      case ExtendedStatement.Train _ -> unavailable();
+
+      case ExtendedStatement.Predict _ -> unavailable();
+      case ExtendedStatement.Evaluate _ -> unavailable();
+      case ExtendedStatement.ShowTrain _ -> unavailable();
+
+      case ExtendedStatement.Explain _ -> unavailable();
+
+      case ExtendedStatement.Optimize _ -> unavailable();
+
+      case ExtendedStatement.Run _ -> unavailable();
+    };
+  }
+
+  private static long unavailable() {
+    throw new ExtendedException("SB-SQL-501: this build cannot run the statement.");
+  }
+}

@@ -1,0 +1,87 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.sql.database.Failure;
+import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.extended.Attributes;
+import dev.signalbox.sql.extended.Checker;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import dev.signalbox.sql.extended.Parser;
+import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.Statement;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The checked extended statements of a program. Plain programs do not load {@code ml}. */
+final class ExtendedStatements {
+  private static final String NOTHING_RAN = "No statement of the program was run.";
+
+  /** By the offset of the statement's body, because a session renumbers its statements. */
+  private final Map<Integer, ExtendedStatement> parsed = new HashMap<>();
+
+  private @Nullable Extension extension;
+
+  private ExtendedStatements() {}
+
+  /**
+   * Parses and checks all extended statements.
+   *
+   * @throws RefusedException at the first problem, or if this installation cannot run them
+   */
+  static ExtendedStatements check(String text, List<Statement> statements, Dialect dialect)
+      throws RefusedException {
+    ExtendedStatements all = new ExtendedStatements();
+    for (Statement statement : statements) {
+      if (statement.kind() == Statement.Kind.EXTENDED) {
+        try {
+          ExtendedStatement one = Parser.parse(text, statement, dialect);
+          Checker.check(one);
+          all.parsed.put(statement.body().startOffset(), one);
+        } catch (ExtendedException e) {
+          String report = FailureReport.ofInvalid(text, statement, failure(e, statement));
+          throw new RefusedException(report + (statements.size() > 1 ? "\n" + NOTHING_RAN : ""));
+        }
+      }
+    }
+    if (!all.parsed.isEmpty()) {
+      all.extension = load();
+    }
+    return all;
+  }
+
+  private static Extension load() throws RefusedException {
+    try {
+      return Extension.load();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      throw new RefusedException(
+          "SB-SQL-501: this installation cannot run extended statements such as TO TRAIN, because"
+              + " it lacks the ml module. Install a complete package or image. "
+              + NOTHING_RAN);
+    }
+  }
+
+  long run(Extension.Context context) throws SQLException, IOException {
+    ExtendedStatement statement =
+        Objects.requireNonNull(parsed.get(context.source().body().startOffset()));
+    List<String> ignored = Attributes.of(statement).ignored();
+    if (!ignored.isEmpty()) {
+      context
+          .log()
+          .line("These attributes have no effect in Signalbox: " + String.join(", ", ignored));
+    }
+    return Objects.requireNonNull(extension).run(statement, context);
+  }
+
+  static Failure failure(ExtendedException error, Statement statement) {
+    String message = String.valueOf(error.getMessage());
+    Statement.Part body = statement.body();
+    return error.offset() < body.startOffset() || error.offset() > body.endOffset()
+        ? Failure.withoutPlace(message, "")
+        : Failure.at(message, "", body.text(), error.offset() - body.startOffset());
+  }
+}

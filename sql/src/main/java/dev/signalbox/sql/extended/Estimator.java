@@ -1,0 +1,56 @@
+package dev.signalbox.sql.extended;
+
+import dev.signalbox.core.text.Nearest;
+import java.util.Arrays;
+import java.util.List;
+
+/** The kinds of models that TO TRAIN supports. */
+public enum Estimator {
+  GBTREE("xgboost.gbtree"),
+  GBLINEAR("xgboost.gblinear"),
+  DART("xgboost.dart"),
+  DNN_CLASSIFIER("DNNClassifier"),
+  DNN_REGRESSOR("DNNRegressor"),
+  LINEAR_CLASSIFIER("LinearClassifier"),
+  LINEAR_REGRESSOR("LinearRegressor");
+
+  private final String label;
+
+  Estimator(String label) {
+    this.label = label;
+  }
+
+  /** As a statement writes it. */
+  public String label() {
+    return label;
+  }
+
+  public boolean isXgboost() {
+    return label.startsWith("xgboost.");
+  }
+
+  public List<AttributeSpec> attributes() {
+    return isXgboost() ? TreeAttributes.of(this) : NetAttributes.of(this);
+  }
+
+  /**
+   * Finds an estimator by its name in any case.
+   *
+   * @throws ExtendedException if it is not supported
+   */
+  public static Estimator of(Expression.Name name) {
+    for (Estimator estimator : values()) {
+      if (estimator.label.equalsIgnoreCase(name.text())) {
+        return estimator;
+      }
+    }
+    List<String> labels = Arrays.stream(values()).map(Estimator::label).toList();
+    throw new ExtendedException(
+        "SB-SQL-412: the estimator %s is not supported.%s\nThe estimators are %s. To train another kind of model, run its image with TO RUN."
+            .formatted(
+                Scanner.quoted(name.text()),
+                Nearest.hint(name.text().replaceFirst(".*\\.(?=[A-Z])", ""), labels),
+                String.join(", ", labels)),
+        name.offset());
+  }
+}

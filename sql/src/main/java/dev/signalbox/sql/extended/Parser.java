@@ -1,0 +1,213 @@
+package dev.signalbox.sql.extended;
+
+import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.Expression.Text;
+import dev.signalbox.sql.extended.ExtendedStatement.Attribute;
+import dev.signalbox.sql.extended.ExtendedStatement.ColumnClause;
+import dev.signalbox.sql.extended.ExtendedStatement.Constraint;
+import dev.signalbox.sql.extended.ExtendedStatement.Evaluate;
+import dev.signalbox.sql.extended.ExtendedStatement.Explain;
+import dev.signalbox.sql.extended.ExtendedStatement.Optimize;
+import dev.signalbox.sql.extended.ExtendedStatement.Predict;
+import dev.signalbox.sql.extended.ExtendedStatement.Run;
+import dev.signalbox.sql.extended.ExtendedStatement.ShowTrain;
+import dev.signalbox.sql.extended.ExtendedStatement.Train;
+import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.ExtendedSql;
+import dev.signalbox.sql.split.Splitter;
+import dev.signalbox.sql.split.SqlToken;
+import dev.signalbox.sql.split.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Parses the clauses from TO onwards; the database parses the query before them. {@link Checker}
+ * checks the result. {@code COLUMN *} gives the name {@code *}.
+ */
+public final class Parser {
+  static final int CLAUSE_CHARS_MAX = 1 << 20;
+
+  private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "MERGE");
+  private static final Set<String> QUERIES = Set.of("SELECT", "WITH", "FROM", "VALUES", "TABLE");
+
+  private final Scanner in;
+  private final String select;
+
+  private Parser(Scanner in, String select) {
+    this.in = in;
+    this.select = select;
+  }
+
+  /** Parses a text whose first statement is an extended one, in DuckDB's dialect. */
+  public static ExtendedStatement parse(String text) {
+    return parse(
+        text, Splitter.split(text, Dialect.DUCKDB).statements().getFirst(), Dialect.DUCKDB);
+  }
+
+  /**
+   * Parses an extended statement of a program.
+   *
+   * @throws ExtendedException at the first syntax error
+   */
+  public static ExtendedStatement parse(String program, Statement statement, Dialect dialect) {
+    ExtendedSql clause = ExtendedSql.find(program, statement, dialect).orElseThrow();
+    int start = statement.body().startOffset();
+    int to = clause.place().offset();
+    int end = statement.body().endOffset();
+    if (end - to > CLAUSE_CHARS_MAX) {
+      throw Scanner.error("the clauses are longer than " + CLAUSE_CHARS_MAX + " characters.", to);
+    }
+    String select = program.substring(start, to).stripTrailing();
+    if (clause.verb() != ExtendedSql.Verb.SHOW_TRAIN && !isQuery(select, dialect)) {
+      throw Scanner.error(clause.verb().phrase() + " must follow a SELECT statement.", start);
+    }
+    Scanner in =
+        new Scanner(program, to, end, dialect == Dialect.MYSQL || dialect == Dialect.MARIADB);
+    ExtendedStatement parsed = new Parser(in, select).statement(clause.verb());
+    in.end();
+    return parsed;
+  }
+
+  private static boolean isQuery(String select, Dialect dialect) {
+    List<SqlToken> tokens = SqlToken.of(select, dialect);
+    String first =
+        tokens.stream()
+            .map(SqlToken::upper)
+            .filter(word -> !word.equals("("))
+            .findFirst()
+            .orElse("");
+    if (!first.equals("WITH")) {
+      return QUERIES.contains(first);
+    }
+    int depth = 0;
+    for (SqlToken token : tokens) {
+      String word = token.upper();
+      depth += word.equals("(") ? 1 : word.equals(")") ? -1 : 0;
+      if (depth == 0 && (word.equals("SELECT") || WRITES.contains(word))) {
+        return word.equals("SELECT");
+      }
+    }
+    return true;
+  }
+
+  private ExtendedStatement statement(ExtendedSql.Verb verb) {
+    for (String keyword : verb.phrase().split(" ", -1)) {
+      in.keyword(keyword);
+    }
+    return switch (verb) {
+      case TRAIN -> train();
+      case PREDICT ->
+          new Predict(
+              select, in.name("a table and column name"), with(), required("USING", "model"));
+      case EVALUATE -> new Evaluate(select, model(), with(), label(), required("INTO", "table"));
+      case EXPLAIN ->
+          new Explain(
+              select, model(), with(), optional("USING", "method"), optional("INTO", "table"));
+      case RUN -> run();
+      case MAXIMIZE, MINIMIZE -> optimize(verb == ExtendedSql.Verb.MAXIMIZE);
+      case SHOW_TRAIN -> new ShowTrain(model());
+    };
+  }
+
+  private Train train() {
+    Name estimator = in.name("an estimator");
+    List<Attribute> attributes = with();
+    List<ColumnClause> columns = new ArrayList<>();
+    while (in.acceptKeyword("COLUMN")) {
+      columns.add(new ColumnClause(list(this::column), optional("FOR", "feature group")));
+    }
+    return new Train(
+        select,
+        estimator,
+        attributes,
+        List.copyOf(columns),
+        label(),
+        optional("USING", "model"),
+        required("INTO", "model"));
+  }
+
+  private Expression column() {
+    int offset = in.offset();
+    if (in.acceptOperator("*")) {
+      return new Name("*", offset);
+    }
+    Expression column = ExpressionParser.value(in);
+    return column instanceof Text text ? new Name(text.value(), offset) : column;
+  }
+
+  private Run run() {
+    Name image = in.name("an image");
+    List<String> command = in.acceptKeyword("CMD") ? list(this::argument) : List.of();
+    List<Name> tables = in.acceptKeyword("INTO") ? list(() -> in.name("a table name")) : List.of();
+    return new Run(select, image, command, tables);
+  }
+
+  private String argument() {
+    return in.acceptQuoted("\"'").orElseThrow(() -> in.unexpected("an argument in quotes")).value();
+  }
+
+  private Optimize optimize(boolean maximize) {
+    return new Optimize(
+        select,
+        maximize,
+        ExpressionParser.formula(in),
+        in.acceptKeyword("CONSTRAINT") ? list(this::constraint) : List.of(),
+        with(),
+        optional("USING", "solver"),
+        required("INTO", "table"));
+  }
+
+  private Constraint constraint() {
+    Expression expression = ExpressionParser.formula(in);
+    if (!in.acceptKeyword("GROUP")) {
+      return new Constraint(expression, Optional.empty());
+    }
+    return new Constraint(expression, Optional.of(required("BY", "column")));
+  }
+
+  private List<Attribute> with() {
+    return in.acceptKeyword("WITH") ? list(this::attribute) : List.of();
+  }
+
+  private Attribute attribute() {
+    Name key = in.name("an attribute");
+    in.symbol("=");
+    return new Attribute(key, ExpressionParser.value(in));
+  }
+
+  /** A column is often named label, so that word needs no quotes here. */
+  private Optional<Name> label() {
+    if (!in.acceptKeyword("LABEL")) {
+      return Optional.empty();
+    }
+    int offset = in.offset();
+    String word = in.word();
+    return Optional.of(in.acceptWord("LABEL") ? new Name(word, offset) : in.name("a column name"));
+  }
+
+  private Name model() {
+    return in.name("a model name");
+  }
+
+  private Name required(String keyword, String noun) {
+    in.keyword(keyword);
+    return in.name("a " + noun + " name");
+  }
+
+  private Optional<Name> optional(String keyword, String noun) {
+    return in.acceptKeyword(keyword)
+        ? Optional.of(in.name("a " + noun + " name"))
+        : Optional.empty();
+  }
+
+  private <T> List<T> list(Supplier<T> item) {
+    List<T> items = new ArrayList<>();
+    do {
+      items.add(item.get());
+    } while (in.acceptSymbol(","));
+    return List.copyOf(items);
+  }
+}

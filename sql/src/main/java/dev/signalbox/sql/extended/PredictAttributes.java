@@ -1,0 +1,15 @@
+package dev.signalbox.sql.extended;
+
+import static dev.signalbox.sql.extended.AttributeSpec.Type.IGNORED;
+
+import java.util.List;
+
+/** The attributes of TO PREDICT. */
+final class PredictAttributes {
+  static final List<AttributeSpec> ALL =
+      List.of(
+          AttributeSpec.of(
+              "predict.batch_size", IGNORED, "The batch size is chosen automatically."));
+
+  private PredictAttributes() {}
+}
