@@ -16,10 +16,15 @@
       <!-- Everything here is generated: no lint, no Error Prone, no format. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <configuration combine.self="override"><proc>none</proc><release>25</release></configuration>
+        <!-- Most modules wait for these 350,000 lines. The Eclipse compiler needs a third of javac's time for them. -->
+        <configuration combine.self="override">
+          <compilerId>eclipse</compilerId><proc>none</proc><release>25</release><showWarnings>false</showWarnings>
+        </configuration>
+        <dependencies>
+          <dependency><groupId>org.codehaus.plexus</groupId><artifactId>plexus-compiler-eclipse</artifactId><version>2.15.0</version></dependency>
+          <dependency><groupId>org.eclipse.jdt</groupId><artifactId>ecj</artifactId><version>3.44.0</version></dependency>
+        </dependencies>
       </plugin>
-      <!-- This version leaves an unchanged resource alone. Otherwise every build would recompile all modules. -->
-      <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.4.0</version></plugin>
       <plugin>
         <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.11</version>
         <configuration>

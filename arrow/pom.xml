@@ -13,9 +13,17 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-format</artifactId></dependency>
     <dependency><groupId>com.google.flatbuffers</groupId><artifactId>flatbuffers-java</artifactId></dependency>
-    <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><scope>test</scope></dependency>
-    <!-- Annotations of the reader's classes, which it does not bring itself. -->
-    <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.53.1</version><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!maven.test.skip</name></property></activation>
+      <dependencies>
+        <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><scope>test</scope></dependency>
+        <!-- Annotations of the reader's classes, which it does not bring itself. -->
+        <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.53.1</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
