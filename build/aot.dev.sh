@@ -1,17 +1,94 @@
 # aot: sourced by dev. Records a short working day of all four programs and makes an AOT cache of each, which halves their start.
 # Nothing depends on the caches, so nothing here fails a build: what went wrong is said in one line.
 
-do_aot() {
+do_aot() { # [--background]
   find_jdk || return 0
   [[ -f $dist/stamp ]] || { say "aot: nothing is built yet; run ./dev build" && return 0; }
-  local stamp work
+  if [[ ${1-} == --background ]]; then aot_yield; else aot_cancel; fi
+  local stamp work training
   read -r stamp <"$dist/stamp"
   mkdir -p "$dist/aot"
   work=$(mktemp -d "$dist/aot/train.XXXXXX")
+  : >"$work/log"
   # A subshell: it may fail at any line, and ends what it started however it ends.
-  (aot_train "$work") >"$work/log" 2>&1 || true
+  if [[ ${1-} == --background ]]; then
+    (aot_train "$work") >>"$work/log" 2>&1 &
+    training=$!
+    aot_watch "$work" "$training"
+  else
+    (aot_train "$work") >>"$work/log" 2>&1 || true
+  fi
   aot_keep "$work" "$stamp"
   rm -rf "$work"
+}
+
+# In its own session and with none of the caller's files, so that no terminal or pipe waits for it.
+# The caller holds the build lock, so the next build finds the pid.
+aot_start_in_background() {
+  command -v setsid >/dev/null || return 0
+  (
+    local fd
+    for fd in /proc/self/fd/*; do
+      [[ ${fd##*/} -le 2 ]] || eval "exec ${fd##*/}>&-"
+    done
+    SIGNALBOX_JAVA_HOME=$JDK exec setsid nice -n 19 "$root/dev" aot --background
+  ) </dev/null >>"$root/target/aot.log" 2>&1 &
+  echo $! >"$root/target/aot.pid"
+}
+
+# Lets the command that caused the build go first.
+aot_yield() {
+  # Linux may share the processors between sessions first, and applies nice only within each.
+  { echo 19 >/proc/self/autogroup; } 2>/dev/null || true
+  sleep 10
+  [[ -f $dist/stamp ]] || exit 0
+}
+
+# Waits for the training. Ends it after 15 minutes, on a signal, or when somebody deletes its directory.
+aot_watch() { # WORK PID
+  trap 'aot_abort "$work"' HUP INT TERM
+  while kill -0 "$2" 2>/dev/null; do
+    [[ -f $1/log && $SECONDS -lt 900 ]] || aot_abort "$1"
+    sleep 0.5
+  done
+  # The training itself was killed.
+  wait "$2" || [[ $? -lt 128 ]] || aot_abort "$1"
+}
+
+aot_abort() { # WORK
+  aot_kill_recorded "$1"
+  rm -rf "$1"
+  kill -KILL -- -$$ 2>/dev/null
+  exit 1
+}
+
+# Ends the background training, and removes what a killed one has left. It would record jars that are about to change.
+aot_cancel() {
+  local pid work
+  if [[ -f $root/target/aot.pid ]] && read -r pid <"$root/target/aot.pid"; then
+    # The pid may have been reused.
+    if [[ /proc/$pid/cwd -ef $root ]] && grep -qszxF -e --background "/proc/$pid/cmdline"; then
+      kill -KILL -- "-$pid" "$pid" 2>/dev/null || true
+    fi
+    for work in "$dist"/aot/train.*; do
+      [[ ! -d $work ]] || { aot_kill_recorded "$work" && rm -rf "$work"; } || true
+    done
+    rm -f "$root/target/aot.pid"
+  fi
+}
+
+# By their arguments, because the supervisor and its children are in other process groups.
+aot_kill_recorded() { # WORK
+  local pid pids
+  for _ in $(seq 50); do
+    pids=$(processes_with "-Dsignalbox.launcher=$1/signalbox")
+    [[ -n $pids ]] || break
+    for pid in $pids; do
+      # Its child may be the JVM that writes the cache.
+      kill -KILL "$pid" $(cat "/proc/$pid/task"/*/children 2>/dev/null) 2>/dev/null || true
+    done
+    sleep 0.1
+  done
 }
 
 aot_is_made() {
@@ -27,18 +104,21 @@ aot_launcher() { # WORK
   mkdir -p "$1/out"
   {
     echo '#!/usr/bin/env bash'
-    printf 'export SIGNALBOX_AOT_TRAIN=%q SIGNALBOX_LAUNCHER=%q SIGNALBOX_JAVA_HOME=%q\n' "$1/out" "$1/signalbox" "$JDK"
+    printf 'export SIGNALBOX_REBUILD=off SIGNALBOX_AOT_TRAIN=%q SIGNALBOX_LAUNCHER=%q SIGNALBOX_JAVA_HOME=%q\n' "$1/out" "$1/signalbox" "$JDK"
     printf 'exec %q "$@"\n' "$root/bin/signalbox"
   } >"$1/signalbox"
   chmod +x "$1/signalbox"
 }
 
 aot_train() { # WORK
-  local work=$1 data=$1/data address='' http=''
+  local work=$1 data=$1/data address='' http='' limit=(env)
   set +e
+  export SIGNALBOX_REBUILD=off
   aot_launcher "$work"
   trap 'aot_end "$work" KILL; exit 1' INT TERM
-  "$work/signalbox" server --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
+  # The timeout ends the server if this script is killed. Its supervisor then exits by itself.
+  ! command -v timeout >/dev/null || limit=(timeout --foreground --signal KILL 900)
+  "${limit[@]}" "$work/signalbox" server --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
   for _ in $(seq 1200); do
     [[ -s $data/server.address ]] && break
     kill -0 $! 2>/dev/null || break

@@ -1,7 +1,7 @@
 # armada: an Armada that runs nothing, to try its job status with. Sourced by dev.
 
 do_armada() { # [PORT]
-  [[ -f $dist/stamp ]] || (do_build)
+  build_if_stale
   find_jdk
   exec "$JDK/bin/java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp "$dist/lib/*" \
     dev.signalbox.armada.scripted.Main "$@"

@@ -1,55 +1,98 @@
 # build, fmt, clean: sourced by dev.
 
+. build/staleness.sh
+
 maven() { ./mvnw --batch-mode "$@"; }
 
 do_fmt() { maven -q spotless:apply "$@"; }
 
 do_clean() {
   [[ ! -d target/up ]] || do_down
+  aot_cancel
   rm -rf target ./*/target
 }
 
 do_build() { # [--first-use]
-  if [[ ${1-} != --first-use ]]; then
-    build_lock
-    build_all
-    return
-  fi
-  # Asked for by bin/signalbox, whose stdout belongs to the user's command.
+  find_jdk || return 2
   build_lock
-  [[ ! -f $dist/stamp ]] || return 0 # another process built it while we waited
-  say "building Signalbox (first use, a minute or two)…"
-  mkdir -p target
-  local log=$root/target/build.log
+  if [[ ${1-} == --first-use ]]; then build_on_demand; else build_all; fi
+}
+
+# For bin/signalbox: only the programs, because a user is waiting. Standard output belongs to the user's command.
+build_on_demand() {
+  local log=$root/target/build.log previous=''
+  if [[ ! -f $dist/stamp ]]; then
+    say "building Signalbox for its first use; missing libraries are downloaded into ~/.m2…"
+  elif sources_are_built; then
+    return 0 # by another process, while this one waited for the lock
+  else
+    previous=' To run the previous build instead, set SIGNALBOX_REBUILD=warn.'
+    say "the sources have changed; rebuilding Signalbox…"
+  fi
   if ! (set -o pipefail && build_programs 2>&1 | build_progress "$log"); then
-    grep -E '^\[ERROR\]|^SB-|^mvnw:|error:' "$log" | head -n 20 >&2 || true
-    say "SB-BUILD-003: the build failed; the full output is in $log. If a network error caused it, run the same command again."
+    grep -E '^\[ERROR\]|^SB-|error:' "$log" | head -n 20 >&2 || true
+    say "SB-BUILD-003: the build failed; the full output is in $log. If a network error caused it, run the same command again.$previous"
     return 1
   fi
+  if aot_is_made; then
+    say "built in $SECONDS s"
+  else
+    aot_start_in_background
+    say "built in $SECONDS s; start-up caches are being created in the background, and later commands will start faster"
+  fi
 }
 
-# Only what runs, without the tests: for somebody who waits.
 build_programs() {
-  find_jdk && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,ml -am && dist_assemble || return 1
-  echo '[INFO] Building Signalbox start-up caches: so that the next command starts in a third of a second'
-  aot_is_made || do_aot || true
+  build_begin && maven -T1C -Pplain package -Dmaven.test.skip=true -pl cli,server,ml -am || return 1
+  echo '[INFO] Building Signalbox class paths: target/dist'
+  dist_assemble && sources_commit "$root/target/sources.next"
 }
 
-# Keeps what Maven says, and tells which part it is at.
+# Copies Maven's output to the log, and prints a line for each module and for each long pause.
 build_progress() { # LOG
-  local line
-  while IFS= read -r line; do
+  local line status step=0 steps='' timeout=15
+  # Bash 3 reports a timeout as the end of the input.
+  [[ ${BASH_VERSINFO[0]} -ge 4 ]] || timeout=86400
+  while :; do
+    status=0
+    IFS= read -r -t "$timeout" line || status=$?
+    if [[ $status -gt 128 ]]; then
+      printf '%s' "$line"
+      say "  still working ($SECONDS s)"
+      continue
+    fi
     printf '%s\n' "$line"
-    [[ ! $line =~ ^\[INFO\]\ Building\ Signalbox\ ([^:]*): ]] || say "  ${BASH_REMATCH[1]}"
+    [[ $status -eq 0 ]] || break
+    if [[ $line == mvnw:* ]]; then
+      say "  $line"
+    elif [[ -z $steps && $line =~ ^\[INFO\]\ Building\ .*\[1/([0-9]+)\]$ ]]; then
+      # The parent project is not a step, but dist_assemble is.
+      steps=${BASH_REMATCH[1]}
+    elif [[ $line =~ ^\[INFO\]\ Building\ Signalbox\ ([^:]*): ]]; then
+      say "  step $((++step)) of $steps: ${BASH_REMATCH[1]} ($SECONDS s)"
+    fi
   done >"$1"
 }
 
 build_all() {
   # Chained by hand: bash ignores `set -e` in whatever is called as a condition, as this is.
   rm -f target/built && touch target/building || return 1
-  find_jdk && build_with_tests package && dist_assemble || return 1
+  build_begin && build_with_tests package && dist_assemble && sources_commit "$root/target/sources.next" || return 1
   aot_is_made || do_aot || true
   mv target/building target/built
+  warn_of_old_servers
+}
+
+# The sources are recorded before they are compiled, so an edit during the build makes the result stale.
+build_begin() {
+  aot_cancel
+  sources_record "$root/target/sources.next"
+}
+
+# For commands of dev that run the programs.
+build_if_stale() {
+  if [[ -f $dist/stamp ]] && { [[ ${SIGNALBOX_REBUILD-} == off ]] || sources_are_built; }; then return 0; fi
+  (do_build)
 }
 
 # Also writes each module's class path for the test runner.
@@ -90,24 +133,68 @@ build_lock() {
 dist_assemble() {
   local version pair module program
   version=$(project_version)
-  mkdir -p "$dist/cp" "$dist/lib" || return 1
+  mkdir -p "$dist/cp" "$dist/lib" && dist_preserve || return 1
   for pair in cli:cli server:server worker:keeper sql:sql-program; do
     module=${pair%%:*} program=${pair#*:}
-    cp -pu "$module"/target/lib/* "$dist/lib" || return 1
+    dist_copy "$module"/target/lib/* || return 1
     printf '@LIB@/signalbox-%s-%s.jar:%s\n' "$module" "$version" "$(cat "$module/target/class-path")" >"$dist/cp/$program" || return 1
   done
   # Extended SQL. The SQL process loads these classes only for a program that uses them.
-  cp -pu ml/target/lib/* "$dist/lib" || return 1
+  dist_copy ml/target/lib/* || return 1
   printf '%s:@LIB@/signalbox-ml-%s.jar:%s\n' "$(cat "$dist/cp/sql-program")" "$version" "$(cat ml/target/class-path)" >"$dist/cp/sql-program" || return 1
   # Left by a build of another version.
   find "$dist/lib" -name 'signalbox-*.jar' ! -name "*-$version.jar" -delete || return 1
   dist_upgrade_classes picocli || return 1
-  # The order of the jars is part of what is hashed, and so is the file with the flags.
-  {
-    cat "$dist"/cp/* build/launch.sh
-    cd "$dist/lib" && tr ':' '\n' < <(cat "$dist"/cp/*) | sed 's:^@LIB@/::' | sort -u | xargs cat
-  } | dist_hash >"$dist/stamp.new" || return 1
-  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp"
+  # The class paths have the order of the jars and the versions of the libraries. launch.sh has the JVM flags.
+  cat "$dist"/cp/* build/{launch.sh,UpgradeClassVersion.java} "$dist"/lib/signalbox-*.jar | dist_hash >"$dist/stamp.new" || return 1
+  [[ -s $dist/stamp.new ]] && mv "$dist/stamp.new" "$dist/stamp" && dist_register
+}
+
+# Replaces older files by renaming, because running JVMs have them open.
+dist_copy() { # FILE...
+  local file files=() incoming=$dist/incoming
+  for file; do
+    [[ ! $file -nt $dist/lib/${file##*/} ]] || files+=("$file")
+  done
+  [[ ${#files[@]} -gt 0 ]] || return 0
+  rm -rf "$incoming" && mkdir "$incoming" && cp -p "${files[@]}" "$incoming" && mv -f "$incoming"/* "$dist/lib" && rmdir "$incoming"
+}
+
+# Before target/dist changes, saves it for the servers that are running from it; see use_build_of_server.
+dist_preserve() {
+  local stamp saved
+  # Without this record, target/dist is incomplete.
+  [[ -f $dist/sources && -f $dist/stamp ]] || return 0
+  read -r stamp <"$dist/stamp"
+  saved=$root/target/builds/$stamp/dist
+  if [[ -d ${saved%/*} && ! -d $saved ]]; then
+    rm -rf "$saved.part" && mkdir -p "$saved.part/lib" && ln "$dist"/lib/* "$saved.part/lib" &&
+      cp -R "$dist/cp" "$dist/stamp" "$saved.part" && mv "$saved.part" "$saved" || return 1
+  fi
+  rm "$dist/sources"
+}
+
+# Creates the launcher for servers of the new build. Deletes the saved builds that no server uses.
+dist_register() {
+  local stamp build pid old=()
+  read -r stamp <"$dist/stamp"
+  build=$root/target/builds/$stamp
+  mkdir -p "$build" && rm -rf "$build/dist" || return 1
+  cp build/launch.sh "$build/launch.part" && mv "$build/launch.part" "$build/launch.sh" || return 1
+  [[ -L $build/signalbox ]] || ln -s ../../../bin/signalbox "$build/signalbox" || return 1
+  for pid in $(processes_with "-Dsignalbox.home=$root"); do
+    ! is_old_server "$pid" "$stamp" || old+=("$pid")
+  done
+  rm -f "$root/target/old-servers"
+  [[ ${#old[@]} -eq 0 ]] || echo "${old[*]}" >"$root/target/old-servers"
+  for build in "$root"/target/builds/*; do
+    [[ ${build##*/} == "$stamp" || -n $(processes_with "-Dsignalbox.launcher=$build/signalbox") ]] || rm -rf "$build"
+  done
+}
+
+# Prints the pids of the processes that have this argument. It is not an argument of grep, which would find itself.
+processes_with() { # ARGUMENT
+  grep -lszxFf - /proc/[0-9]*/cmdline <<<"$1" | cut -d/ -f3 || true
 }
 
 # A library of Java 5 classes, in a form that an AOT cache can hold; see UpgradeClassVersion.java. In place, because the class path names it;
@@ -116,7 +203,7 @@ dist_upgrade_classes() { # LIBRARY
   local jar
   for jar in "$dist/lib/$1"-[0-9]*.jar; do
     [[ $jar.modern -nt $jar ]] && continue
-    "$JDK/bin/java" build/UpgradeClassVersion.java "$jar" "$jar" && touch "$jar.modern" || return 1
+    "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC build/UpgradeClassVersion.java "$jar" "$jar" && touch "$jar.modern" || return 1
   done
 }
 

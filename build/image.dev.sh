@@ -7,7 +7,7 @@ image_alias=signalbox-sql:0.1.0
 do_image() {
   find_jdk || exit 2
   image_requires busybox busybox-static
-  [[ -f $dist/stamp ]] || (do_build)
+  build_if_stale
   local file=$root/target/signalbox-sql.tar work name
   name=signalbox-sql:$(project_version)
   if [[ ! $file -nt $dist/stamp || ! $file -nt build/image.dev.sh ]]; then

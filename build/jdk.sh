@@ -1,7 +1,8 @@
-# Finds a JDK for whoever sources this (mvnw, dev, bin/signalbox): plain sh, and no process is started,
-# because bin/signalbox reads it before every command.
+# Finds or downloads a JDK. Sourced by mvnw, dev and bin/signalbox, which set root to the checkout.
+# It is plain sh and avoids starting processes, because bin/signalbox reads it before every command.
 #
-# find_jdk sets JDK (its folder) and JDK_VERSION (for example 25.0.3+9-LTS), or explains itself on stderr and fails.
+# find_jdk sets JDK (its directory) and JDK_VERSION (for example 25.0.3+9-LTS), or prints an error and fails.
+# jdk_search does the same without a download or a message.
 
 JDK_MAJOR_MIN=25
 
@@ -47,21 +48,34 @@ jdk_of_path() { # -> jdk_home: the JDK that the `java` on PATH belongs to
   jdk_home=${jdk_home%/bin/java}
 }
 
-find_jdk() {
-  JDK='' jdk_seen=''
+jdk_search() {
+  JDK='' jdk_seen='' jdk_cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/signalbox
   if [ -n "${SIGNALBOX_JAVA_HOME:-}" ]; then
     # Named on purpose: another JDK behind the user's back would be worse than an error.
-    jdk_accept "$SIGNALBOX_JAVA_HOME" && return 0
-    echo "SB-BUILD-001: SIGNALBOX_JAVA_HOME=$SIGNALBOX_JAVA_HOME is not a JDK of version $JDK_MAJOR_MIN or newer (no bin/javac, or too old). Correct it or unset it." >&2
-    return 1
+    jdk_accept "$SIGNALBOX_JAVA_HOME"
+    return
   fi
   [ -n "${JAVA_HOME:-}" ] && jdk_accept "$JAVA_HOME" && return 0
   jdk_of_path && jdk_accept "$jdk_home" && return 0
   for jdk_home in /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*jdk* /opt/*java* /opt/java/* "${HOME:-/}"/.sdkman/candidates/java/* \
     "${HOME:-/}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home /opt/homebrew/opt/openjdk*/libexec/openjdk.jdk/Contents/Home \
-    "${HOME:-/}"/.cache/signalbox/jdk*; do
+    "$jdk_cache"/jdk*; do
     jdk_accept "$jdk_home" && return 0
   done
+  return 1
+}
+
+find_jdk() {
+  jdk_search && return 0
+  if [ -n "${SIGNALBOX_JAVA_HOME:-}" ]; then
+    echo "SB-BUILD-001: SIGNALBOX_JAVA_HOME=$SIGNALBOX_JAVA_HOME is not a JDK of version $JDK_MAJOR_MIN or newer (no bin/javac, or too old). Correct it or unset it." >&2
+    return 1
+  fi
+  case ${SIGNALBOX_JDK_DOWNLOAD:-auto} in
+    auto) "$root/build/download-jdk.sh" "$jdk_cache" </dev/null >&2 && jdk_search && return 0 ;;
+    off) ;;
+    *) echo "SB-BUILD-007: SIGNALBOX_JDK_DOWNLOAD is \"$SIGNALBOX_JDK_DOWNLOAD\"; expected auto or off" >&2 && return 1 ;;
+  esac
   jdk_missing >&2
   return 1
 }

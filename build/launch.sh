@@ -41,7 +41,7 @@ launch() { # PROGRAM ARGS...
     # The gRPC library's events for the JDK's flight recorder: to set them up costs a third of a first call.
     -Dio.grpc.netty.shaded.io.netty.jfr.enabled=false
     # Netty would search for a MAC address for its channel ids, and warn on a machine that has only loopback.
-    -Dio.grpc.netty.shaded.io.netty.machineId=02:00:00:00:00:01
+    -Dio.grpc.netty.shaded.io.netty.machineId=02:00:00:00:00:01 -Dorg.apache.ratis.thirdparty.io.netty.machineId=02:00:00:00:00:01
     "-Dsignalbox.launcher=${SIGNALBOX_LAUNCHER:-$root/bin/signalbox}" "-Dsignalbox.home=$root")
   case $program in
     cli)

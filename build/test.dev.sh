@@ -5,7 +5,8 @@ maven_warnings() { maven -Dorg.slf4j.simpleLogger.defaultLogLevel=warn "$@"; }
 
 run_tests() { # ARGS...
   find_jdk || exit 2
-  "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+  # An edit during the tests must not change the program under test.
+  SIGNALBOX_REBUILD=off "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
     -cp "$root/testrunner/target/classes:$(cat testrunner/target/test-class-path)" dev.signalbox.testrunner.Main \
     "-Dsignalbox.test.driver=$root/sql/target/duckdb/native/signalbox-sql-$(project_version)-driver.jar" "$@"
 }

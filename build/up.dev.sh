@@ -30,7 +30,7 @@ up_await() { # INDEX
 do_up() { # [--demo]
   local i others='' up_started=()
   [[ $# -eq 0 || $* == --demo ]] || { say "dev: unknown option \"$*\"; usage: ./dev up [--demo]" && return 2; }
-  [[ -f $dist/stamp ]] || (do_build)
+  build_if_stale
   mkdir -p "$up"
   if [[ ! -d $up/a && ! -d $up/b && ! -d $up/c ]]; then
     say "starting three servers…"
