@@ -69,7 +69,7 @@ dist_key() {
 # Prints the files for share/signalbox, separated by NUL. Examples write files that git ignores.
 dist_documents() {
   local paths=(README.md CHANGELOG.md SECURITY.md deploy docs examples) file
-  { { [[ -e .git ]] && git ls-files -zco --exclude-standard "${paths[@]}" 2>/dev/null; } || find "${paths[@]}" -type f -print0; } |
+  { { [[ -e .git ]] && git ls-files -zco --exclude-standard "${paths[@]}" 2>/dev/null; } || find "${paths[@]}" ! -type d -print0; } |
     LC_ALL=C sort -z | while IFS= read -rd '' file; do
     [[ ! -f $file || $file == */.gitignore || $file == examples/demo/load ]] || printf '%s\0' "$file"
   done
