@@ -1,0 +1,164 @@
+package dev.signalbox.ml.table;
+
+import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.ExtendedException;
+import java.sql.SQLException;
+import java.util.List;
+
+/** Resolves names, and looks up schemas and tables. */
+final class Catalog {
+  /** SQLFlow's programs use this schema without creating it. */
+  static final String MODEL_SCHEMA = "sqlflow_models";
+
+  private static final String POSTGRES_TABLE =
+      " pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace"
+          + " where n.nspname = ?::name and c.relname = ?::name";
+  private static final String DUCKDB_TABLE =
+      " where lower(table_catalog) = lower(?) and lower(table_schema) = lower(?)"
+          + " and lower(table_name) = lower(?)";
+  private static final String MYSQL_TABLE = " where table_schema = ? and table_name = ?";
+
+  private final Session session;
+
+  Catalog(Session session) {
+    this.session = session;
+  }
+
+  /** An identifier as the database reads it without quotes. */
+  String fold(String identifier) {
+    if (session.product() != Product.POSTGRES) {
+      return identifier;
+    }
+    StringBuilder folded = new StringBuilder();
+    identifier.chars().forEach(c -> folded.append((char) (c >= 'A' && c <= 'Z' ? c + 32 : c)));
+    return folded.toString();
+  }
+
+  /** Where CREATE TABLE would put a table of this name. The schema may not exist. */
+  TableName resolve(Name name) throws SQLException {
+    List<String> parts = List.of(fold(name.text()).split("\\.", -1));
+    if (parts.contains("") || parts.size() > (session.product() == Product.DUCKDB ? 3 : 2)) {
+      throw badTarget(name, "is not a table name. Write TABLE or SCHEMA.TABLE");
+    }
+    return switch (session.product()) {
+      case DUCKDB -> inDuckDb(parts);
+      case SQLITE -> inSqlite(parts);
+      case POSTGRES -> qualified(name, parts, "select current_schema()");
+      case MYSQL -> qualified(name, parts, "select database()");
+    };
+  }
+
+  /** As {@link #resolve}, but follows PostgreSQL's search path, as a query would. */
+  TableName resolveForReading(Name name) throws SQLException {
+    if (session.product() == Product.POSTGRES && !name.text().contains(".")) {
+      String table = fold(name.text());
+      String schema =
+          session.string(
+              "select n.nspname from pg_catalog.pg_class c join pg_catalog.pg_namespace n"
+                  + " on n.oid = c.relnamespace where c.oid = to_regclass(?)",
+              session.quote(table));
+      if (!schema.isEmpty()) {
+        return new TableName(List.of(schema, table));
+      }
+    }
+    return resolve(name);
+  }
+
+  private TableName qualified(Name name, List<String> parts, String currentSchema)
+      throws SQLException {
+    if (parts.size() == 2) {
+      return new TableName(parts);
+    }
+    String schema = session.string(currentSchema);
+    if (schema.isEmpty()) {
+      throw badTarget(name, "has no schema, and the connection has no default. Write SCHEMA.TABLE");
+    }
+    return new TableName(List.of(schema, parts.getFirst()));
+  }
+
+  private TableName inDuckDb(List<String> parts) throws SQLException {
+    if (parts.size() == 3) {
+      return new TableName(parts);
+    }
+    String catalog = session.string("select current_database()");
+    String schema =
+        parts.size() == 2 ? parts.getFirst() : session.string("select current_schema()");
+    TableName inSchema = new TableName(List.of(catalog, schema, parts.getLast()));
+    TableName inCatalog = new TableName(List.of(schema, "main", parts.getLast()));
+    return !hasSchema(inSchema) && hasSchema(inCatalog) ? inCatalog : inSchema;
+  }
+
+  /** SQLite cannot create schemas, so the model schema becomes part of the table's name. */
+  private TableName inSqlite(List<String> parts) throws SQLException {
+    boolean inMain =
+        parts.size() == 1
+            || (parts.getFirst().equalsIgnoreCase(MODEL_SCHEMA)
+                && !hasSchema(new TableName(parts)));
+    return new TableName(inMain ? List.of("main", String.join(".", parts)) : parts);
+  }
+
+  boolean hasSchema(TableName name) throws SQLException {
+    String query =
+        switch (session.product()) {
+          case DUCKDB ->
+              "select 1 from duckdb_schemas()"
+                  + " where lower(database_name) = lower(?) and lower(schema_name) = lower(?)";
+          case SQLITE -> "select 1 from pragma_database_list where name = ? collate nocase";
+          case POSTGRES -> "select 1 from pg_catalog.pg_namespace where nspname = ?::name";
+          case MYSQL -> "select 1 from information_schema.schemata where schema_name = ?";
+        };
+    return !session.strings(query, name.qualifier()).isEmpty();
+  }
+
+  /** Whether the name belongs to a view or another object that is not a table. */
+  boolean isOtherObject(TableName name) throws SQLException {
+    String query =
+        switch (session.product()) {
+          case DUCKDB ->
+              "select 1 from information_schema.tables" + DUCKDB_TABLE + " and table_type = 'VIEW'";
+          case SQLITE ->
+              "select 1 from pragma_table_list where schema = ? collate nocase"
+                  + " and name = ? collate nocase and type <> 'table'";
+          case POSTGRES -> "select 1 from" + POSTGRES_TABLE + " and c.relkind not in ('r', 'p')";
+          case MYSQL ->
+              "select 1 from information_schema.tables"
+                  + MYSQL_TABLE
+                  + " and table_type <> 'BASE TABLE'";
+        };
+    return !session.strings(query, name.parts()).isEmpty();
+  }
+
+  /** The names of a table's columns; empty if there is no such table. */
+  List<String> columns(TableName name) throws SQLException {
+    return switch (session.product()) {
+      case DUCKDB -> standardColumns(DUCKDB_TABLE, name);
+      case MYSQL -> standardColumns(MYSQL_TABLE, name);
+      case POSTGRES -> postgresColumns("attname", name);
+      case SQLITE ->
+          hasSchema(name)
+              ? session.strings("select name from pragma_table_info(?, ?)", name.parts().reversed())
+              : List.of();
+    };
+  }
+
+  private List<String> standardColumns(String where, TableName name) throws SQLException {
+    return session.strings(
+        "select column_name from information_schema.columns" + where + " order by ordinal_position",
+        name.parts());
+  }
+
+  /** Evaluates an expression over {@code pg_attribute} for each column. */
+  List<String> postgresColumns(String expression, TableName name) throws SQLException {
+    return session.strings(
+        ("select " + expression + " from pg_catalog.pg_attribute where attrelid = ")
+            + ("(select c.oid from" + POSTGRES_TABLE + ")")
+            + " and attnum > 0 and not attisdropped order by attnum",
+        name.parts());
+  }
+
+  static ExtendedException badTarget(Name name, String problem) {
+    return new ExtendedException(
+        "SB-MODEL-409: \"" + name.text() + "\" " + problem + ".", name.offset());
+  }
+}

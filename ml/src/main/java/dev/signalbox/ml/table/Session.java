@@ -1,0 +1,175 @@
+package dev.signalbox.ml.table;
+
+import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.Statement;
+import java.io.IOException;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Runs generated SQL on the program's connection, so that cancellation stops it. */
+public final class Session {
+  /** The databases whose SQL this package writes. */
+  enum Product {
+    DUCKDB,
+    SQLITE,
+    POSTGRES,
+    MYSQL
+  }
+
+  private final Extension.Context context;
+  private final Database database;
+  private final Product product;
+
+  Session(Extension.Context context) {
+    this.context = context;
+    this.database = context.database();
+    this.product = productOf(database.dialect());
+  }
+
+  private static Product productOf(Dialect dialect) {
+    return switch (dialect) {
+      case DUCKDB -> Product.DUCKDB;
+      case SQLITE -> Product.SQLITE;
+      case POSTGRES -> Product.POSTGRES;
+      case MYSQL, MARIADB -> Product.MYSQL;
+      default ->
+          throw new ExtendedException(
+              "SB-MODEL-505: extended SQL cannot store tables or models in this data source. Use"
+                  + " DuckDB, SQLite, PostgreSQL, MySQL or MariaDB.");
+    };
+  }
+
+  Product product() {
+    return product;
+  }
+
+  Database database() {
+    return database;
+  }
+
+  void log(String line) {
+    context.log().line(line);
+  }
+
+  public String quote(String identifier) {
+    // SQLite would read an unknown name in double quotes as a string.
+    String mark = product == Product.MYSQL || product == Product.SQLITE ? "`" : "\"";
+    return mark + identifier.replace(mark, mark + mark) + mark;
+  }
+
+  public String quote(TableName name) {
+    return quote(name.parts(), ".");
+  }
+
+  String quote(List<String> identifiers, String separator) {
+    return identifiers.stream().map(this::quote).collect(Collectors.joining(separator));
+  }
+
+  public void checkCancelled() throws SQLException {
+    if (context.cancellation().cancelled()) {
+      throw new SQLException("cancelled", "57014");
+    }
+  }
+
+  /** Streams a query's rows. The reader must not use the connection. */
+  public void query(String sql, Database.ResultReader reader) throws SQLException, IOException {
+    run(sql, "", reader);
+  }
+
+  void execute(String sql) throws SQLException {
+    execute(sql, "");
+  }
+
+  /** Runs a statement, with the data of PostgreSQL's {@code COPY FROM STDIN}. */
+  void execute(String sql, String data) throws SQLException {
+    try {
+      run(sql, data, Session::skip);
+    } catch (IOException e) {
+      throw new IllegalStateException("the statement writes no output", e);
+    }
+  }
+
+  private static long skip(dev.signalbox.sql.database.Rows rows) throws SQLException {
+    long count = 0;
+    while (rows.next()) {
+      count++;
+    }
+    return count;
+  }
+
+  private void run(String sql, String data, Database.ResultReader reader)
+      throws SQLException, IOException {
+    checkCancelled();
+    Statement.Part text = new Statement.Part(0, sql.length(), 1, sql);
+    Statement statement = new Statement(1, Statement.Kind.STATEMENT, text, text, data);
+    try (java.sql.Statement run = database.statement(sql)) {
+      context.cancellation().started(() -> database.cancel(run));
+      try {
+        database.run(run, statement, reader);
+        database.succeeded();
+      } finally {
+        context.cancellation().ended();
+      }
+    }
+  }
+
+  /** Runs a short statement even if the program is cancelled. */
+  void control(String sql) throws SQLException {
+    database.control(sql);
+  }
+
+  /** Cleans up after a failure, which stays the one that is reported. */
+  void undo(String sql, Throwable failure) {
+    try {
+      control(sql);
+    } catch (SQLException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  /** The first column of a short query's result. NULL becomes the empty string. */
+  List<String> strings(String sql, List<String> values) throws SQLException {
+    try (PreparedStatement query = prepare(sql, values);
+        ResultSet rows = query.executeQuery()) {
+      List<String> strings = new ArrayList<>();
+      while (rows.next()) {
+        strings.add(Objects.requireNonNullElse(rows.getString(1), ""));
+      }
+      return strings;
+    }
+  }
+
+  /** The first value of a short query's result; empty if there is none. */
+  String string(String sql, String... values) throws SQLException {
+    return strings(sql, List.of(values)).stream().findFirst().orElse("");
+  }
+
+  void update(String sql, List<? extends @Nullable Object> values) throws SQLException {
+    try (PreparedStatement update = prepare(sql, values)) {
+      update.executeUpdate();
+    }
+  }
+
+  private PreparedStatement prepare(String sql, List<? extends @Nullable Object> values)
+      throws SQLException {
+    PreparedStatement statement = database.connection().prepareStatement(sql);
+    try {
+      for (int i = 0; i < values.size(); i++) {
+        statement.setObject(i + 1, values.get(i));
+      }
+      return statement;
+    } catch (SQLException e) {
+      statement.close();
+      throw e;
+    }
+  }
+}

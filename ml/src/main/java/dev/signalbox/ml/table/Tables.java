@@ -1,0 +1,175 @@
+package dev.signalbox.ml.table;
+
+import dev.signalbox.ml.table.Session.Product;
+import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.extended.Expression.Name;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates or replaces tables atomically: a failure, a cancellation or a kill leaves the previous
+ * table as it was. Writers of one name wait for each other.
+ *
+ * <p>Call {@link #check} before long work, and {@link #replace} with its result.
+ */
+public final class Tables {
+  /** Only a model's table starts with this column. */
+  public static final String MODEL_COLUMN = "signalbox_model_format";
+
+  /** What a table holds. A table is only replaced by one with the same kind of content. */
+  public enum Content {
+    RESULT,
+    MODEL
+  }
+
+  /** Creates and fills the staging table, and returns its number of rows. */
+  @FunctionalInterface
+  interface Staging {
+    long fill(TableName staging) throws SQLException, IOException;
+  }
+
+  private final Session session;
+  private final Catalog catalog;
+
+  public Tables(Extension.Context context) {
+    this.session = new Session(context);
+    this.catalog = new Catalog(session);
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  /** An identifier from the statement, as the database reads it without quotes. */
+  public String fold(String identifier) {
+    return catalog.fold(identifier);
+  }
+
+  /** Fails if a result cannot be written to this name. */
+  public void check(Name name) throws SQLException {
+    check(name, Content.RESULT);
+  }
+
+  /** Fails if the name cannot be written, by creating a staging table and discarding it. */
+  public void check(Name name, Content content) throws SQLException {
+    TableName target = catalog.resolve(name);
+    Replacement replacement = replacementOf(target);
+    SQLException cleanup = new SQLException("cannot discard the staging table of " + name.text());
+    try {
+      prepare(replacement, name, target, content);
+      List<TableColumn> probe = List.of(new TableColumn("probe", TableColumn.Type.BIGINT));
+      create(Replacement.staging(target), probe, 1);
+    } finally {
+      replacement.abort(cleanup);
+    }
+    if (cleanup.getSuppressed().length > 0) {
+      throw (SQLException) cleanup.getSuppressed()[0];
+    }
+  }
+
+  /** Writes a result table, and returns its number of rows. */
+  public long replace(Name name, List<TableColumn> columns, RowWriter.Source rows)
+      throws SQLException, IOException {
+    return replace(name, Content.RESULT, columns, 0, rows);
+  }
+
+  /** Writes a table whose first {@code keyColumns} columns are its primary key. */
+  public long replace(
+      Name name, Content content, List<TableColumn> columns, int keyColumns, RowWriter.Source rows)
+      throws SQLException, IOException {
+    return replace(
+        name,
+        content,
+        staging -> {
+          create(staging, columns, keyColumns);
+          return BulkInsert.write(session, staging, columns, rows);
+        });
+  }
+
+  long replace(Name name, Content content, Staging staging) throws SQLException, IOException {
+    TableName target = catalog.resolve(name);
+    Replacement replacement = replacementOf(target);
+    try {
+      prepare(replacement, name, target, content);
+      long rows = staging.fill(Replacement.staging(target));
+      replacement.commit();
+      return rows;
+    } catch (SQLException | IOException | RuntimeException | Error e) {
+      replacement.abort(e);
+      throw e;
+    }
+  }
+
+  /** The table that a query would read by this name, if there is one. */
+  public Optional<TableName> find(Name name) throws SQLException {
+    TableName table = catalog.resolveForReading(name);
+    return catalog.columns(table).isEmpty() ? Optional.empty() : Optional.of(table);
+  }
+
+  public List<String> columns(TableName table) throws SQLException {
+    return catalog.columns(table);
+  }
+
+  private Replacement replacementOf(TableName target) {
+    return session.product() == Product.MYSQL
+        ? new MySqlReplacement(session, target)
+        : new TransactionalReplacement(session, target);
+  }
+
+  private void prepare(Replacement replacement, Name name, TableName target, Content content)
+      throws SQLException {
+    replacement.begin();
+    if (!catalog.hasSchema(target)) {
+      if (!target.schema().equalsIgnoreCase(Catalog.MODEL_SCHEMA)) {
+        throw Catalog.badTarget(
+            name, "is in a schema that does not exist. Create the schema first");
+      }
+      replacement.createSchema();
+    }
+    if (catalog.isOtherObject(target)) {
+      throw Catalog.badTarget(name, "exists and is not a table. Use another name");
+    }
+    List<String> columns = catalog.columns(target);
+    if (columns.isEmpty()) {
+      return;
+    }
+    boolean isModel = columns.getFirst().equals(MODEL_COLUMN);
+    if (isModel != (content == Content.MODEL)) {
+      String what = isModel ? "is a model" : "is a table that holds no model";
+      throw Catalog.badTarget(name, what + ", so it is not replaced. Drop it, or use another name");
+    }
+    if (session.product() == Product.POSTGRES && !mayOverwriteInPostgres(target)) {
+      throw Catalog.badTarget(name, "needs the INSERT and TRUNCATE privileges to be replaced");
+    }
+  }
+
+  private boolean mayOverwriteInPostgres(TableName target) throws SQLException {
+    String table = session.quote(target);
+    String query =
+        "select 1 where has_table_privilege(?, 'insert') and has_table_privilege(?, 'truncate')";
+    return !session.string(query, table, table).isEmpty();
+  }
+
+  private void create(TableName table, List<TableColumn> columns, int keyColumns)
+      throws SQLException {
+    List<String> items = definitions(session, columns);
+    // MySQL can require a key. Elsewhere, its index would keep the staging table's name.
+    if (keyColumns > 0 && session.product() == Product.MYSQL) {
+      List<String> key = columns.stream().limit(keyColumns).map(TableColumn::name).toList();
+      items.add("primary key (" + session.quote(key, ", ") + ")");
+    }
+    session.execute("create table " + session.quote(table) + " (" + String.join(", ", items) + ")");
+  }
+
+  static List<String> definitions(Session session, List<TableColumn> columns) {
+    List<String> items = new ArrayList<>();
+    for (TableColumn column : columns) {
+      items.add(
+          session.quote(column.name()) + " " + column.type().sql(session.database().dialect()));
+    }
+    return items;
+  }
+}
