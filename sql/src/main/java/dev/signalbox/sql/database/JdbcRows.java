@@ -8,6 +8,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The rows of a JDBC result set, which the caller closes. */
 final class JdbcRows implements Rows {
@@ -24,6 +25,12 @@ final class JdbcRows implements Rows {
       columns.add(new Column(meta.getColumnLabel(i), database.typeName(meta, i)));
       readers.add(database.reader(meta.getColumnTypeName(i)));
     }
+  }
+
+  Optional<DuckDbChunks> chunks() {
+    return database instanceof DuckDb
+        ? Optional.of(new DuckDbChunks(this, rows, readers))
+        : Optional.empty();
   }
 
   @Override

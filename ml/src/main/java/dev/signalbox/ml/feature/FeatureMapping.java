@@ -1,0 +1,133 @@
+package dev.signalbox.ml.feature;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.ml.learn.Matrix;
+import dev.signalbox.ml.read.Batch;
+import dev.signalbox.ml.read.Batches;
+import dev.signalbox.ml.read.ColumnNames;
+import dev.signalbox.sql.extended.ExtendedException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+/** Turns rows into the feature matrix of a model. */
+public final class FeatureMapping {
+  /** The limit on the columns of a matrix. */
+  static final int WIDTH_MAX = 100_000;
+
+  /** A batch's matrix has at most about this many cells. */
+  private static final int BATCH_CELLS = 4 << 20;
+
+  @JsonProperty private final List<Feature> features;
+  @JsonProperty private final String clause;
+  private final int width;
+
+  /** Encodes the batches of one result. */
+  @FunctionalInterface
+  public interface Encoder {
+    /**
+     * Returns a new matrix, with a row for each row of the batch.
+     *
+     * @throws ExtendedException if a value does not have the type that it had in training
+     */
+    Matrix encode(Batch batch);
+  }
+
+  @JsonCreator
+  FeatureMapping(
+      @JsonProperty("features") List<Feature> features, @JsonProperty("clause") String clause) {
+    this.features = List.copyOf(features);
+    this.clause = clause;
+    long columns = features.stream().mapToLong(Feature::width).sum();
+    if (columns > WIDTH_MAX) {
+      throw new ExtendedException(
+          String.format(
+              Locale.ROOT,
+              "SB-MODEL-413: the columns expand to %,d features, and the limit is %,d. Use smaller"
+                  + " sizes in the COLUMN clause, for example with CATEGORY_HASH.",
+              columns,
+              WIDTH_MAX));
+    }
+    this.width = (int) columns;
+  }
+
+  /** The number of columns of the matrix. */
+  public int width() {
+    return width;
+  }
+
+  /** The COLUMN clause of the training statement in a normal form; empty if it had none. */
+  public String clause() {
+    return clause;
+  }
+
+  /** The columns that a query must have. */
+  public List<String> columns() {
+    return features.stream().flatMap(feature -> feature.sources().stream()).distinct().toList();
+  }
+
+  /** The columns whose values are categories, and so must not be rounded. */
+  public List<String> categoryColumns() {
+    return features.stream()
+        .filter(feature -> feature instanceof Feature.Indicator)
+        .flatMap(feature -> feature.sources().stream())
+        .toList();
+  }
+
+  /** For each matrix column, the query's column that it comes from: {@code a*b} for a CROSS. */
+  public List<String> sources() {
+    List<String> sources = new ArrayList<>(width);
+    for (Feature feature : features) {
+      sources.addAll(Collections.nCopies(feature.width(), String.join("*", feature.sources())));
+    }
+    return sources;
+  }
+
+  /** The name of each matrix column, such as {@code wind} or {@code weather=rain}. */
+  public List<String> names() {
+    List<String> names = new ArrayList<>(width);
+    for (Feature feature : features) {
+      IntStream.range(0, feature.width()).mapToObj(feature::name).forEach(names::add);
+    }
+    return names;
+  }
+
+  /** How many rows to encode at a time. */
+  public int batchRows() {
+    return Math.max(1, BATCH_CELLS / Math.max(1, width));
+  }
+
+  /** As {@link #bind(List)}, and makes the batches small enough for their matrices. */
+  public Encoder bind(Batches batches) {
+    batches.limitRows(batchRows());
+    return bind(batches.columns());
+  }
+
+  /**
+   * Matches the columns by name, and ignores those that the model does not use.
+   *
+   * @throws ExtendedException if one is missing or ambiguous
+   */
+  public Encoder bind(List<Column> columns) {
+    Map<String, Integer> positions = new HashMap<>();
+    for (String name : columns()) {
+      positions.put(name, ColumnNames.require(columns, name, "which the model needs"));
+    }
+    return batch -> {
+      Input input = new Input(batch, positions);
+      Matrix matrix = new Matrix(batch.rows(), width, new float[batch.rows() * width]);
+      int offset = 0;
+      for (Feature feature : features) {
+        feature.write(input, matrix, offset);
+        offset += feature.width();
+      }
+      return matrix;
+    };
+  }
+}

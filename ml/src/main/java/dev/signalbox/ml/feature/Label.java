@@ -1,0 +1,99 @@
+package dev.signalbox.ml.feature;
+
+import dev.signalbox.core.output.Value;
+import dev.signalbox.ml.read.Batch;
+import dev.signalbox.ml.read.ColumnNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a model predicts.
+ *
+ * @param column the label's column in training
+ * @param typeName the database's name of that column's type; unreliable in SQLite
+ * @param type the type of the predictions: always {@code REAL} for a regression
+ * @param classes the text of each class, by its number; empty for a regression
+ */
+public record Label(String column, String typeName, Label.Type type, List<String> classes) {
+  public enum Type {
+    BOOLEAN,
+    INTEGER,
+    REAL,
+    DECIMAL,
+    TEXT
+  }
+
+  public Label {
+    classes = List.copyOf(classes);
+  }
+
+  public boolean classifies() {
+    return !classes.isEmpty();
+  }
+
+  /** The number of scores for a row: 1 for a regression, and otherwise the number of classes. */
+  public int outputs() {
+    return Math.max(1, classes.size());
+  }
+
+  /** A class as a value of the label's type. */
+  public Value classValue(int number) {
+    String text = classes.get(number);
+    return switch (type) {
+      case BOOLEAN -> new Value.Bool(text.equals("1"));
+      case INTEGER -> new Value.Int(Long.parseLong(text));
+      case REAL -> new Value.Real(Double.parseDouble(text));
+      case DECIMAL -> new Value.Text(Value.Kind.DECIMAL, text);
+      case TEXT -> Value.Text.of(text);
+    };
+  }
+
+  /** The number of the most probable class of a row, given a predictor's scores. */
+  public int bestClass(float[] scores, int row) {
+    int start = row * outputs();
+    int best = 0;
+    for (int i = 1; i < outputs(); i++) {
+      best = scores[start + i] > scores[start + best] ? i : best;
+    }
+    return best;
+  }
+
+  /** The prediction for a row, given a predictor's scores. */
+  public Value predicted(float[] scores, int row) {
+    return classifies()
+        ? classValue(bestClass(scores, row))
+        : new Value.Real(Double.parseDouble(Float.toString(scores[row])));
+  }
+
+  /**
+   * The labels of a batch as class numbers or values, with NaN for a missing label.
+   *
+   * @param position of the label's column in the batch
+   * @throws ExtendedException for a class that the model does not have
+   */
+  public float[] encode(Batch batch, int position) {
+    Map<String, Integer> numbers = new HashMap<>();
+    classes.forEach(text -> numbers.put(text, numbers.size()));
+    float[] labels = new float[batch.rows()];
+    for (int row = 0; row < labels.length; row++) {
+      Value value = batch.value(row, position);
+      if (Cells.isMissing(value)) {
+        labels[row] = Float.NaN;
+      } else if (classifies()) {
+        Integer number = numbers.get(Cells.key(value));
+        if (number == null) {
+          throw Cells.invalid(
+              column,
+              value,
+              "which is not one of the model's classes (%s). Filter out such rows, or train with them."
+                  .formatted(ColumnNames.list(classes)));
+        }
+        labels[row] = number.floatValue();
+      } else {
+        labels[row] = Cells.toFloat(column, value);
+      }
+    }
+    return labels;
+  }
+}

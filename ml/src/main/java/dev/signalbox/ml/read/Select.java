@@ -1,0 +1,98 @@
+package dev.signalbox.ml.read;
+
+import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.database.Cancellation;
+import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Statement;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the query of an extended statement on the program's connection. */
+public final class Select {
+  private Select() {}
+
+  /** Reads a result. The connection may be busy until it returns, so it must not use it. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(Batches batches) throws SQLException, IOException;
+  }
+
+  /** Returns what the reader returns. Rows that it leaves unread are skipped. */
+  public static <T> T read(Context context, String sql, Reader<T> reader)
+      throws SQLException, IOException {
+    Cancellation cancellation = context.cancellation();
+    List<T> results = new ArrayList<>();
+    Database.ResultReader first =
+        rows -> {
+          if (!results.isEmpty()) {
+            throw new ExtendedException("SB-MODEL-422: the query returns more than one result.");
+          }
+          Batches batches = new Batches(rows, cancellation);
+          results.add(reader.read(batches));
+          while (batches.next() != null) {
+            checkCancelled(cancellation);
+          }
+          return batches.count();
+        };
+    try {
+      run(context, sql, first);
+    } catch (SQLException e) {
+      throw withReason(context, sql, e);
+    }
+    if (results.isEmpty()) {
+      throw new ExtendedException("SB-MODEL-422: the query returns no result. Use a SELECT.");
+    }
+    return results.getFirst();
+  }
+
+  /** Throws the error of a cancelled statement, if it is cancelled. */
+  public static void checkCancelled(Cancellation cancellation) throws SQLException {
+    if (cancellation.cancelled()) {
+      throw new SQLException("cancelled", "57014");
+    }
+  }
+
+  private static void run(Context context, String sql, Database.ResultReader reader)
+      throws SQLException, IOException {
+    checkCancelled(context.cancellation());
+    Database database = context.database();
+    Statement.Part source = context.source().body();
+    Statement.Part body =
+        new Statement.Part(
+            source.startOffset(), source.startOffset() + sql.length(), source.line(), sql);
+    Statement query =
+        new Statement(context.source().number(), Statement.Kind.QUERY, body, body, "");
+    try (java.sql.Statement run = database.statement(sql)) {
+      context.cancellation().started(() -> database.cancel(run));
+      try {
+        database.run(run, query, reader);
+        database.succeeded();
+      } finally {
+        context.cancellation().ended();
+      }
+    }
+  }
+
+  /** DuckDB's driver loses the message of an error that occurs after the first rows. */
+  private static SQLException withReason(Context context, String sql, SQLException error)
+      throws SQLException, IOException {
+    Database database = context.database();
+    String prefix = context.cancellation().cancelled() ? "" : database.asksWhy(error);
+    if (prefix.isEmpty()) {
+      return error;
+    }
+    try {
+      run(context, prefix + sql, _ -> 0);
+      return error;
+    } catch (SQLException reason) {
+      String message = String.valueOf(reason.getMessage());
+      // The excerpt would show the prefix, and a wrong line number.
+      return new SQLException(message.replaceFirst("(?s)\\s*LINE \\d+:.*", ""), reason);
+    } finally {
+      database.failed();
+    }
+  }
+}
