@@ -26,6 +26,9 @@ do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
   local script=$root/build/package/install
   if [[ ! " $* " =~ \ (--uninstall|--dry-run|--help|-h)\  ]]; then
     (cd "$caller" && "$script" --dry-run "$@")
+    # The installation gets its own caches, and the clone may be about to be deleted.
+    # shellcheck disable=SC2317  # do_build calls it.
+    aot_is_made() { true; }
     dist_prepare
     script=$tree/lib/signalbox/bin/install
   fi
@@ -36,8 +39,8 @@ do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
 dist_prepare() {
   [[ $(uname -s) == Linux ]] || { say "Packages can be built only on Linux. On this system, use bin/signalbox." && exit 2; }
   umask 022
-  build_is_current || { say "building…" && (do_build); } || exit 1
   find_jdk || exit 2
+  { [[ -f $dist/stamp ]] && sources_are_built; } || (do_build --first-use) || exit 1
   mkdir -p "$packages"
   exec 8>"$packages/lock"
   flock 8
@@ -78,16 +81,15 @@ dist_documents() {
 # target/package/runtime changes only with the JDK, so it is reused.
 dist_runtime() {
   local runtime=$packages/runtime key providers
-  key=$({ echo "$JDK $JDK_VERSION $dist_modules" && declare -f dist_runtime && cat build/package/PemProvider.java; } | dist_hash)
+  key=$({ echo "$JDK $JDK_VERSION $dist_modules" && declare -f dist_runtime dist_copy_jdk && cat build/package/PemProvider.java; } | dist_hash)
   [[ $(cat "$runtime/key" 2>/dev/null) != "$key" ]] || return 0
   say "linking the Java runtime…"
   rm -rf "$runtime"
   mkdir "$runtime"
   if ! "$JDK/bin/jlink" --output "$runtime/java" --add-modules "$dist_modules" --no-header-files --no-man-pages \
     --generate-cds-archive >"$runtime/log" 2>&1; then
-    cat "$runtime/log" >&2
-    say "SB-BUILD-010: jlink of $JDK cannot create a Java runtime. Set SIGNALBOX_JAVA_HOME to Temurin 25, or to a JDK that has jmods."
-    exit 1
+    say "SB-BUILD-010: warning: jlink of $JDK failed (see $runtime/log), so the package gets all of that JDK's modules."
+    dist_copy_jdk "$runtime/java"
   fi
   # cacerts is the build machine's, and may contain private CAs. The other archives are for heaps above 32 GB.
   rm -f "$runtime/java/lib/security/cacerts" "$runtime/java"/lib/server/classes_nocoops*.jsa
@@ -96,6 +98,14 @@ dist_runtime() {
   providers=$(grep -c '^security\.provider\.[0-9]' "$runtime/java/conf/security/java.security")
   echo "security.provider.$((providers + 1))=dev.signalbox.pem.PemProvider" >>"$runtime/java/conf/security/java.security"
   echo "$key" >"$runtime/key"
+}
+
+# For a JDK without jmods that cannot link from its own image either, such as conda-forge's.
+dist_copy_jdk() { # DIR
+  rm -rf "$1"
+  mkdir "$1"
+  tar -C "$JDK" --dereference --ignore-failed-read --exclude={src.zip,ct.sym,cacerts} -c bin/{java,jcmd,jfr,jstack,keytool} conf legal lib release |
+    tar -C "$1" -x --no-same-owner
 }
 
 dist_program() { # DIR STAMP

@@ -133,10 +133,8 @@ image_system() { # ROOT
     "$tree"/lib/signalbox/{lib/lib*.so*,runtime/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so}})
   libc=$(grep -m 1 '/libc\.so' <<<"$libraries")
   # glibc loads the first three by name, and native libraries in jars need the others.
+  libraries+=$(printf '\n%s' "${libc%/*}"/{libnss_{dns,files}.so.2,libresolv.so.2,libutil.so.1,libcrypt.so.1,libgomp.so.1})
   image_copy "$1" $libraries /usr/lib/locale/C.utf8
-  for name in libnss_{dns,files}.so.2 libresolv.so.2 libutil.so.1 libcrypt.so.1; do
-    [[ -e $1${libc%/*}/$name ]] || image_copy "$1" "${libc%/*}/$name"
-  done
   [[ -d /usr/share/zoneinfo ]] || { say "image: time zones are required for the image: apt-get install tzdata" && exit 2; }
   tar -C /usr/share --exclude=zoneinfo/{right,posix,localtime} -c zoneinfo | tar -C "$1/usr/share" -x
   ln -s /usr/share/zoneinfo/Etc/UTC "$1/etc/localtime"
