@@ -135,7 +135,11 @@ class ArchiveTest {
   @Test
   void itServesTheWebUi() throws Exception {
     String script =
-        "ui=http://$(sed -n 2p data/server.address)/ui; curl -fsS $ui/ $ui/lib/preact.module.js";
+        """
+        ui=http://$(sed -n 2p data/server.address)/ui
+        curl -fsS $ui/ | tee page
+        curl -fsS "$ui/$(grep -om 1 'assets/[^"]*/preact.module.js' page)"
+        """;
     assertThat(machine.run(script).orThrow()).contains("<title>", "export{");
   }
 
@@ -146,6 +150,7 @@ class ArchiveTest {
       String script =
           """
           signalbox auth init --server "$(head -n 1 data/server.address)" >/dev/null
+          signalbox namespace policy set default --user server
           signalbox run -- echo over TLS
           curl -sk -o /dev/null -w 'status %{http_code}' "https://$(sed -n 2p data/server.address)/v1/runs"
           """;

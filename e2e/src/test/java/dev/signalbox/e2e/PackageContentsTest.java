@@ -29,7 +29,7 @@ class PackageContentsTest {
 
   /** The {@code fake} configuration key and fake tasks are released features. */
   private static final String RELEASED =
-      "dev/signalbox/worker/engine/fake/.*|.*/Action\\$Fake.class";
+      "dev/signalbox/worker/engine/fake/.*|.*/(Action\\$|api/v1/)Fake[^/]*";
 
   @TempDir Path directory;
 

@@ -44,7 +44,7 @@ public final class ZshCompletion {
             fi
           """
               .formatted(name));
-      text.append("  local -a actions=(");
+      text.append("  local -a subcommands=(");
       for (CommandSpec child : children) {
         text.append("\n    ").append(quote(child.name() + ":" + Commands.summary(child)));
       }
@@ -68,7 +68,7 @@ public final class ZshCompletion {
       }
     }
     if (!Commands.children(command).isEmpty()) {
-      all.add("1:command:{_describe command actions}");
+      all.add("1:command:{_describe command subcommands}");
     }
     Commands.positionals(command).stream()
         .filter(each -> Commands.isPath(each) || !Commands.candidates(each).isEmpty())
@@ -76,7 +76,7 @@ public final class ZshCompletion {
         .ifPresent(each -> all.add("*" + value(each)));
     if (all.stream().noneMatch(each -> each.startsWith("*:"))) {
       // Without this, zsh completes no option after a run id or a name.
-      all.add("*: : ");
+      all.add("*: :()");
     }
     return all;
   }
