@@ -1,0 +1,110 @@
+package dev.signalbox.ml.learn;
+
+import dev.signalbox.sql.extended.Metric;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+
+/** The sums behind the metrics of a classifier. */
+final class ClassTotals implements Metrics.Totals {
+  private static final int BINS = 1 << 17;
+  private static final int MIN_BINS_PER_CLASS = 256;
+
+  /** Keeps the loss of a certain but wrong prediction finite. */
+  private static final float MIN_PROBABILITY = Math.ulp(1f);
+
+  private final int classes;
+  private final long[] actual;
+  private final long[] predicted;
+  private final long[] correct;
+
+  /** By class, from the first one that counts as positive. Empty if no metric ranks the rows. */
+  private final List<Histogram> rankings = new ArrayList<>();
+
+  private final int firstPositive;
+  private double rows;
+  private double crossEntropy;
+  private double squaredError;
+
+  ClassTotals(int classes, boolean ranks) {
+    this.classes = classes;
+    actual = new long[classes];
+    predicted = new long[classes];
+    correct = new long[classes];
+    firstPositive = classes == 2 ? 1 : 0;
+    for (int c = firstPositive; ranks && c < classes; c++) {
+      rankings.add(new Histogram(Math.max(MIN_BINS_PER_CLASS, BINS / classes)));
+    }
+  }
+
+  @Override
+  public void add(float[] scores, int offset, float label) {
+    int truth = (int) label;
+    int best = 0;
+    for (int c = 1; c < classes; c++) {
+      best = scores[offset + c] > scores[offset + best] ? c : best;
+    }
+    rows++;
+    predicted[best]++;
+    float probability = 0;
+    if (truth >= 0 && truth < classes) {
+      actual[truth]++;
+      correct[truth] += best == truth ? 1 : 0;
+      probability = scores[offset + truth];
+    }
+    crossEntropy -= Math.log(Math.max(MIN_PROBABILITY, probability));
+    squaredError += (1.0 - probability) * (1.0 - probability);
+    for (int i = 0; i < rankings.size(); i++) {
+      int c = firstPositive + i;
+      rankings.get(i).addProbability(scores[offset + c], c == truth);
+    }
+  }
+
+  @Override
+  public double value(Metric metric) {
+    double accuracy = Arrays.stream(correct).sum() / rows;
+    return switch (metric) {
+      case LOSS, LOG_LOSS -> crossEntropy / rows;
+      case ACCURACY -> accuracy;
+      case ERROR_RATE -> 1 - accuracy;
+      case BALANCED_ACCURACY -> mean(0, c -> (double) correct[c] / actual[c]);
+      case PRECISION -> meanRatio(c -> predicted[c]);
+      case RECALL -> meanRatio(c -> actual[c]);
+      case F1 -> meanRatio(c -> (predicted[c] + actual[c]) / 2.0);
+      case KAPPA -> {
+        double chance = classes * mean(0, c -> actual[c] / rows * (predicted[c] / rows));
+        yield (accuracy - chance) / (1 - chance);
+      }
+      case AUC -> mean(firstPositive, c -> rankings.get(c - firstPositive).areaUnderRoc());
+      case AVERAGE_PRECISION ->
+          mean(firstPositive, c -> rankings.get(c - firstPositive).averagePrecision());
+      case BRIER -> squaredError / rows;
+      case TRUE_POSITIVES -> (double) correct[1];
+      case TRUE_NEGATIVES -> (double) correct[0];
+      case FALSE_POSITIVES -> (double) (predicted[1] - correct[1]);
+      case FALSE_NEGATIVES -> (double) (predicted[0] - correct[0]);
+      default -> throw new IllegalArgumentException(metric + " is not a metric of classifiers");
+    };
+  }
+
+  /** As in scikit-learn, 0/0 is 0, and a class that is neither present nor predicted is skipped. */
+  private double meanRatio(IntToDoubleFunction denominator) {
+    return mean(
+        firstPositive,
+        c ->
+            classes > 2 && actual[c] + predicted[c] == 0
+                ? Double.NaN
+                : correct[c] == 0 ? 0 : correct[c] / denominator.applyAsDouble(c));
+  }
+
+  /** The mean over the classes for which the value is defined. */
+  private double mean(int firstClass, IntToDoubleFunction value) {
+    return IntStream.range(firstClass, classes)
+        .mapToDouble(value)
+        .filter(v -> !Double.isNaN(v))
+        .average()
+        .orElse(Double.NaN);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.signalbox.ml.learn;
+
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.Metric;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Computes metrics from batches of predictions, in memory that does not grow with the rows.
+ *
+ * <p>With two classes, class 1 is the positive one. With more, precision, recall, F1, AUC and
+ * average precision are unweighted means over the classes. The loss is the mean cross-entropy of a
+ * classifier, and the mean squared error of a regression.
+ */
+public final class Metrics {
+  /** The sums behind the metrics of one kind of model. */
+  interface Totals {
+    void add(float[] scores, int offset, float label);
+
+    double value(Metric metric);
+  }
+
+  private final Map<String, Metric> metrics = new LinkedHashMap<>();
+  private final int outputs;
+  private final Totals totals;
+  private long rows;
+
+  /**
+   * Starts with no rows.
+   *
+   * @param outputs as {@link Predictor#outputs}
+   * @throws ExtendedException if a metric is unknown, or not defined for such a model
+   */
+  public Metrics(List<String> names, int outputs) {
+    this.outputs = outputs;
+    for (String name : names) {
+      metrics.put(
+          name,
+          Metric.named(name)
+              .filter(metric -> applies(metric, outputs))
+              .orElseThrow(() -> undefined(name, outputs)));
+    }
+    totals =
+        outputs == 1
+            ? new RegressionTotals(metrics.containsValue(Metric.MEDIAN_ERROR))
+            : new ClassTotals(
+                outputs,
+                metrics.containsValue(Metric.AUC)
+                    || metrics.containsValue(Metric.AVERAGE_PRECISION));
+  }
+
+  /** The metrics to report if a statement names none. */
+  public static List<String> defaults(int outputs) {
+    return List.of("loss", outputs == 1 ? "MeanSquaredError" : "Accuracy");
+  }
+
+  private static boolean applies(Metric metric, int outputs) {
+    return switch (metric.task()) {
+      case ANY -> true;
+      case CLASSIFICATION -> outputs > 1;
+      case TWO_CLASSES -> outputs == 2;
+      case REGRESSION -> outputs == 1;
+    };
+  }
+
+  private static ExtendedException undefined(String name, int outputs) {
+    return new ExtendedException(
+        "SB-MODEL-430: the metric \"%s\" is not defined for %s. Use one of %s."
+            .formatted(
+                name,
+                outputs == 1 ? "a regression" : "a classifier with " + outputs + " classes",
+                Arrays.stream(Metric.values())
+                    .filter(metric -> applies(metric, outputs))
+                    .map(metric -> metric.spellings().getFirst())
+                    .collect(Collectors.joining(", "))));
+  }
+
+  /**
+   * Adds a batch.
+   *
+   * @param scores as {@link Predictor#predict} returns them
+   * @param labels values or class numbers; a row with NaN is skipped, and a class number that the
+   *     model does not have, such as -1, counts as a wrong prediction
+   */
+  public void add(float[] scores, float[] labels, int count) {
+    for (int row = 0; row < count; row++) {
+      if (!Float.isNaN(labels[row])) {
+        totals.add(scores, row * outputs, labels[row]);
+        rows++;
+      }
+    }
+  }
+
+  /** The number of rows that had a label. */
+  public long rows() {
+    return rows;
+  }
+
+  /** By name, in the given order. NaN where the rows do not define one, as for AUC of one class. */
+  public Map<String, Double> values() {
+    Map<String, Double> values = new LinkedHashMap<>();
+    metrics.forEach(
+        (name, metric) -> values.put(name, rows == 0 ? Double.NaN : totals.value(metric)));
+    return values;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.signalbox.ml.learn;
+
+/** A running mean and variance by Welford's method, which is accurate for large values too. */
+public final class Moments {
+  private long count;
+  private double mean;
+  private double squares;
+
+  public void add(double value) {
+    double delta = value - mean;
+    mean += delta / ++count;
+    squares += delta * (value - mean);
+  }
+
+  public long count() {
+    return count;
+  }
+
+  /** 0 without values. */
+  public double mean() {
+    return mean;
+  }
+
+  /** The population variance; 0 without values. */
+  public double variance() {
+    return count == 0 ? 0 : squares / count;
+  }
+}
