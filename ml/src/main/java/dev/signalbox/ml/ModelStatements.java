@@ -1,5 +1,8 @@
 package dev.signalbox.ml;
 
+import dev.signalbox.ml.predict.Evaluation;
+import dev.signalbox.ml.predict.Prediction;
+import dev.signalbox.ml.predict.ShowTrain;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -14,9 +17,9 @@ public final class ModelStatements implements Extension {
     return switch (statement) {
       case ExtendedStatement.Train _ -> unavailable();
 
-      case ExtendedStatement.Predict _ -> unavailable();
-      case ExtendedStatement.Evaluate _ -> unavailable();
-      case ExtendedStatement.ShowTrain _ -> unavailable();
+      case ExtendedStatement.Predict predict -> Prediction.run(predict, context);
+      case ExtendedStatement.Evaluate evaluate -> Evaluation.run(evaluate, context);
+      case ExtendedStatement.ShowTrain show -> ShowTrain.run(show, context);
 
       case ExtendedStatement.Explain _ -> unavailable();
 

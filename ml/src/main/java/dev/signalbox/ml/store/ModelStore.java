@@ -166,7 +166,7 @@ public final class ModelStore {
     }
   }
 
-  private static ExtendedException damaged(Name name, String problem) {
+  static ExtendedException damaged(Name name, String problem) {
     return error("SB-MODEL-415", name, "is damaged: " + problem + ". Train it again");
   }
 

@@ -1,3 +1,3 @@
-/** Stores a model's named parts in a table of the data source. Must not interpret the parts. */
+/** Stores models in tables of the data source. Must not train or predict. */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.ml.store;

@@ -2,6 +2,8 @@ package dev.signalbox.ml.table;
 
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.Failure;
+import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Statement;
@@ -98,7 +100,26 @@ public final class Session {
     }
   }
 
-  private static long skip(dev.signalbox.sql.database.Rows rows) throws SQLException {
+  /** Runs a statement around the user's query, and reports an error at its place in the query. */
+  void executeWith(String before, String select, String after) throws SQLException {
+    String sql = before + "\n" + select + "\n" + after;
+    try {
+      execute(sql);
+    } catch (SQLException e) {
+      Failure failure = database.failure(e, sql);
+      if (failure.line() < 2 || failure.column() < 0) {
+        throw e;
+      }
+      int lineStart = 0;
+      for (int line = 2; line < failure.line(); line++) {
+        lineStart = select.indexOf('\n', lineStart) + 1;
+      }
+      int offset = context.source().body().startOffset() + lineStart + failure.column();
+      throw new ExtendedException(failure.message(), offset);
+    }
+  }
+
+  static long skip(Rows rows) throws SQLException {
     long count = 0;
     while (rows.next()) {
       count++;

@@ -9,6 +9,11 @@ final class PredictAttributes {
   static final List<AttributeSpec> ALL =
       List.of(
           AttributeSpec.of(
+                  "predict.probabilities",
+                  AttributeSpec.Type.BOOLEAN,
+                  "Adds a column with the probability of each class, named COLUMN_CLASS.")
+              .byDefault("False"),
+          AttributeSpec.of(
               "predict.batch_size", IGNORED, "The batch size is chosen automatically."));
 
   private PredictAttributes() {}

@@ -1,0 +1,132 @@
+package dev.signalbox.ml.predict;
+
+import dev.signalbox.core.output.Value;
+import dev.signalbox.ml.feature.FeatureMapping;
+import dev.signalbox.ml.feature.Label;
+import dev.signalbox.ml.learn.Predictor;
+import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.read.Batch;
+import dev.signalbox.ml.read.Batches;
+import dev.signalbox.ml.read.ColumnNames;
+import dev.signalbox.ml.read.Select;
+import dev.signalbox.ml.store.Models;
+import dev.signalbox.ml.table.ComputedColumns;
+import dev.signalbox.ml.table.RowWriter;
+import dev.signalbox.ml.table.TableColumn;
+import dev.signalbox.ml.table.Tables;
+import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.extended.Attributes;
+import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** TO PREDICT: writes the selected rows with a prediction for each. */
+public final class Prediction {
+  private final Extension.Context context;
+  private final Model model;
+  private final Predictor predictor;
+  private final boolean probabilities;
+
+  private Prediction(
+      Extension.Context context, Model model, Predictor predictor, boolean probabilities) {
+    this.context = context;
+    this.model = model;
+    this.predictor = predictor;
+    this.probabilities = probabilities;
+  }
+
+  /** Returns the number of rows written. */
+  public static long run(ExtendedStatement.Predict statement, Extension.Context context)
+      throws SQLException, IOException {
+    Tables tables = new Tables(context);
+    Model model = Models.load(context, statement.model());
+    Attributes attributes = Attributes.of(statement);
+    boolean probabilities = attributes.bool("predict.probabilities");
+    if (probabilities && !model.label().classifies()) {
+      throw new ExtendedException(
+          "SB-MODEL-422: a regression model has no probabilities. Remove predict.probabilities.",
+          attributes.offset("predict.probabilities"));
+    }
+    String target = statement.target().text();
+    int dot = target.lastIndexOf('.');
+    Name table = new Name(target.substring(0, dot), statement.target().offset());
+    try (Predictor predictor = model.predictor()) {
+      Prediction prediction = new Prediction(context, model, predictor, probabilities);
+      return ComputedColumns.write(
+          tables,
+          table,
+          statement.select(),
+          prediction.columns(tables.fold(target.substring(dot + 1))),
+          prediction::compute);
+    }
+  }
+
+  private List<TableColumn> columns(String name) {
+    TableColumn.Type type =
+        switch (model.label().type()) {
+          case BOOLEAN -> TableColumn.Type.BOOLEAN;
+          case INTEGER -> TableColumn.Type.BIGINT;
+          case REAL, DECIMAL -> TableColumn.Type.DOUBLE;
+          case TEXT -> TableColumn.Type.TEXT;
+        };
+    List<TableColumn> columns = new ArrayList<>(List.of(new TableColumn(name, type)));
+    for (int i = 0; probabilities && i < model.label().outputs(); i++) {
+      columns.add(new TableColumn(name + "_" + classValue(i), TableColumn.Type.DOUBLE));
+    }
+    return columns;
+  }
+
+  private Object classValue(int number) {
+    Label label = model.label();
+    String text = label.classes().get(number);
+    return switch (label.type()) {
+      case BOOLEAN -> label.classValue(number).equals(new Value.Bool(true));
+      case INTEGER -> Long.valueOf(text);
+      case REAL, DECIMAL -> Double.valueOf(text);
+      case TEXT -> text;
+    };
+  }
+
+  private void compute(ComputedColumns.Selected selected, RowWriter rows)
+      throws SQLException, IOException {
+    // Columns that are only copied stay in the database.
+    List<String> features = new ArrayList<>();
+    for (String feature : model.features().columns()) {
+      int position = ColumnNames.require(selected.columns(), feature, "which the model needs");
+      features.add(selected.columns().get(position).name());
+    }
+    Select.read(context, selected.query(features), batches -> predict(batches, rows));
+  }
+
+  private long predict(Batches batches, RowWriter rows) throws SQLException {
+    Label label = model.label();
+    FeatureMapping.Encoder encoder = model.features().bind(batches);
+    Object[] classes =
+        IntStream.range(0, label.classes().size()).mapToObj(this::classValue).toArray();
+    Object[] values = new Object[2 + (probabilities ? classes.length : 0)];
+    Progress progress = new Progress(context, "Predicted");
+    for (Batch batch = batches.next(); batch != null; batch = batches.next()) {
+      float[] scores = predictor.predict(encoder.encode(batch));
+      for (int row = 0; row < batch.rows(); row++) {
+        values[0] = ((Value.Int) batch.value(row, 0)).value();
+        values[1] = label.classifies() ? classes[label.bestClass(scores, row)] : widen(scores[row]);
+        for (int i = 2; i < values.length; i++) {
+          values[i] = widen(scores[row * classes.length + i - 2]);
+        }
+        rows.add(values);
+      }
+      progress.report(batches.count());
+    }
+    return batches.count();
+  }
+
+  /** By way of its text, so that 0.1 does not become 0.10000000149. */
+  private static Double widen(float score) {
+    return Double.valueOf(Float.toString(score));
+  }
+}
