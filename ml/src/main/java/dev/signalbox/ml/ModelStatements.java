@@ -3,6 +3,7 @@ package dev.signalbox.ml;
 import dev.signalbox.ml.predict.Evaluation;
 import dev.signalbox.ml.predict.Prediction;
 import dev.signalbox.ml.predict.ShowTrain;
+import dev.signalbox.ml.train.Training;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -15,7 +16,7 @@ public final class ModelStatements implements Extension {
   public long run(ExtendedStatement statement, Extension.Context context)
       throws SQLException, IOException {
     return switch (statement) {
-      case ExtendedStatement.Train _ -> unavailable();
+      case ExtendedStatement.Train train -> Training.run(train, context);
 
       case ExtendedStatement.Predict predict -> Prediction.run(predict, context);
       case ExtendedStatement.Evaluate evaluate -> Evaluation.run(evaluate, context);

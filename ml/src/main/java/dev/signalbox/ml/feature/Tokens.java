@@ -14,8 +14,8 @@ import java.util.List;
 record Tokens(String column, String delimiter, String pairDelimiter, boolean weighted) {
   record Token(Value value, float weight) {}
 
-  Tokens withWeights(boolean used) {
-    return new Tokens(column, delimiter, pairDelimiter, used);
+  Tokens withDelimiter(String other) {
+    return new Tokens(column, other, pairDelimiter, weighted);
   }
 
   List<Token> split(Value cell) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Predictor;
+import dev.signalbox.ml.net.Net;
 import dev.signalbox.ml.tree.Booster;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.util.Collections;
@@ -54,7 +55,9 @@ public record Model(
 
   /** Loads the parameters. For XGBoost, the result is a {@link Booster}. The caller closes it. */
   public Predictor predictor() {
-    return Booster.load(parameters, objective, label.outputs());
+    return isXgboost()
+        ? Booster.load(parameters, objective, label.outputs())
+        : Net.fromBytes(parameters);
   }
 
   /** Everything but the parameters, as JSON. */

@@ -9,10 +9,12 @@ import ml.dmlc.xgboost4j.java.XGBoostJNI;
 
 /** Rows in XGBoost's native memory. */
 public final class TreeData implements AutoCloseable {
+  private final int rows;
   private long handle;
 
-  private TreeData(long handle) {
+  private TreeData(long handle, int rows) {
     this.handle = handle;
+    this.rows = rows;
   }
 
   static TreeData of(Matrix matrix) {
@@ -20,7 +22,7 @@ public final class TreeData implements AutoCloseable {
     check(
         XGBoostJNI.XGDMatrixCreateFromMat(
             matrix.values(), matrix.rows(), matrix.columns(), Float.NaN, handle));
-    return new TreeData(handle[0]);
+    return new TreeData(handle[0], matrix.rows());
   }
 
   /** Copies features from native memory, where they are floats in row-major order. */
@@ -30,7 +32,7 @@ public final class TreeData implements AutoCloseable {
     check(
         XGBoostJNI.XGDMatrixCreateFromMatRef(
             features.address(), labels.length, columns, Float.NaN, handle));
-    TreeData data = new TreeData(handle[0]);
+    TreeData data = new TreeData(handle[0], labels.length);
     try {
       check(XGBoostJNI.XGDMatrixSetFloatInfo(handle[0], "label", labels));
       return data;
@@ -38,6 +40,10 @@ public final class TreeData implements AutoCloseable {
       data.close();
       throw e;
     }
+  }
+
+  public int rows() {
+    return rows;
   }
 
   long handle() {

@@ -10,6 +10,10 @@ public final class Checker {
    * @throws ExtendedException at the first problem
    */
   public static void check(ExtendedStatement statement) {
-    Attributes _ = Attributes.of(statement);
+    Attributes attributes = Attributes.of(statement);
+    if (statement instanceof ExtendedStatement.Train train
+        && Estimator.of(train.estimator()).isXgboost()) {
+      TreeAttributes.check(attributes);
+    }
   }
 }

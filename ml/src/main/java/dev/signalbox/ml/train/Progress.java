@@ -1,0 +1,29 @@
+package dev.signalbox.ml.train;
+
+import dev.signalbox.sql.database.StderrLog;
+import java.util.Locale;
+import java.util.Map;
+
+/** Logs the metrics of boosting rounds: all of the first 100, and at most 100 more. */
+record Progress(StderrLog log, int rounds) {
+  private static final int LINES = 100;
+
+  /** Rounds are counted from 1. */
+  boolean isDue(int round) {
+    return round <= LINES || round == rounds || round % Math.ceilDiv(rounds, LINES) == 0;
+  }
+
+  void report(int round, Map<String, Double> metrics) {
+    if (isDue(round)) {
+      log.line("round " + round + "/" + rounds + ":" + format(metrics));
+    }
+  }
+
+  /** Each metric, after a space. */
+  static String format(Map<String, Double> metrics) {
+    StringBuilder text = new StringBuilder();
+    metrics.forEach(
+        (name, value) -> text.append(String.format(Locale.ROOT, " %s=%.6g", name, value)));
+    return text.toString();
+  }
+}

@@ -1,0 +1,241 @@
+package dev.signalbox.ml.train;
+
+import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.ml.feature.ColumnClauses;
+import dev.signalbox.ml.feature.FeatureDerivation;
+import dev.signalbox.ml.feature.FeatureMapping;
+import dev.signalbox.ml.feature.Label;
+import dev.signalbox.ml.feature.LabelDerivation;
+import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.read.Batch;
+import dev.signalbox.ml.read.Batches;
+import dev.signalbox.ml.read.ColumnNames;
+import dev.signalbox.ml.read.Select;
+import dev.signalbox.ml.read.Spool;
+import dev.signalbox.ml.store.ModelStore;
+import dev.signalbox.ml.store.Models;
+import dev.signalbox.ml.train.MemoryBudget.Need;
+import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.database.ReadOnlyException;
+import dev.signalbox.sql.extended.Attributes;
+import dev.signalbox.sql.extended.Estimator;
+import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.ExtendedStatement.Train;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one TO TRAIN statement. The stored model is replaced only after training has succeeded. */
+public final class Training implements AutoCloseable {
+  private static final String VALIDATION = "validation.select";
+
+  private final Train statement;
+  private final Context context;
+  private final Estimator estimator;
+  private final Attributes attributes;
+  private final Trainer trainer;
+  private final MemoryBudget budget = MemoryBudget.ofProcess();
+  private final List<Spool> spools = new ArrayList<>();
+
+  private Training(Train statement, Context context) {
+    this.statement = statement;
+    this.context = context;
+    this.estimator = Estimator.of(statement.estimator());
+    this.attributes = Attributes.of(statement);
+    this.trainer =
+        estimator.isXgboost()
+            ? new TreeTrainer(estimator, attributes, context)
+            : new NetworkTrainer(estimator, attributes, context);
+  }
+
+  /** Returns the number of rows that the model was trained on. */
+  public static long run(Train statement, Context context) throws SQLException, IOException {
+    new ModelStore(context).check(statement.model());
+    Name startFrom = statement.startFrom().orElse(null);
+    Model earlier = startFrom == null ? null : Models.load(context, startFrom);
+    Model model;
+    try (Training training = new Training(statement, context)) {
+      model = training.train(earlier);
+    } catch (OutOfMemoryError e) {
+      throw new ExtendedException(
+          "SB-MODEL-413: the training data does not fit in memory. Select fewer rows or columns.");
+    }
+    Select.checkCancelled(context.cancellation());
+    Models.save(context, statement.model(), model);
+    context.log().line("Stored the model " + statement.model().text() + ".");
+    return model.rows();
+  }
+
+  private Model train(@Nullable Model earlier) throws SQLException, IOException {
+    Examples training = earlier == null ? derive() : continueFrom(earlier);
+    Examples validation = attributes.has(VALIDATION) ? validation(training) : null;
+    FeatureMapping features = training.features();
+    Label label = training.label();
+    long selected = training.rows().rows();
+    checkMemory(features.width(), label.outputs(), "%,d rows of %,d features");
+    context
+        .log()
+        .line(
+            String.format(
+                Locale.ROOT,
+                "Training %s on %,d rows of %,d features to predict %s%s.",
+                estimator.label(),
+                selected,
+                features.width(),
+                label.column(),
+                label.classifies() ? " (" + label.outputs() + " classes)" : ""));
+    Trainer.Result result = trainer.train(training, validation, earlier);
+    if (result.rows() < selected) {
+      context
+          .log()
+          .line(
+              String.format(
+                  Locale.ROOT, "Skipped %,d rows without a label.", selected - result.rows()));
+    }
+    return new Model(
+        estimator.label(),
+        result.objective(),
+        context.source().body().text(),
+        features,
+        label,
+        result.rows(),
+        result.metrics(),
+        result.parameters());
+  }
+
+  private Examples derive() throws SQLException, IOException {
+    String normalForm = ColumnClauses.normalForm(statement.columns());
+    Spool rows =
+        Select.read(
+            context,
+            statement.select(),
+            batches -> {
+              List<Column> columns = batches.columns();
+              columns.forEach(column -> ColumnNames.find(columns, column.name()));
+              Set<Integer> exact = new HashSet<>(clauses(columns).categoryColumns());
+              exact.add(labelPosition(columns));
+              return read(batches, exact, "the query");
+            });
+    int position = labelPosition(rows.columns());
+    Label label = trainer.label(new LabelDerivation(rows, position));
+    FeatureMapping features =
+        new FeatureDerivation(rows, context.log()::line)
+            .derive(clauses(rows.columns()), normalForm, position);
+    return new Examples(rows, position, features, label);
+  }
+
+  private ColumnClauses clauses(List<Column> columns) {
+    return new ColumnClauses(statement.columns(), columns, labelPosition(columns));
+  }
+
+  private int labelPosition(List<Column> columns) {
+    Name label =
+        statement
+            .label()
+            .orElseThrow(
+                () ->
+                    new ExtendedException(
+                        "SB-MODEL-400: " + estimator.label() + " needs a LABEL clause.",
+                        statement.estimator().offset()));
+    return ColumnNames.require(columns, label.text(), "which is the label");
+  }
+
+  /** The earlier model's features and classes apply, because its parameters depend on them. */
+  private Examples continueFrom(Model earlier) throws SQLException, IOException {
+    if (!earlier.estimator().equals(estimator.label())) {
+      throw differs("the estimator", earlier.estimator(), statement.estimator().offset());
+    }
+    String clause = earlier.features().clause();
+    if (!statement.columns().isEmpty()
+        && !ColumnClauses.normalForm(statement.columns()).equalsIgnoreCase(clause)) {
+      int offset = statement.columns().getFirst().columns().getFirst().offset();
+      throw differs("the COLUMN clause", clause.isEmpty() ? "none" : clause, offset);
+    }
+    Examples examples = read(statement.select(), earlier.features(), earlier.label(), "the query");
+    List<Column> columns = examples.rows().columns();
+    List<String> unused = new ArrayList<>(columns.stream().map(Column::name).toList());
+    unused.remove(examples.labelPosition());
+    earlier.features().columns().forEach(used -> unused.removeIf(used::equalsIgnoreCase));
+    if (!unused.isEmpty()) {
+      context.log().line("The earlier model does not use " + ColumnNames.list(unused) + ".");
+    }
+    return examples;
+  }
+
+  /** The error for a setting that must be the same as in the model after USING. */
+  static ExtendedException differs(String setting, String earlier, int offset) {
+    return new ExtendedException(
+        "SB-MODEL-400: %s differs from that of the model after USING (%s). Make them the same, or"
+                .formatted(setting, earlier)
+            + " remove USING to train a new model.",
+        offset);
+  }
+
+  private Examples validation(Examples training) throws SQLException, IOException {
+    String sql = attributes.text(VALIDATION).strip().replaceFirst(";$", "");
+    try {
+      return read(sql, training.features(), training.label(), VALIDATION);
+    } catch (ExtendedException e) {
+      throw new ExtendedException(String.valueOf(e.getMessage()), attributes.offset(VALIDATION));
+    } catch (SQLException e) {
+      if (e instanceof ReadOnlyException || context.cancellation().cancelled()) {
+        throw e;
+      }
+      // The database's position would refer to the wrong text.
+      throw new ExtendedException(
+          "SB-MODEL-422: validation.select failed: " + context.database().failure(e, sql).message(),
+          attributes.offset(VALIDATION));
+    }
+  }
+
+  private Examples read(String sql, FeatureMapping features, Label label, String query)
+      throws SQLException, IOException {
+    return Select.read(
+        context,
+        sql,
+        batches -> {
+          List<Column> columns = batches.columns();
+          FeatureMapping.Encoder _ = features.bind(columns);
+          int position = labelPosition(columns);
+          Set<Integer> exact = new HashSet<>(Set.of(position));
+          features
+              .categoryColumns()
+              .forEach(name -> ColumnNames.find(columns, name).ifPresent(exact::add));
+          return new Examples(read(batches, exact, query), position, features, label);
+        });
+  }
+
+  private Spool read(Batches batches, Set<Integer> exact, String query) throws SQLException {
+    Spool rows = new Spool(batches.columns(), exact);
+    spools.add(rows);
+    for (Batch batch = batches.next(); batch != null; batch = batches.next()) {
+      rows.add(batch);
+      // Most columns give at least one feature, so a large result fails long before its end.
+      checkMemory(batches.columns().size() - 1, 1, "the first %,d rows of %,d columns");
+    }
+    if (rows.rows() == 0) {
+      throw new ExtendedException("SB-MODEL-422: " + query + " returned no rows.");
+    }
+    return rows;
+  }
+
+  /** The format describes the data, given its rows and width. */
+  private void checkMemory(int width, int outputs, String format) {
+    long rows = spools.stream().mapToLong(Spool::rows).sum();
+    long heap = spools.stream().mapToLong(Spool::heapBytes).sum();
+    long held = heap + spools.stream().mapToLong(Spool::nativeBytes).sum();
+    Need need = new Need(held, heap).plus(trainer.need(rows, width, outputs));
+    budget.check(need, held, () -> String.format(Locale.ROOT, format, rows, width));
+  }
+
+  @Override
+  public void close() {
+    spools.forEach(Spool::close);
+  }
+}

@@ -1,0 +1,191 @@
+package dev.signalbox.ml.train;
+
+import dev.signalbox.ml.feature.Label;
+import dev.signalbox.ml.feature.LabelDerivation;
+import dev.signalbox.ml.model.Model;
+import dev.signalbox.ml.read.Select;
+import dev.signalbox.ml.tree.Booster;
+import dev.signalbox.ml.tree.TreeData;
+import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.extended.Attributes;
+import dev.signalbox.sql.extended.Estimator;
+import dev.signalbox.sql.extended.TreeAttributes;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Trains XGBoost's boosters. */
+final class TreeTrainer implements Trainer {
+  private static final String EARLY_STOPPING = "train.early_stopping_rounds";
+
+  /** Attributes that {@link #configure} does not pass on as they are. */
+  private static final Set<String> DERIVED = Set.of("objective", "num_class", "eval_metric");
+
+  private final Estimator estimator;
+  private final Attributes attributes;
+  private final Context context;
+
+  TreeTrainer(Estimator estimator, Attributes attributes, Context context) {
+    this.estimator = estimator;
+    this.attributes = attributes;
+    this.context = context;
+  }
+
+  @Override
+  public Label label(LabelDerivation values) {
+    String objective = attributes.text("objective", "");
+    int declared = attributes.integer("num_class", 0);
+    if (objective.startsWith("binary:")) {
+      return values.classes(2, objective);
+    }
+    boolean classes =
+        objective.isEmpty()
+            ? declared > 0 || values.suggestsClasses()
+            : objective.startsWith("multi:");
+    return classes ? values.classes(declared, "num_class") : values.regression();
+  }
+
+  /**
+   * A cell takes 4 bytes in the matrix, 8 in XGBoost's copy, and 2 in its histogram index, which is
+   * built when the matrix has been freed. The other methods also keep sorted columns.
+   */
+  @Override
+  public MemoryBudget.Need need(long rows, int width, int outputs) {
+    boolean histogram =
+        estimator != Estimator.GBLINEAR
+            && Set.of("auto", "hist").contains(attributes.text("tree_method", "auto"));
+    long cellBytes = histogram ? 12 : 28;
+    return new MemoryBudget.Need(rows * (cellBytes * width + 40 + 20L * outputs), 8 * rows);
+  }
+
+  @Override
+  public Result train(Examples training, @Nullable Examples validation, @Nullable Model earlier)
+      throws SQLException {
+    Label label = training.label();
+    String objective = objective(label, earlier);
+    context.log().line("Objective: " + objective + ".");
+    try (TreeData train = load(training);
+        TreeData validate = validation == null ? null : load(validation);
+        Booster booster =
+            Booster.create(
+                objective,
+                label.outputs(),
+                validate == null ? List.of(train) : List.of(train, validate))) {
+      if (earlier != null) {
+        booster.restore(earlier.parameters());
+      }
+      configure(booster, objective, label);
+      return boost(booster, objective, train, validate);
+    }
+  }
+
+  private String objective(Label label, @Nullable Model earlier) {
+    if (earlier == null) {
+      String multi = label.outputs() == 2 ? "binary:logistic" : "multi:softprob";
+      return attributes.text("objective", label.classifies() ? multi : "reg:squarederror");
+    }
+    String objective = attributes.text("objective", earlier.objective());
+    if (!objective.equals(earlier.objective())) {
+      throw Training.differs("the objective", earlier.objective(), attributes.offset("objective"));
+    }
+    if (attributes.integer("num_class", label.outputs()) != label.outputs()) {
+      throw Training.differs(
+          "num_class", String.valueOf(label.classes().size()), attributes.offset("num_class"));
+    }
+    return objective;
+  }
+
+  private TreeData load(Examples examples) throws SQLException {
+    int width = examples.features().width();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment matrix = arena.allocate(ValueLayout.JAVA_FLOAT, examples.rows().rows() * width);
+      return TreeData.of(matrix, width, examples.drain(matrix, context.cancellation()));
+    }
+  }
+
+  private void configure(Booster booster, String objective, Label label) {
+    booster.set("booster", estimator.label().substring("xgboost.".length()));
+    booster.set("objective", objective);
+    if (objective.startsWith("multi:")) {
+      booster.set("num_class", Integer.toString(label.outputs()));
+    }
+    // Without an explicit seed, the random state of an earlier statement could carry over.
+    booster.set("seed", "0");
+    for (String name : attributes.names()) {
+      if (!name.contains(".") && !DERIVED.contains(name)) {
+        booster.set(TreeAttributes.canonical(name), parameter(name));
+      }
+    }
+    attributes.texts("eval_metric").forEach(metric -> booster.set("eval_metric", metric));
+    int processors = Runtime.getRuntime().availableProcessors();
+    int asked = attributes.integer("nthread", attributes.integer("n_jobs", 0));
+    // With more threads, gblinear's result depends on their timing.
+    int threads = estimator == Estimator.GBLINEAR ? 1 : asked > 0 ? asked : processors;
+    booster.set("nthread", Integer.toString(Math.min(threads, processors)));
+  }
+
+  private String parameter(String name) {
+    return switch (name) {
+      case "one_drop", "seed_per_iteration" -> attributes.bool(name) ? "1" : "0";
+      case "monotone_constraints" -> "(" + attributes.text(name) + ")";
+      default -> attributes.text(name);
+    };
+  }
+
+  private Result boost(
+      Booster booster, String objective, TreeData train, @Nullable TreeData validate)
+      throws SQLException {
+    int rounds = attributes.integer("train.num_boost_round");
+    int patience = attributes.integer(EARLY_STOPPING, 0);
+    Progress progress = new Progress(context.log(), rounds);
+    int before = booster.rounds();
+    Map<String, Double> best = Map.of();
+    byte[] bestModel = {};
+    int bestRound = 0;
+    for (int round = 1; round <= rounds; round++) {
+      Select.checkCancelled(context.cancellation());
+      booster.update(before + round - 1, train);
+      if (patience == 0 && !progress.isDue(round)) {
+        continue;
+      }
+      Map<String, Double> metrics = evaluate(booster, train, validate);
+      progress.report(round, metrics);
+      if (patience == 0 || best.isEmpty() || improves(metrics, best)) {
+        best = metrics;
+        bestRound = round;
+        bestModel = patience > 0 || round == rounds ? booster.toBytes() : bestModel;
+      } else if (round - bestRound >= patience) {
+        break;
+      }
+    }
+    if (bestRound < rounds) {
+      context.log().line("Early stopping: the model is that of round " + bestRound + ", the best.");
+    }
+    return new Result(objective, train.rows(), best, bestModel);
+  }
+
+  private static Map<String, Double> evaluate(
+      Booster booster, TreeData train, @Nullable TreeData validate) {
+    Map<String, Double> metrics = new LinkedHashMap<>();
+    booster.evaluate(train).forEach((name, value) -> metrics.put("train-" + name, value));
+    if (validate != null) {
+      booster.evaluate(validate).forEach((name, value) -> metrics.put("validation-" + name, value));
+    }
+    return metrics;
+  }
+
+  /** As in XGBoost's Python package, the last validation metric decides. */
+  private static boolean improves(Map<String, Double> metrics, Map<String, Double> best) {
+    Map.Entry<String, Double> last = List.copyOf(metrics.entrySet()).getLast();
+    double before = best.getOrDefault(last.getKey(), Double.NaN);
+    return last.getKey().matches("validation-(auc|aucpr|(map|ndcg|pre)([-@].*)?)")
+        ? last.getValue() > before
+        : last.getValue() < before;
+  }
+}
