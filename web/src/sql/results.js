@@ -9,11 +9,13 @@ import { count, duration, durationMs, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { useQuery } from '../core/query.js';
 import { Chart } from './chart.js';
+import { isPicture, Picture } from './picture.js';
 import { kindsOf, textOf } from './values.js';
 
 const PAGE_ROWS = 100;
 const CELL_CHARS_MAX = 160;
 const POLL_MS = 200;
+const REPORT_LINES_MAX = 60;
 
 /** @typedef {import('../log/view.js').Source} Source */
 /** @typedef {Api.ListResultsResponse_Result} Result */
@@ -63,8 +65,8 @@ function Rows({ source: { run, task, attempt }, result, growing }) {
   });
 }
 
-/** @param {{ source: Source, result: Result, complete: boolean, open: boolean }} props */
-function Statement({ source, result, complete, open }) {
+/** @param {{ source: Source, result: Result, complete: boolean, open: boolean, report: string }} props */
+function Statement({ source, result, complete, open, report }) {
   const [view, setView] = useState('');
   const { end, id, statement } = result;
   const rows = Number(end?.rows ?? 0);
@@ -88,10 +90,22 @@ function Statement({ source, result, complete, open }) {
         </div>`
       }
     </div>
-    ${end?.error && html`<${Notice} tone="bad"><pre>${end.error}</pre><//>`}
+    ${end?.error && html`<${Notice} tone="bad"><pre>${report.includes(`statement ${statement} failed`) ? report : end.error}</pre><//>`}
     ${id && shown === 'table' && html`<${Rows} source=${source} result=${result} growing=${!end && !complete} />`}
     ${shown === 'chart' && html`<${Chart} source=${source} result=${result} />`}
   </div>`;
+}
+
+/**
+ * The last error report in the log. Unlike a statement's error, it shows the place in the program.
+ * @param {Source | null} source
+ */
+function useReport(source) {
+  const query = source && { task: source.task, attempt: source.attempt, limit: REPORT_LINES_MAX };
+  const { data } = useQuery(source && query ? api.lines(source.run, query) : null);
+  const lines = (data?.lines ?? []).filter(({ notice }) => !notice).map(({ text = '' }) => text);
+  const first = lines.findLastIndex((line) => /^SB-[A-Z]+-\d+: statement \d+ /.test(line));
+  return first < 0 ? '' : lines.slice(first).join('\n');
 }
 
 /** Of a long program, only the last results are open at first. */
@@ -107,14 +121,17 @@ export function Results({ onlyTables, failure, ...source }) {
   const { run, task, attempt } = source;
   const query = useQuery(api.results(run, { task, attempt, pageToken: pages.token }), complete ? undefined : POLL_MS);
   if (query.data?.complete && !complete) setComplete(true);
+  const failed = complete && (failure || query.data?.results?.some(({ end }) => end?.error));
+  const report = useReport(failed ? source : null);
   return loaded(query, ({ results = [], nextPageToken, warning }) => {
     const tables = results.filter((result) => result.id);
     const buttons = pages.buttons(nextPageToken);
-    const message = complete && !results.some(({ end }) => end?.error) && failure;
+    const message = complete && !results.some(({ end }) => end?.error) && failure && (report || failure);
     return html`${warning && html`<${Notice}>${warning}<//>`}
       ${message && html`<pre class="padded message">${message}</pre>`}
       ${(onlyTables && tables.length ? tables : results).map(
-        (result) => html`<${Statement} key="${result.statement} ${result.id}" ...${{ source, result, complete }}
+        (result) => html`<${isPicture(result) ? Picture : Statement} key="${result.statement} ${result.id}"
+          ...${{ source, result, complete, report }}
           open=${tables.slice(-OPEN_RESULTS).includes(result)} />`,
       )}
       ${!results.length && html`<p class="padded muted">${complete ? 'No statement has run.' : 'Running…'}</p>`}

@@ -5,10 +5,12 @@ import dev.signalbox.arrow.ArrowStream;
 import dev.signalbox.cli.rows.Format;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.core.job.Datasource;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How results are shown.
@@ -17,9 +19,14 @@ import java.util.Set;
  * @param typing what the names of their columns' types promise
  * @param attemptsMax how many attempts a task may have, of those that may have several and of which
  *     only the last one's results are wanted
+ * @param pictures the directory to save pictures in
  */
 public record ResultShape(
-    Format format, long limit, ArrowStream.Typing typing, Map<String, Integer> attemptsMax) {
+    Format format,
+    long limit,
+    ArrowStream.Typing typing,
+    Map<String, Integer> attemptsMax,
+    @Nullable Path pictures) {
   /** Databases that keep their columns to their types. */
   private static final Set<String> STATIC =
       Set.of("duckdb", "postgresql", "postgres", "mysql", "mariadb");
@@ -31,15 +38,15 @@ public record ResultShape(
     attemptsMax = Map.copyOf(attemptsMax);
   }
 
-  public ResultShape(Format format, long limit) {
-    this(format, limit, ArrowStream.Typing.STATIC, Map.of());
+  public ResultShape(Format format, long limit, @Nullable Path pictures) {
+    this(format, limit, ArrowStream.Typing.STATIC, Map.of(), pictures);
   }
 
   /** The same for a data source that is named like this; empty for the default. */
   public ResultShape of(String datasource) {
     boolean known = !Datasource.isUrl(datasource) || STATIC.contains(Datasource.kind(datasource));
     ArrowStream.Typing its = known ? ArrowStream.Typing.STATIC : ArrowStream.Typing.DYNAMIC;
-    return new ResultShape(format, limit, its, attemptsMax);
+    return new ResultShape(format, limit, its, attemptsMax, pictures);
   }
 
   /** The same for a run of these tasks. */
@@ -52,7 +59,7 @@ public record ResultShape(
     }
     // Of several tasks it does not matter: their results cannot be shown for programs.
     String datasource = tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource();
-    return new ResultShape(format, limit, of(datasource).typing(), attempts);
+    return new ResultShape(format, limit, of(datasource).typing(), attempts, pictures);
   }
 
   /** People who follow a run see each attempt's, between the lines that tell of the attempts. */
@@ -62,10 +69,11 @@ public record ResultShape(
 
   Results results(Screen screen, boolean prefixed, boolean oneAttempt) {
     StatementEnds ends = new StatementEnds(screen, prefixed);
-    Results rows =
+    Results shown =
         format.isForPrograms()
             ? new ResultRows(screen, this, ends)
             : new ResultTables(screen, prefixed, limit, ends);
+    Results rows = new Pictures(shown, screen, pictures);
     return new AdoptedResults(oneAttempt ? new LastAttempt(rows, attemptsMax) : rows);
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.cli.session;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.rows.Format;
 import dev.signalbox.cli.terminal.CliException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -38,6 +39,12 @@ public final class OutputOptions {
               + " for other formats.")
   private @Nullable Long limit;
 
+  @Option(
+      names = "--save-pictures",
+      paramLabel = "DIR",
+      description = "Save the pictures of TO EXPLAIN statements as DIR/TASK-STATEMENT.svg.")
+  private @Nullable Path pictures;
+
   /** What was asked for; refuses what does not go together. */
   public ResultShape shape(boolean json) {
     if (json && (output != null || limit != null)) {
@@ -45,12 +52,15 @@ public final class OutputOptions {
           "SB-CLI-402: --json prints complete API messages and cannot be combined with --output or"
               + " --limit; use --output json to print only rows");
     }
+    if (json && pictures != null) {
+      throw CliException.usage("SB-CLI-402: --json cannot be combined with --save-pictures");
+    }
     Format format = output == null ? Format.TABLE : format(output);
     if (limit != null && limit < 0) {
       throw CliException.invalid("--limit", limit, "0 or more");
     }
     long all = format.isForPrograms() ? Long.MAX_VALUE : ResultShape.TABLE_ROWS;
-    return new ResultShape(format, limit == null ? all : limit);
+    return new ResultShape(format, limit == null ? all : limit, pictures);
   }
 
   private static Format format(String name) {

@@ -112,12 +112,12 @@ final class WebPages {
     exchange.send(page.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The import map is the only inline script. */
+  /** The import map is the only inline script. The pictures of results are data URLs. */
   private static String policy(String importMap) {
     byte[] hash = Hashing.sha256().hashString(importMap, StandardCharsets.UTF_8).asBytes();
     return "default-src 'none'; script-src 'self' 'sha256-"
         + Base64.getEncoder().encodeToString(hash)
-        + "'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none';"
+        + "'; style-src 'self'; img-src 'self' data:; connect-src 'self'; base-uri 'none';"
         + " form-action 'none'; frame-ancestors 'none'";
   }
 }

@@ -10,11 +10,14 @@ import dev.signalbox.api.sqlflow.Row;
 import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.StatementEnd;
 import dev.signalbox.api.v1.StatusChange;
+import dev.signalbox.core.output.Picture;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.PageRule;
 import dev.signalbox.server.fetch.Reading;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -58,6 +61,7 @@ final class Answer implements PageRule, AutoCloseable {
   private boolean isLarge;
   private boolean full;
   private boolean logged;
+  private boolean picture;
 
   /**
    * @param large how many answers may still become so
@@ -66,6 +70,7 @@ final class Answer implements PageRule, AutoCloseable {
     this.large = large;
     this.bytesMax = bytesMax - RESERVED_BYTES;
     this.rows = state.rows();
+    this.picture = state.picture();
 
     this.unsigned = state.unsigned();
     this.report = new StringBuilder(state.report());
@@ -98,7 +103,8 @@ final class Answer implements PageRule, AutoCloseable {
 
   /** Where the next answer goes on. */
   FetchState state(Reading reading) {
-    return new FetchState(reading.token(), rows, unsigned, report.toString(), reading.results());
+    return new FetchState(
+        reading.token(), rows, unsigned, report.toString(), reading.results(), picture);
   }
 
   /** What is told of the run itself, unless it has ended; the latest counts. */
@@ -155,6 +161,10 @@ final class Answer implements PageRule, AutoCloseable {
   private boolean head(dev.signalbox.api.v1.Head head) {
     // A statement may have several results.
     endResult(0);
+    if (head.getColumnsCount() == 1 && head.getColumns(0).getType().equals(Picture.TYPE)) {
+      picture = end == null;
+      return picture;
+    }
     Head.Builder message = Head.newBuilder();
     BitSet columns = new BitSet();
     for (int i = 0; i < head.getColumnsCount(); i++) {
@@ -169,6 +179,9 @@ final class Answer implements PageRule, AutoCloseable {
   }
 
   private boolean row(dev.signalbox.api.v1.Row row) {
+    if (picture) {
+      return picture(row.getValues(0).getString());
+    }
     Row.Builder message = Row.newBuilder();
     for (int i = 0; i < row.getValuesCount(); i++) {
       message.addData(Cells.of(row.getValues(i), unsigned.get(i)));
@@ -179,6 +192,16 @@ final class Answer implements PageRule, AutoCloseable {
     rows++;
     rowsToDecode++;
     return true;
+  }
+
+  /** Only an img element reaches the client's notebook, so the SVG cannot run scripts. */
+  private boolean picture(String svg) {
+    String data = Base64.getEncoder().encodeToString(svg.getBytes(StandardCharsets.UTF_8));
+    String html =
+        HTML
+            + "<div align='center'><img src='data:%s;base64,%s' /></div>"
+                .formatted(Picture.TYPE, data);
+    return put(Response.newBuilder().setMessage(Message.newBuilder().setMessage(html)).build());
   }
 
   private boolean statementEnd(StatementEnd statement) {
@@ -194,6 +217,7 @@ final class Answer implements PageRule, AutoCloseable {
       rows = 0;
     }
     unsigned = new BitSet();
+    picture = false;
   }
 
   private boolean status(dev.signalbox.api.v1.Response response) {

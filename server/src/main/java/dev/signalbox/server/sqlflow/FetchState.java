@@ -17,18 +17,23 @@ import java.util.BitSet;
  * @param unsigned columns of that result whose numbers are unsigned, by index
  * @param report what the program has said of its failure so far; it is told when the run has ended
  * @param results what the client has had, in case the pods are adopted
+ * @param picture whether the next row is a picture
  */
-record FetchState(String token, long rows, BitSet unsigned, String report, Count results) {
+record FetchState(
+    String token, long rows, BitSet unsigned, String report, Count results, boolean picture) {
   private static final int PARTS = 5;
+  private static final String PICTURE = "p";
 
   /** With the job alone, a client begins. */
   static FetchState of(FetchRequest request) {
     if (request.getStepId().isEmpty()) {
       return new FetchState(
-          SqlFlowJobIds.runToken(request.getJob().getId()), 0, new BitSet(), "", Count.ZERO);
+          SqlFlowJobIds.runToken(request.getJob().getId()), 0, new BitSet(), "", Count.ZERO, false);
     }
+    boolean picture = request.getStepPhase().startsWith(PICTURE);
+    String phase = request.getStepPhase().substring(picture ? PICTURE.length() : 0);
     // An older server has not written the last two.
-    String[] parts = (request.getStepPhase() + ".0.0").split("\\.", -1);
+    String[] parts = (phase + ".0.0").split("\\.", -1);
     try {
       if (parts.length == PARTS || parts.length == PARTS + 2) {
         return new FetchState(
@@ -36,8 +41,8 @@ record FetchState(String token, long rows, BitSet unsigned, String report, Count
             Math.max(0, Long.parseLong(parts[0])),
             BitSet.valueOf(bytes(parts[1])),
             new String(bytes(parts[2]), StandardCharsets.UTF_8),
-            new Count(
-                Math.max(0, Long.parseLong(parts[3])), Math.max(0, Long.parseLong(parts[4]))));
+            new Count(Math.max(0, Long.parseLong(parts[3])), Math.max(0, Long.parseLong(parts[4]))),
+            picture);
       }
     } catch (IllegalArgumentException e) {
       // As if it had other parts.
@@ -48,7 +53,8 @@ record FetchState(String token, long rows, BitSet unsigned, String report, Count
   /** What the client is to send next. */
   FetchRequest next(FetchRequest last) {
     String phase =
-        rows
+        (picture ? PICTURE : "")
+            + rows
             + "."
             + text(unsigned.toByteArray())
             + "."

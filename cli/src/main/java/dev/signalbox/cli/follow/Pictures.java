@@ -1,0 +1,107 @@
+package dev.signalbox.cli.follow;
+
+import dev.signalbox.api.v1.Head;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.cli.rows.Rows;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.Screen;
+import dev.signalbox.core.output.Picture;
+import dev.signalbox.core.output.Value;
+import dev.signalbox.sql.database.Source;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Takes pictures out of the results. It saves them, or says how to. */
+final class Pictures implements Results {
+  private final Results results;
+  private final Screen screen;
+  private final @Nullable Path directory;
+
+  /** The statement number of each picture whose row comes next. */
+  private final Map<Source, Integer> open = new HashMap<>();
+
+  Pictures(Results results, Screen screen, @Nullable Path directory) {
+    this.results = results;
+    this.screen = screen;
+    this.directory = directory;
+  }
+
+  @Override
+  public void head(Response response) {
+    Head head = response.getHead();
+    if (head.getColumnsCount() == 1 && head.getColumns(0).getType().equals(Picture.TYPE)) {
+      open.put(Source.of(response), head.getStatement());
+    } else {
+      open.remove(Source.of(response));
+      results.head(response);
+    }
+  }
+
+  @Override
+  public void rows(Response response) {
+    Integer statement = open.get(Source.of(response));
+    if (statement == null) {
+      results.rows(response);
+      return;
+    }
+    for (List<Value> row : Rows.of(response)) {
+      if (row.getFirst() instanceof Value.Text svg) {
+        String advice =
+            directory == null
+                ? "to save it, use: signalbox results RUN --save-pictures DIR"
+                : "saved as " + save(svg.value(), file(directory, response.getTask(), statement));
+        screen.errLine("signalbox: statement " + statement + " has a picture; " + advice);
+      }
+    }
+  }
+
+  private static Path file(Path directory, String task, int statement) {
+    return directory.resolve(task.replaceAll("[^A-Za-z0-9_-]", "_") + "-" + statement + ".svg");
+  }
+
+  private static Path save(String svg, Path file) {
+    try {
+      Files.createDirectories(file.toAbsolutePath().getParent());
+      return Files.writeString(file, svg);
+    } catch (IOException e) {
+      throw CliException.invalid(
+          "--save-pictures", String.valueOf(file.getParent()), "a writable directory (" + e + ")");
+    }
+  }
+
+  @Override
+  public void end(Response response) {
+    open.remove(Source.of(response));
+    results.end(response);
+  }
+
+  @Override
+  public List<String> unsaid() {
+    return results.unsaid();
+  }
+
+  @Override
+  public void attempt(Response response) {
+    results.attempt(response);
+  }
+
+  @Override
+  public void failed() {
+    results.failed();
+  }
+
+  @Override
+  public void page() {
+    results.page();
+  }
+
+  @Override
+  public void flush() {
+    results.flush();
+  }
+}
