@@ -174,7 +174,7 @@ class SqlFlowTest {
               source(),
               "select 1 as a;\nselect nope\nfrom range(3);\nselect 2",
               " ",
-              "select * from iris\nTO TRAIN DNNClassifier LABEL class INTO my_model;");
+              "select * from iris\nTO TRAIN DNNClassifer LABEL class INTO my_model;");
       assertThat(answers.get(0).code()).isEqualTo("FAILED_PRECONDITION");
       assertThat(answers.get(0).details())
           .startsWith(
@@ -188,7 +188,7 @@ class SqlFlowTest {
       assertThat(answers.get(1).code()).isEqualTo("INVALID_ARGUMENT");
       assertThat(answers.get(1).details()).startsWith("SB-SPEC-400: ");
       assertThat(answers.get(2).details())
-          .startsWith("SB-SQL-501: statement 1 cannot run: TO TRAIN at line 2, column 1 is a");
+          .startsWith("SB-SQL-412: statement 1 is invalid at line 2, column 10: the estimator");
     }
   }
 

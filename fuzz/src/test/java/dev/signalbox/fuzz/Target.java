@@ -13,6 +13,7 @@ enum Target {
   CRON(TextChecks::cron, TextSeeds::cronRules),
   CRONTAB(TextChecks::crontab, TextSeeds::crontabs),
   SQL(TextChecks::sql, TextSeeds::sqlPrograms),
+  EXTENDED_SQL(TextChecks::extendedSql, TextSeeds::extendedStatements),
   TOKEN(CodecChecks::token, CodecSeeds::tokens),
   FRAME(CodecChecks::frame, CodecSeeds::frames),
   ENTRY(CodecChecks::entry, CodecSeeds::entries),

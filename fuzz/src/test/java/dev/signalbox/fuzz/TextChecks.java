@@ -9,12 +9,17 @@ import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.crontab.Crontab;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.sql.extended.Checker;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.extended.Parser;
 import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.Excerpt;
 import dev.signalbox.sql.split.ExtendedSql;
 import dev.signalbox.sql.split.SplitProgram;
 import dev.signalbox.sql.split.Splitter;
 import dev.signalbox.sql.split.SqlToken;
 import dev.signalbox.sql.split.Statement;
+import dev.signalbox.sql.split.TextPosition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +87,24 @@ final class TextChecks {
       var defaults = new JobFile.Defaults(job.name(), "/");
       if (JobFile.parse(job.text().getBytes(UTF_8), defaults) instanceof JobFile.Result.Bad bad) {
         throw new AssertionError(bad + " for\n" + job.text());
+      }
+    }
+  }
+
+  /** An extended statement is accepted, or rejected with a code and a place within it. */
+  static void extendedSql(byte[] input) {
+    String program = new String(input, UTF_8);
+    for (Dialect dialect : List.of(Dialect.DUCKDB, Dialect.MYSQL)) {
+      for (Statement statement : Splitter.split(program, dialect).statements()) {
+        try {
+          if (statement.kind() == Statement.Kind.EXTENDED) {
+            Checker.check(Parser.parse(program, statement, dialect));
+          }
+        } catch (ExtendedException e) {
+          require(String.valueOf(e.getMessage()).startsWith("SB-"), "an error has a code");
+          require(e.offset() <= statement.body().endOffset(), "its place is in the statement");
+          Excerpt.of(program, TextPosition.of(program, Math.max(0, e.offset())));
+        }
       }
     }
   }

@@ -39,6 +39,19 @@ final class TextSeeds {
         "SHELL = /bin/bash\r\nPATH=$HOME/bin\r\n@reboot x\r\n-*/5 1~3 * jan sun cd /a && b $X\r\n");
   }
 
+  static List<byte[]> extendedStatements() {
+    return of(
+        "select 1 TO TRAIN xgboost.gbtree WITH eta=.1, objective=\"multi:softprob\" LABEL y INTO m",
+        "select 1 TO TRAIN DNNClassifier WITH model.hidden_units=[4, 2] /* c */ COLUMN `a b`,"
+            + " EMBEDDING(CATEGORY_ID(SPARSE(c, 9, \",\"), 9), 2), BUCKET(d, [-1, 2e1]),"
+            + " CROSS([a, b], 5), DENSE(e, [2, 3]) LABEL 'y' USING o INTO m; SHOW TRAIN m;",
+        "from t TO PREDICT a.b.c USING m; from t TO EVALUATE m WITH validation.metrics='AUC' INTO e",
+        "select 1 TO EXPLAIN m WITH summary.sort=True, summary.alpha=1 USING TreeExplainer INTO t",
+        "select 1 TO RUN a/b:1 CMD \"x\\\"\", 'y' INTO t, u",
+        "select 1 TO MAXIMIZE SUM((a-b)*x) CONSTRAINT SUM(x/2) <= c GROUP BY g, -x >= 0 WITH"
+            + " variables=\"x(g,h)\", var_type=\"Integers\" USING glpk INTO t");
+  }
+
   static List<byte[]> sqlPrograms() {
     return of(
         "select 'a''b;', \"c;\", `d;`, [e;], E'\\';' -- f;\n; /* g /* h; */ */ # i;\r\nselect 2",

@@ -58,10 +58,36 @@ class ValidateSqlTest {
 
   @Test
   void extendedStatementsAreRecognised() throws IOException {
-    write("q.sql", "select * from a to train b label c into d; show train d; select 1");
+    write(
+        "q.sql", "select * from a to train xgboost.gbtree label c into d; show train d; select 1");
     assertThat(json("validate", "q.sql", "--json").get("statements").findValuesAsText("kind"))
         .containsExactly("extended", "extended", "query");
-    assertThat(sessions.run("validate", "q.sql").out()).contains("2 extended, which cannot be run");
+    assertThat(sessions.run("validate", "q.sql").out()).contains("2 extended; ");
+  }
+
+  @Test
+  void eachInvalidExtendedStatementIsShownWithItsPlace() throws IOException {
+    write("q.sql", "select 1;\nselect 2 to explain m with sed=1;\nshow train a b;");
+    var ended = sessions.run("validate", "q.sql");
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err())
+        .isEqualTo(
+            """
+            q.sql:2:28: SB-SQL-411: unknown attribute "sed". Did you mean "seed"?
+              2 | select 2 to explain m with sed=1;
+                |                            ^
+            q.sql:3:14: SB-SQL-410: expected the end of the statement, but found "b".
+              3 | show train a b;
+                |              ^
+            """);
+  }
+
+  @Test
+  void theExtendedStatementsOfAJobAreChecked() throws IOException {
+    write("j.yaml", "name: j\ntasks:\n  why:\n    sql: select 2 to explain m with sed=1\n");
+    var ended = sessions.run("validate", "j.yaml");
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains("SB-SQL-411: in the SQL of task why: unknown attribute");
   }
 
   @Test

@@ -66,8 +66,7 @@ final class ExtendedStatements {
   }
 
   long run(Extension.Context context) throws SQLException, IOException {
-    ExtendedStatement statement =
-        Objects.requireNonNull(parsed.get(context.source().body().startOffset()));
+    ExtendedStatement statement = parsed(context.source());
     List<String> ignored = Attributes.of(statement).ignored();
     if (!ignored.isEmpty()) {
       context
@@ -75,6 +74,31 @@ final class ExtendedStatements {
           .line("These attributes have no effect in Signalbox: " + String.join(", ", ignored));
     }
     return Objects.requireNonNull(extension).run(statement, context);
+  }
+
+  private ExtendedStatement parsed(Statement statement) {
+    return Objects.requireNonNull(parsed.get(statement.body().startOffset()));
+  }
+
+  /**
+   * Moves a failure's place from the SQL that was sent to the statement. That SQL can contain the
+   * statement's query, or be the value of an attribute. Other SQL has no place in the statement.
+   */
+  Failure locate(Failure failure, String sql, Statement statement) {
+    String body = statement.body().text();
+    String select = parsed(statement).select();
+    String shared = !select.isEmpty() && sql.contains(select) ? select : sql;
+    int lineStart = 0;
+    for (int line = 1; line < failure.line(); line++) {
+      lineStart = sql.indexOf('\n', lineStart) + 1;
+    }
+    int within = lineStart + Math.max(0, failure.column()) - sql.indexOf(shared);
+    if (failure.line() == 0 || shared.isEmpty() || !body.contains(shared) || within < 0) {
+      return Failure.withoutPlace(failure.message(), failure.sqlState());
+    }
+    int offset = body.indexOf(shared) + Math.min(within, shared.length());
+    Failure at = Failure.at(failure.message(), failure.sqlState(), body, offset);
+    return failure.column() < 0 ? new Failure(at.message(), at.sqlState(), at.line(), -1) : at;
   }
 
   static Failure failure(ExtendedException error, Statement statement) {

@@ -2,13 +2,13 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.LimitExceeded;
+import dev.signalbox.sql.split.Excerpt;
 import dev.signalbox.sql.split.Statement;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Shows a failure in the program as the user wrote it. */
 final class FailureReport {
-  private static final int WIDTH = 100;
   private static final Pattern CODE = Pattern.compile("SB-[A-Z]+-\\d{3}: ");
 
   private FailureReport() {}
@@ -66,30 +66,10 @@ final class FailureReport {
     int newline = failure.message().indexOf('\n');
     String first = newline < 0 ? failure.message() : failure.message().substring(0, newline);
     text.append(": ").append(first).append('\n');
-    appendPicture(program, lineStart, offset, line, text);
+    text.append(Excerpt.of(program, lineStart, offset, line));
     if (newline >= 0) {
       text.append(failure.message().substring(newline + 1).strip()).append('\n');
     }
     return text.toString().strip();
-  }
-
-  private static void appendPicture(
-      String program, int lineStart, int offset, int line, StringBuilder text) {
-    int newline = program.indexOf('\n', lineStart);
-    int lineEnd = newline < 0 ? program.length() : newline;
-    // Of a very long line, the window around the place.
-    int from = Math.max(lineStart, Math.max(offset, lineStart) - WIDTH / 2);
-    from = offset - lineStart < WIDTH ? lineStart : from;
-    String shown = program.substring(from, Math.min(lineEnd, from + WIDTH)).stripTrailing();
-    String number = Integer.toString(line);
-    text.append("  ").append(number).append(" | ").append(shown).append('\n');
-    if (offset >= 0) {
-      text.append("  ").append(" ".repeat(number.length())).append(" | ");
-      for (int i = from; i < offset; i++) {
-        // Tabs stay, so that the caret stands right however wide they are.
-        text.append(program.charAt(i) == '\t' ? '\t' : ' ');
-      }
-      text.append("^\n");
-    }
   }
 }

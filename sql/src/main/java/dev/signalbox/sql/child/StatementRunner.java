@@ -122,10 +122,18 @@ final class StatementRunner {
   }
 
   private Failure failure(SQLException error, Statement statement) {
-    String body = statement.body().text();
+    if (statement.kind() != Statement.Kind.EXTENDED) {
+      return failure(error, statement.body().text(), statement.kind() == Statement.Kind.QUERY);
+    }
+    String sql = FailedSql.of(error).orElse("");
+    return Objects.requireNonNull(extended)
+        .locate(failure(error, sql, !sql.isEmpty()), sql, statement);
+  }
+
+  private Failure failure(SQLException error, String body, boolean query) {
     String asking = database.asksWhy(error);
     Optional<Failure> reason =
-        asking.isEmpty() || cancellation.cancelled() || statement.kind() != Statement.Kind.QUERY
+        asking.isEmpty() || cancellation.cancelled() || !query
             ? Optional.empty()
             : reason(asking + body);
     return reason.orElseGet(() -> database.failure(error, body)).without(terminal.secrets());

@@ -1,5 +1,7 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.sql.extended.ExtendedStatement;
+import dev.signalbox.sql.extended.Parser;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
 import dev.signalbox.sql.split.Statement;
@@ -47,7 +49,18 @@ public final class DuckDbStatements {
 
   /** Whether it looks as if it only read. */
   public static boolean looksLikeQuery(Statement statement) {
+    if (statement.kind() == Statement.Kind.EXTENDED) {
+      // One with a syntax error never runs.
+      return Parser.tryParse(statement, Dialect.DUCKDB)
+          .map(DuckDbStatements::onlyReads)
+          .orElse(true);
+    }
     return statement.kind() == Statement.Kind.QUERY && !isCommand(statement.body().text());
+  }
+
+  private static boolean onlyReads(ExtendedStatement statement) {
+    return statement instanceof ExtendedStatement.ShowTrain
+        || (statement instanceof ExtendedStatement.Explain explain && explain.table().isEmpty());
   }
 
   /** Whether a statement is there for what it does, though it may have something to give, too. */

@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /** A parsed extended statement. Each {@code select} is the query before TO, as it was written. */
 public sealed interface ExtendedStatement {
+  /** Empty for SHOW TRAIN. */
+  String select();
+
   /** One {@code key = value} of a WITH clause. */
   record Attribute(Name key, Expression value) {}
 
@@ -54,5 +57,10 @@ public sealed interface ExtendedStatement {
       Name table)
       implements ExtendedStatement {}
 
-  record ShowTrain(Name model) implements ExtendedStatement {}
+  record ShowTrain(Name model) implements ExtendedStatement {
+    @Override
+    public String select() {
+      return "";
+    }
+  }
 }

@@ -47,14 +47,28 @@ public final class Parser {
         text, Splitter.split(text, Dialect.DUCKDB).statements().getFirst(), Dialect.DUCKDB);
   }
 
+  /** Parses an extended statement without its program. Empty if it has a syntax error. */
+  public static Optional<ExtendedStatement> tryParse(Statement statement, Dialect dialect) {
+    String text = statement.body().text();
+    Statement.Part whole = new Statement.Part(0, text.length(), 1, text);
+    try {
+      return Optional.of(
+          parse(text, new Statement(1, statement.kind(), whole, whole, ""), dialect));
+    } catch (ExtendedException e) {
+      return Optional.empty();
+    }
+  }
+
   /**
    * Parses an extended statement of a program.
    *
    * @throws ExtendedException at the first syntax error
    */
   public static ExtendedStatement parse(String program, Statement statement, Dialect dialect) {
-    ExtendedSql clause = ExtendedSql.find(program, statement, dialect).orElseThrow();
     int start = statement.body().startOffset();
+    ExtendedSql clause =
+        ExtendedSql.find(program, statement, dialect)
+            .orElseThrow(() -> Scanner.error("expected a TO clause.", start));
     int to = clause.place().offset();
     int end = statement.body().endOffset();
     if (end - to > CLAUSE_CHARS_MAX) {

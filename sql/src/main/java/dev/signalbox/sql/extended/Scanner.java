@@ -187,7 +187,9 @@ final class Scanner {
       return " Is a semicolon missing before it?";
     }
     String hint =
-        Nearest.hint(found, expected.stream().filter(word -> word.matches("[A-Z]+")).toList());
+        Nearest.hint(
+            found.toUpperCase(Locale.ROOT),
+            expected.stream().filter(word -> word.matches("[A-Z]+")).toList());
     return hint.isEmpty() && expected.contains("\",\"") ? " Is a comma missing before it?" : hint;
   }
 

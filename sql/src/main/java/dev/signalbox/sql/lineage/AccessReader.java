@@ -1,9 +1,18 @@
 package dev.signalbox.sql.lineage;
 
+import dev.signalbox.sql.extended.Expression;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import dev.signalbox.sql.extended.Parser;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
 import dev.signalbox.sql.split.Statement;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import net.sf.jsqlparser.statement.DescribeStatement;
 import net.sf.jsqlparser.statement.ExplainStatement;
 import net.sf.jsqlparser.statement.alter.Alter;
@@ -31,10 +40,68 @@ final class AccessReader {
   /** Nothing if the statement is not understood, or is about something else than tables. */
   Optional<Access> read(Statement statement) {
     return statement.kind() == Statement.Kind.EXTENDED
-        ? Optional.empty()
-        : parser
-            .parse(SqlText.of(SqlToken.of(statement.body().text(), dialect)))
-            .flatMap(AccessReader::access);
+        ? Parser.tryParse(statement, dialect).flatMap(this::read)
+        : read(statement.body().text());
+  }
+
+  private Optional<Access> read(String sql) {
+    return parser.parse(SqlText.of(SqlToken.of(sql, dialect))).flatMap(AccessReader::access);
+  }
+
+  /** A model is a table. */
+  private Optional<Access> read(ExtendedStatement statement) {
+    Access named = named(statement);
+    Set<TableName> reads = new HashSet<>(named.reads());
+    for (String query : queries(statement)) {
+      Optional<Access> access = read(query);
+      if (access.isEmpty()) {
+        return Optional.empty();
+      }
+      reads.addAll(access.get().reads());
+    }
+    return Optional.of(new Access(reads, named.writes()));
+  }
+
+  private static List<String> queries(ExtendedStatement statement) {
+    List<String> queries = new ArrayList<>(List.of(statement.select()));
+    if (statement instanceof ExtendedStatement.Train train) {
+      for (ExtendedStatement.Attribute attribute : train.attributes()) {
+        if (attribute.key().text().equalsIgnoreCase("validation.select")
+            && attribute.value() instanceof Expression.Text query) {
+          queries.add(query.value());
+        }
+      }
+    }
+    queries.removeIf(String::isBlank);
+    return queries;
+  }
+
+  private static Access named(ExtendedStatement statement) {
+    return switch (statement) {
+      case ExtendedStatement.Train train ->
+          new Access(tables(train.startFrom().stream()), table(train.model()));
+      case ExtendedStatement.Predict predict -> {
+        String table = predict.target().text().replaceFirst("\\.[^.]*$", "");
+        yield new Access(table(predict.model()), table(new Expression.Name(table, 0)));
+      }
+      case ExtendedStatement.Evaluate evaluate ->
+          new Access(table(evaluate.model()), table(evaluate.table()));
+      case ExtendedStatement.Explain explain ->
+          new Access(table(explain.model()), tables(explain.table().stream()));
+      case ExtendedStatement.Run run -> new Access(Set.of(), tables(run.tables().stream()));
+      case ExtendedStatement.Optimize optimize -> new Access(Set.of(), table(optimize.table()));
+      case ExtendedStatement.ShowTrain show -> new Access(table(show.model()), Set.of());
+    };
+  }
+
+  private static Set<TableName> table(Expression.Name name) {
+    return tables(Stream.of(name));
+  }
+
+  private static Set<TableName> tables(Stream<Expression.Name> names) {
+    return names
+        .map(name -> new TableName(List.of(name.text().split("\\.", -1))))
+        .collect(Collectors.toSet());
   }
 
   private static Optional<Access> access(BoundedParser.Parsed parsed) {

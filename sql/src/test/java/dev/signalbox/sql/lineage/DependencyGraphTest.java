@@ -39,6 +39,13 @@ class DependencyGraphTest {
           create index i on a (x)                                        |             | a
           alter table a add b int                                        |             | a
           drop table if exists a                                         |             | a
+          from a to train x with validation.select="from v" using o into s.m | a o v   | s.m
+          select * from a to predict s.p.c using m                       | a m         | s.p
+          select * from a to evaluate m label c into e                   | a m         | e
+          select * from a to explain m                                   | a m         |
+          select * from a to run image into b, c                         | a           | b c
+          select * from a to minimize sum(x) into b                      | a           | b
+          show train m                                                   | m           |
           truncate table a                                               |             | a
           select extract(year from d), trim(both ' ' from d) from a      | a           |
           """)
@@ -56,7 +63,7 @@ class DependencyGraphTest {
     "attach 'a.db'",
     "grant all on a to b",
     "drop sequence s",
-    "select * from a to train b label c into d",
+    "select * from a to train b label c",
     "select from from",
   })
   void whatIsNotAboutTablesOrNotUnderstoodIsSaidToBe(String statement) {

@@ -25,6 +25,8 @@ class StepsTest {
     mysql    | select 1 into @a; select @a                                | [1]
     mysql    | select @a := 1; select @a                                  | [1]
     mysql    | call anything(); select 2                                  | [1]
+    mysql    | select 1 to train a into m; show train m; select 3 to run i | [1, 2, 3]
+    postgres | create temp table t (i int); table t to train a into m     | [1]
     duckdb   | select 1; select 2                                         | [1]
     """)
   void statementsThatMayShareASessionShareAStep(String database, String program, String steps) {

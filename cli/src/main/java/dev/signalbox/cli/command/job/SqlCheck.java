@@ -42,7 +42,10 @@ final class SqlCheck {
   int run() {
     String text = input.exactText();
     SplitProgram program = Splitter.split(text, options.dialect());
-    List<Problem> problems = program.defects().stream().map(SqlCheck::problem).toList();
+    List<Problem> problems =
+        program.defects().isEmpty()
+            ? ExtendedProblems.of(text, program, options.dialect())
+            : program.defects().stream().map(SqlCheck::problem).toList();
     // JSqlParser is loaded for a graph only: its classes take longer than all the rest.
     Optional<GraphView> graph =
         options.graph() && problems.isEmpty()
@@ -75,7 +78,7 @@ final class SqlCheck {
         + (count == 1 ? " statement, " : " statements, ")
         + queries
         + (queries == 1 ? " query; " : " queries; ")
-        + (extended == 0 ? "" : extended + " extended, which cannot be run yet; ")
+        + (extended == 0 ? "" : extended + " extended; ")
         + "the database validates them at run time";
   }
 

@@ -45,8 +45,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Validate job files or a SQL program without a server.",
       "",
-      "A SQL program is split into its statements. For a directory, all job files are checked",
-      "recursively, and --json prints one line per job.",
+      "A SQL program is split into its statements, and extended statements such as TO TRAIN are",
+      "checked. For a directory, all job files are checked recursively, and --json prints one",
+      "line per job.",
       "",
       "Problems are printed as FILE:LINE:COLUMN: CODE: description and suggested fix.",
       ""
@@ -150,7 +151,7 @@ public final class ValidateCommand implements Callable<Integer> {
   }
 
   private int job(InputFile input) {
-    return switch (input.parse()) {
+    return switch (ExtendedProblems.check(input.parse())) {
       case Good good -> {
         after.add(good);
         Deprecations.check(text -> Session.say(context, text), input.shownName(), good);

@@ -1,0 +1,43 @@
+package dev.signalbox.sql.extended;
+
+import dev.signalbox.core.text.Nearest;
+import java.util.Arrays;
+import java.util.List;
+
+/** The methods that TO EXPLAIN accepts after USING. */
+public enum Explainer {
+  TREE("TreeExplainer"),
+  PERMUTATION("PermutationExplainer"),
+  XGBOOST("XGBoostExplainer");
+
+  private final String label;
+
+  Explainer(String label) {
+    this.label = label;
+  }
+
+  public String label() {
+    return label;
+  }
+
+  /**
+   * Finds a method by its name in any case.
+   *
+   * @throws ExtendedException if there is none
+   */
+  public static Explainer of(Expression.Name name) {
+    for (Explainer explainer : values()) {
+      if (explainer.label.equalsIgnoreCase(name.text())) {
+        return explainer;
+      }
+    }
+    List<String> labels = Arrays.stream(values()).map(Explainer::label).toList();
+    throw new ExtendedException(
+        "SB-SQL-412: the explainer %s is not supported.%s\nThe explainers are %s."
+            .formatted(
+                Scanner.quoted(name.text()),
+                Nearest.hint(name.text(), labels),
+                String.join(", ", labels)),
+        name.offset());
+  }
+}

@@ -1,0 +1,39 @@
+package dev.signalbox.sql.split;
+
+/** Shows a place in a program: its line, with a caret below the column. */
+public final class Excerpt {
+  private static final int WIDTH = 100;
+
+  private Excerpt() {}
+
+  public static String of(String program, TextPosition place) {
+    int lineStart = program.offsetByCodePoints(place.offset(), 1 - place.column());
+    return of(program, lineStart, place.offset(), place.line());
+  }
+
+  /**
+   * Returns one or two lines, each with its line end.
+   *
+   * @param offset in the program; -1 if only the line is known
+   */
+  public static String of(String program, int lineStart, int offset, int line) {
+    StringBuilder text = new StringBuilder();
+    int newline = program.indexOf('\n', lineStart);
+    int lineEnd = newline < 0 ? program.length() : newline;
+    // Of a very long line, the window around the place.
+    int from = Math.max(lineStart, Math.max(offset, lineStart) - WIDTH / 2);
+    from = offset - lineStart < WIDTH ? lineStart : from;
+    String shown = program.substring(from, Math.min(lineEnd, from + WIDTH)).stripTrailing();
+    String number = Integer.toString(line);
+    text.append("  ").append(number).append(" | ").append(shown).append('\n');
+    if (offset >= 0) {
+      text.append("  ").append(" ".repeat(number.length())).append(" | ");
+      for (int i = from; i < offset; i++) {
+        // Tabs stay, so that the caret stands right however wide they are.
+        text.append(program.charAt(i) == '\t' ? '\t' : ' ');
+      }
+      text.append("^\n");
+    }
+    return text.toString();
+  }
+}
