@@ -131,6 +131,13 @@ final class ParserTest {
           411 | TO TRAIN DNNClassifier WITH model.hidden_units=[4], ^max_depth=3 LABEL y INTO m | unknown attribute "max_depth"
           412 | TO TRAIN ^DNNClassifer LABEL y INTO m | Did you mean "DNNClassifier"?
           412 | TO TRAIN ^zoo.Transformer LABEL y INTO m | run its image with TO RUN
+          412 | TO TRAIN xgboost.gbtree COLUMN INDICATOR(^CATEGORY_HSAH(a, 9)) LABEL y INTO m | Did you mean "CATEGORY_HASH"?
+          412 | TO TRAIN xgboost.gbtree COLUMN ^numeric(a, 9) LABEL y INTO m | Did you mean "DENSE"?
+          412 | TO TRAIN xgboost.gbtree COLUMN ^CATEGORY_ID(a) LABEL y INTO m | Write CATEGORY_ID(column, size
+          412 | TO TRAIN xgboost.gbtree COLUMN DENSE(a, [2, ^0]) LABEL y INTO m | expected a positive integer
+          412 | TO TRAIN xgboost.gbtree COLUMN BUCKET(a, [2, ^1]) LABEL y INTO m | expected increasing numbers
+          412 | TO TRAIN xgboost.gbtree COLUMN CROSS(^[a], 9) LABEL y INTO m | at least two columns
+          412 | TO TRAIN xgboost.gbtree COLUMN a ^+ 1 LABEL y INTO m | Compute other values in the SELECT
           412 | TO EXPLAIN m USING ^TreeExplaner | Did you mean "TreeExplainer"?
           """)
   void anErrorHasAPlaceAndAdvice(int code, String clauses, String message) {
