@@ -1,5 +1,6 @@
 package dev.signalbox.ml;
 
+import dev.signalbox.ml.explain.Explain;
 import dev.signalbox.ml.predict.Evaluation;
 import dev.signalbox.ml.predict.Prediction;
 import dev.signalbox.ml.predict.ShowTrain;
@@ -22,7 +23,7 @@ public final class ModelStatements implements Extension {
       case ExtendedStatement.Evaluate evaluate -> Evaluation.run(evaluate, context);
       case ExtendedStatement.ShowTrain show -> ShowTrain.run(show, context);
 
-      case ExtendedStatement.Explain _ -> unavailable();
+      case ExtendedStatement.Explain explain -> Explain.run(explain, context);
 
       case ExtendedStatement.Optimize _ -> unavailable();
 

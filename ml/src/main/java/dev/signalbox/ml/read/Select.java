@@ -1,6 +1,7 @@
 package dev.signalbox.ml.read;
 
 import dev.signalbox.sql.child.Extension.Context;
+import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -40,7 +41,7 @@ public final class Select {
     try {
       run(context, sql, first);
     } catch (SQLException e) {
-      throw withReason(context, sql, e);
+      throw FailedSql.mark(withReason(context, sql, e), sql);
     }
     if (results.isEmpty()) {
       throw new ExtendedException("SB-MODEL-422: the query returns no result. Use a SELECT.");

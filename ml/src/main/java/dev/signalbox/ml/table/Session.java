@@ -1,8 +1,8 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.sql.child.Extension;
+import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Database;
-import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Dialect;
@@ -100,23 +100,9 @@ public final class Session {
     }
   }
 
-  /** Runs a statement around the user's query, and reports an error at its place in the query. */
+  /** Runs a statement around the user's query, which may end with a comment. */
   void executeWith(String before, String select, String after) throws SQLException {
-    String sql = before + "\n" + select + "\n" + after;
-    try {
-      execute(sql);
-    } catch (SQLException e) {
-      Failure failure = database.failure(e, sql);
-      if (failure.line() < 2 || failure.column() < 0) {
-        throw e;
-      }
-      int lineStart = 0;
-      for (int line = 2; line < failure.line(); line++) {
-        lineStart = select.indexOf('\n', lineStart) + 1;
-      }
-      int offset = context.source().body().startOffset() + lineStart + failure.column();
-      throw new ExtendedException(failure.message(), offset);
-    }
+    execute(before + "\n" + select + "\n" + after);
   }
 
   static long skip(Rows rows) throws SQLException {
@@ -140,6 +126,8 @@ public final class Session {
       } finally {
         context.cancellation().ended();
       }
+    } catch (SQLException e) {
+      throw FailedSql.mark(e, sql);
     }
   }
 

@@ -16,13 +16,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Holds rows in a temporary file, because a connection cannot write while a result streams. */
-final class Spool implements RowWriter, RowWriter.Source, AutoCloseable {
+public final class Spool implements RowWriter, RowWriter.Source, AutoCloseable {
   private final List<TableColumn> columns;
   private final DataOutputStream out;
   private final DataInputStream in;
   private long count;
 
-  Spool(List<TableColumn> columns) {
+  public Spool(List<TableColumn> columns) {
     this.columns = columns;
     try {
       Path file = Files.createTempFile("signalbox-rows", ".bin");

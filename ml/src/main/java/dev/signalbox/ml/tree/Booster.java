@@ -126,6 +126,13 @@ public final class Booster implements Predictor {
     return run(features, CONTRIBUTIONS);
   }
 
+  /** Each tree as text, with the gain of each split. */
+  public List<String> dump() {
+    String[][] trees = new String[1][];
+    check(XGBoostJNI.XGBoosterDumpModelEx(handle, "", 1, "text", trees));
+    return List.of(trees[0]);
+  }
+
   private float[] run(Matrix features, int options) {
     if (features.rows() == 0) {
       return new float[0];

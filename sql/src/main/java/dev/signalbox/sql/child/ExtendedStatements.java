@@ -80,23 +80,19 @@ final class ExtendedStatements {
     return Objects.requireNonNull(parsed.get(statement.body().startOffset()));
   }
 
-  /**
-   * Moves a failure's place from the SQL that was sent to the statement. That SQL can contain the
-   * statement's query, or be the value of an attribute. Other SQL has no place in the statement.
-   */
+  /** Moves a failure's place from the SQL that was sent to the statement's query within it. */
   Failure locate(Failure failure, String sql, Statement statement) {
     String body = statement.body().text();
     String select = parsed(statement).select();
-    String shared = !select.isEmpty() && sql.contains(select) ? select : sql;
     int lineStart = 0;
     for (int line = 1; line < failure.line(); line++) {
       lineStart = sql.indexOf('\n', lineStart) + 1;
     }
-    int within = lineStart + Math.max(0, failure.column()) - sql.indexOf(shared);
-    if (failure.line() == 0 || shared.isEmpty() || !body.contains(shared) || within < 0) {
+    int within = lineStart + Math.max(0, failure.column()) - sql.indexOf(select);
+    if (failure.line() == 0 || select.isEmpty() || !sql.contains(select) || within < 0) {
       return Failure.withoutPlace(failure.message(), failure.sqlState());
     }
-    int offset = body.indexOf(shared) + Math.min(within, shared.length());
+    int offset = Math.min(within, select.length());
     Failure at = Failure.at(failure.message(), failure.sqlState(), body, offset);
     return failure.column() < 0 ? new Failure(at.message(), at.sqlState(), at.line(), -1) : at;
   }

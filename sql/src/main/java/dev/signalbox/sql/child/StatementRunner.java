@@ -126,8 +126,7 @@ final class StatementRunner {
       return failure(error, statement.body().text(), statement.kind() == Statement.Kind.QUERY);
     }
     String sql = FailedSql.of(error).orElse("");
-    return Objects.requireNonNull(extended)
-        .locate(failure(error, sql, !sql.isEmpty()), sql, statement);
+    return Objects.requireNonNull(extended).locate(failure(error, sql, false), sql, statement);
   }
 
   private Failure failure(SQLException error, String body, boolean query) {

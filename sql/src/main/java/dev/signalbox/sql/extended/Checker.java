@@ -11,9 +11,37 @@ public final class Checker {
    */
   public static void check(ExtendedStatement statement) {
     Attributes attributes = Attributes.of(statement);
-    if (statement instanceof ExtendedStatement.Train train
-        && Estimator.of(train.estimator()).isXgboost()) {
+    if (statement instanceof ExtendedStatement.Train train) {
+      check(train, attributes);
+    }
+    if (statement instanceof ExtendedStatement.Explain explain) {
+      explain.explainer().ifPresent(Explainer::of);
+    }
+    if (statement instanceof ExtendedStatement.Predict predict
+        && !predict.target().text().matches("(?s).*[^.]\\.[^.]+")) {
+      throw Scanner.error(
+          "expected a table and its new column, such as forecast.rain.", predict.target().offset());
+    }
+  }
+
+  private static void check(ExtendedStatement.Train train, Attributes attributes) {
+    Estimator estimator = Estimator.of(train.estimator());
+    if (estimator.isXgboost()) {
       TreeAttributes.check(attributes);
+    }
+    for (ExtendedStatement.ColumnClause clause : train.columns()) {
+      clause.columns().forEach(ColumnFunctions::check);
+      Expression.Name target = clause.target().orElse(null);
+      if (target != null && !target.text().equalsIgnoreCase("feature_columns")) {
+        throw Scanner.error(
+            "the estimator has no input "
+                + Scanner.quoted(target.text())
+                + ". Remove the FOR clause.",
+            target.offset());
+      }
+    }
+    if (train.label().isEmpty()) {
+      throw Scanner.error(estimator.label() + " needs a LABEL clause.", train.estimator().offset());
     }
   }
 }

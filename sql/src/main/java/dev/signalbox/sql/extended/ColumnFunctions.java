@@ -45,7 +45,7 @@ final class ColumnFunctions {
   static void check(Expression column) {
     if (column instanceof Call call) {
       check(call, signature(call));
-    } else if (!(column instanceof Name)) {
+    } else if (!(column instanceof Name || column instanceof Expression.Text)) {
       throw error(
           "expected a column's name or a column function. Compute other values in the SELECT.",
           column);
@@ -65,9 +65,13 @@ final class ColumnFunctions {
     } else {
       check(arguments.getFirst());
     }
-    if (arguments.size() > 1) {
+    if (arguments.size() > 1 && !(signature.min == 1 && isNone(arguments.get(1)))) {
       checkNumbers(arguments.get(1), signature);
     }
+  }
+
+  private static boolean isNone(Expression argument) {
+    return argument instanceof Name name && name.text().equalsIgnoreCase("none");
   }
 
   private static void checkNumbers(Expression argument, Signature signature) {

@@ -1,7 +1,6 @@
 package dev.signalbox.sql.extended;
 
 import dev.signalbox.sql.extended.Expression.Name;
-import dev.signalbox.sql.extended.Expression.Text;
 import dev.signalbox.sql.extended.ExtendedStatement.Attribute;
 import dev.signalbox.sql.extended.ExtendedStatement.ColumnClause;
 import dev.signalbox.sql.extended.ExtendedStatement.Constraint;
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * Parses the clauses from TO onwards; the database parses the query before them. {@link Checker}
- * checks the result. {@code COLUMN *} gives the name {@code *}.
+ * checks the result.
  */
 public final class Parser {
   static final int CLAUSE_CHARS_MAX = 1 << 20;
@@ -131,7 +130,7 @@ public final class Parser {
     List<Attribute> attributes = with();
     List<ColumnClause> columns = new ArrayList<>();
     while (in.acceptKeyword("COLUMN")) {
-      columns.add(new ColumnClause(list(this::column), optional("FOR", "feature group")));
+      columns.add(new ColumnClause(columns(), optional("FOR", "feature group")));
     }
     return new Train(
         select,
@@ -143,13 +142,15 @@ public final class Parser {
         required("INTO", "model"));
   }
 
-  private Expression column() {
-    int offset = in.offset();
-    if (in.acceptOperator("*")) {
-      return new Name("*", offset);
-    }
-    Expression column = ExpressionParser.value(in);
-    return column instanceof Text text ? new Name(text.value(), offset) : column;
+  /** The selected columns are features anyway, so {@code *} adds nothing. */
+  private List<Expression> columns() {
+    List<Expression> columns = new ArrayList<>();
+    do {
+      if (!in.acceptOperator("*")) {
+        columns.add(ExpressionParser.value(in));
+      }
+    } while (in.acceptSymbol(","));
+    return List.copyOf(columns);
   }
 
   private Run run() {

@@ -65,7 +65,7 @@ final class ParserTest {
         .isEqualTo("select \"a;b\", 'it''s \\d' from t");
     assertThat(show(train.attributes().getLast().value())).isEqualTo("-3");
     assertThat(train.columns().getFirst().columns().stream().map(ParserTest::show))
-        .containsExactly("wind speed", "rain", "CROSS([a b] 10)");
+        .containsExactly("wind speed", "\"rain\"", "CROSS([a b] 10)");
     assertThat(train.startFrom().map(Name::text)).contains("old");
     assertThat(train.model().text()).isEqualTo("zoo.new");
   }
@@ -114,6 +114,9 @@ final class ParserTest {
           410 | TO TRAIN xgboost.gbtree WITH eta=1, ^LABEL y INTO m | expected an attribute, but found "LABEL".
           410 | TO TRAIN xgboost.gbtree WITH eta=^1e999 LABEL y INTO m | the number is too large
           410 | TO TRAIN xgboost.gbtree COLUMN a, ^for LABEL y INTO m | put it in backticks
+          410 | TO TRAIN ^xgboost.gbtree INTO m | needs a LABEL clause
+          410 | TO TRAIN xgboost.gbtree COLUMN a FOR ^wide LABEL y INTO m | Remove the FOR clause
+          410 | TO PREDICT ^forecast USING m | a table and its new column
           410 | TO EXPLAIN m ^select 1 | Is a semicolon missing before it?
           410 | TO RUN image CMD ^a.py | expected an argument in quotes
           410 | TO RUN image CMD ^"a.py | is not closed
