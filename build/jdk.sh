@@ -2,7 +2,7 @@
 # It is plain sh and avoids starting processes, because bin/signalbox reads it before every command.
 #
 # find_jdk sets JDK (its directory) and JDK_VERSION (for example 25.0.3+9-LTS), or prints an error and fails.
-# jdk_search does the same without a download or a message.
+# It downloads nothing for a caller that does not set root, such as .ci/run.
 
 JDK_MAJOR_MIN=25
 
@@ -72,7 +72,7 @@ find_jdk() {
     return 1
   fi
   case ${SIGNALBOX_JDK_DOWNLOAD:-auto} in
-    auto) "$root/build/download-jdk.sh" "$jdk_cache" </dev/null >&2 && jdk_search && return 0 ;;
+    auto) [ -n "${root:-}" ] && "$root/build/download-jdk.sh" "$jdk_cache" </dev/null >&2 && jdk_search && return 0 ;;
     off) ;;
     *) echo "SB-BUILD-007: SIGNALBOX_JDK_DOWNLOAD is \"$SIGNALBOX_JDK_DOWNLOAD\"; expected auto or off" >&2 && return 1 ;;
   esac

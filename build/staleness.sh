@@ -65,9 +65,9 @@ sources_are_built() {
 # Runs before every command, so it starts no process. Adding or deleting a file changes the time of its directory.
 sources_are_older() {
   local path paths list=$dist/sources
-  local IFS=$'\n'
-  read -rd '' -a paths <"$list" || [[ -r $list ]] || return 1
-  for path in ${paths[@]+"${paths[@]}"}; do
+  if [[ ${BASH_VERSINFO[0]} -ge 4 ]]; then mapfile -t paths; else IFS=$'\n' read -rd '' -a paths || true; fi <"$list" || return 1
+  [[ ${#paths[@]} -gt 0 ]] || return 0
+  for path in "${paths[@]}"; do
     [[ $path -nt $list ]] && return 1
   done
   return 0
