@@ -1,6 +1,7 @@
 package dev.signalbox.ml;
 
 import dev.signalbox.ml.explain.Explain;
+import dev.signalbox.ml.optimize.Optimize;
 import dev.signalbox.ml.predict.Evaluation;
 import dev.signalbox.ml.predict.Prediction;
 import dev.signalbox.ml.predict.ShowTrain;
@@ -25,7 +26,7 @@ public final class ModelStatements implements Extension {
 
       case ExtendedStatement.Explain explain -> Explain.run(explain, context);
 
-      case ExtendedStatement.Optimize _ -> unavailable();
+      case ExtendedStatement.Optimize optimize -> Optimize.run(optimize, context);
 
       case ExtendedStatement.Run _ -> unavailable();
     };

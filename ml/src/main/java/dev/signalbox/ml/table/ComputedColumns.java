@@ -39,6 +39,11 @@ public final class ComputedColumns {
       return columns;
     }
 
+    /** Leaves all other selected columns out of the result. */
+    public void copyOnly(List<String> names) {
+      copied = List.copyOf(names)::contains;
+    }
+
     /** A query for each row's number, followed by the named columns. */
     public String query(List<String> names) {
       List<String> all = Stream.concat(Stream.of(ROW), names.stream()).distinct().toList();
@@ -51,6 +56,7 @@ public final class ComputedColumns {
   private final TableName staging;
   private final TableName selected;
   private final TableName computed;
+  private Predicate<String> copied = _ -> true;
 
   private ComputedColumns(Session session, List<TableColumn> added, TableName staging) {
     this.session = session;
@@ -219,6 +225,8 @@ public final class ComputedColumns {
   }
 
   private boolean isCopied(String column) {
-    return !column.equals(ROW) && added.stream().noneMatch(c -> c.name().equalsIgnoreCase(column));
+    return !column.equals(ROW)
+        && copied.test(column)
+        && added.stream().noneMatch(c -> c.name().equalsIgnoreCase(column));
   }
 }

@@ -22,6 +22,9 @@ public final class Checker {
       throw Scanner.error(
           "expected a table and its new column, such as forecast.rain.", predict.target().offset());
     }
+    if (statement instanceof ExtendedStatement.Optimize optimize) {
+      Optimization _ = Optimization.of(optimize);
+    }
   }
 
   private static void check(ExtendedStatement.Train train, Attributes attributes) {
