@@ -119,7 +119,7 @@ dist_program() { # DIR STAMP
   cat "$dist"/cp/{cli,server,keeper,sql-program} | tr : '\n' | sort -u | while read -r name; do
     cp "$dist/lib/${name#@LIB@/}" "$1/lib"
   done
-  cp "$dist"/lib/libduckdb_java.* "$packages/runtime/signalbox-pem.jar" "$1/lib"
+  cp "$dist"/lib/lib*.so* "$packages/runtime/signalbox-pem.jar" "$1/lib"
   cp build/launch.sh "$1"
   cp build/aot.dev.sh "$1/aot.sh"
   for name in signalbox create-caches install; do
