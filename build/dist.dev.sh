@@ -23,7 +23,7 @@ do_dist() { # [tree] [tar] [deb] [image]
 }
 
 do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
-  local script=$root/build/package/install
+  local script=$root/build/package/install.sh
   if [[ ! " $* " =~ \ (--uninstall|--dry-run|--help|-h)\  ]]; then
     (cd "$caller" && "$script" --dry-run "$@")
     # The installation gets its own caches, and the clone may be about to be deleted.
@@ -123,7 +123,7 @@ dist_program() { # DIR STAMP
   cp build/launch.sh "$1"
   cp build/aot.dev.sh "$1/aot.sh"
   for name in signalbox create-caches install; do
-    sed "s/@JDK_VERSION@/$JDK_VERSION/" "build/package/$name" >"$1/bin/$name"
+    sed "s/@JDK_VERSION@/$JDK_VERSION/" "build/package/$name.sh" >"$1/bin/$name"
     chmod +x "$1/bin/$name"
   done
   "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dstdout.encoding=UTF-8 build/package/Libraries.java "$1/lib" "$(uname -m)" >"$packages/notices"

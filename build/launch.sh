@@ -1,5 +1,5 @@
 # How each of the four programs is started. Sourced by bin/signalbox and by the launcher of the packages
-# (build/package/signalbox). Both set root, dist, JDK and JDK_VERSION.
+# (build/package/signalbox.sh). Both set root, dist, JDK and JDK_VERSION.
 
 # The launcher of the packages sets this, and defines add_package_flags.
 packaged=''
