@@ -88,6 +88,7 @@ public final class Main {
     all.put("chain", Jobs::chain);
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", SqlPrograms::rows);
+    all.put("models", Models::all);
     all.put("log-tail", LogTails::all);
     all.put("web", WebUi::all);
     all.put("state_scaling", StateScaling::all);

@@ -173,7 +173,7 @@ final class SqlPrograms {
     return page.getResponsesList().stream().anyMatch(Response::hasRow);
   }
 
-  private static void toEnd(BenchServer server, String token) {
+  static void toEnd(BenchServer server, String token) {
     succeeded(server.fetchAll(token));
   }
 

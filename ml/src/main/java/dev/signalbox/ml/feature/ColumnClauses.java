@@ -80,7 +80,9 @@ public final class ColumnClauses {
   /** A pattern repeats the expression around it for each column that it matches. */
   private List<Expression> expand(Expression expression, boolean inCategory) {
     return switch (expression) {
-      case Name name -> List.of(resolve(name.text(), name, inCategory));
+      // The parser gives a name for a string that stands alone, and for *.
+      case Name(String text, int offset) ->
+          expand(new Text(text.equals("*") ? ".*" : text, offset), inCategory);
       case Text text ->
           matches(text).stream().map(name -> resolve(name, text, inCategory)).toList();
       case ListOf list ->

@@ -117,7 +117,9 @@ public final class NetTrainer {
                 schedule.batchRows(),
                 attributes.text("model.optimizer"),
                 number(schedule.rate())));
-    double penalty = attributes.number("model.l2", linear ? 1 : 3) / rows;
+    // A regression network with less than this overfits a few hundred noisy rows.
+    double defaultL2 = linear ? 1 : net.outputs() == 1 ? 10 : 3;
+    double penalty = attributes.number("model.l2", defaultL2) / rows;
     Optimizer optimizer =
         new Optimizer(net, rule, attributes.number("optimizer.momentum"), penalty);
     Propagation propagation =

@@ -208,6 +208,9 @@ class FeaturesTest {
     FeatureMapping mapping = derive("INDICATOR(\"[cy].*\")", table("n c1 c2 y", 5, 1, 2, 0));
     assertThat(mapping.names()).containsExactly("c1=1", "c2=2", "n");
     assertThat(notices).containsExactly("The other selected columns are features too: n.");
+    Table table = table("n c1 c2 y", 5, 1, 2, 0);
+    assertThat(derive("\"c[0-9]\"", table).names()).containsExactly("c1", "c2", "n");
+    assertThat(derive("*", table).names()).containsExactly("n", "c1", "c2");
   }
 
   @ParameterizedTest
@@ -242,6 +245,8 @@ class FeaturesTest {
     assertThat(label.classes()).containsExactly("-1", "9", "10");
     assertThat(label.predicted(new float[] {0.1f, 0.2f, 0.7f}, 0)).isEqualTo(new Value.Int(10));
     assertThat(label.encode(table("y", 9, null).batch(), 0)).containsExactly(1, NaN);
+    assertThatThrownBy(() -> label.encode(table("y", 5).batch(), 0))
+        .hasMessageContaining("not one of the model's classes (-1, 9, 10)");
     assertThat(label(values -> values.classes(0, ""), true, false).classValue(1))
         .isEqualTo(new Value.Bool(true));
     assertThat(label(values -> values.classes(4, ""), 0, 2).classes()).hasSize(4);

@@ -28,7 +28,7 @@ final class NetAttributes {
           AttributeSpec.of(
                   "model.l2",
                   NUMBER,
-                  "The L2 penalty, relative to the sum of the rows' losses. The default is 1 for a linear model and 3 for a network.")
+                  "The L2 penalty, relative to the sum of the rows' losses. The default is 1 for a linear model, 3 for DNNClassifier and 10 for DNNRegressor.")
               .atLeast(0),
           AttributeSpec.of("model.optimizer", TEXT, "The optimizer.")
               .oneOf("Adam", "Adamax", "Nadam", "Adagrad", "Ftrl", "Adadelta", "RMSprop", "SGD")
