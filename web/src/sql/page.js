@@ -21,13 +21,35 @@ const DRAFT_KEY = 'signalbox-sql';
 /** The run that the draft belongs to. */
 const DRAFT_RUN_KEY = 'signalbox-sql-run';
 const TASK = 'sql';
+const CHAIN_TASK = /\.\d+-(sql|export|run|import)$/;
 const TABLES_LISTED_MAX = 300;
-const CHANGES_TABLES = /\b(create|drop|alter|rename|import)\b/i;
+const CHANGES_TABLES = /\b(create|drop|alter|rename|import|into)\b/i;
 const NO_SOURCES = 'The policy of this namespace allows no named data source. Ask a cluster admin to allow one.';
 const EXAMPLE = 'SELECT range AS n, n * n AS square FROM range(20);';
 
 /** @typedef {import('./editor.js').AceEditor} AceEditor */
 /** @typedef {import('./catalog.js').Catalog} Catalog */
+
+/**
+ * The results of a program with TO RUN, which is a chain of tasks.
+ * @param {{ id: string, failure: string | false | undefined }} props
+ */
+function Chain({ id, failure }) {
+  return loaded(useQuery(api.getRun(id), onRun(id)), ({ tasks = [] }) => {
+    const started = tasks.filter(({ attempts }) => attempts?.length);
+    return started.map(({ name, kind, state }, at) => {
+      const own = at === started.length - 1 && failure;
+      if (kind === 'sql') return html`<${Results} key=${name} run=${id} task=${name} attempt=${0} failure=${own} />`;
+      return html`<div class="statement" key=${name}>
+        <div class="toolbar row">
+          <strong>TO RUN</strong><${State} state=${state} />
+          <div class="actions"><a href=${runHref(id, { task: name })}>Container log</a></div>
+        </div>
+        ${own && html`<pre class="padded message">${own}</pre>`}
+      </div>`;
+    });
+  });
+}
 
 /** @param {{ id: string, onEnd?: () => void }} props */
 function Outcome({ id, onEnd }) {
@@ -42,8 +64,11 @@ function Outcome({ id, onEnd }) {
       ${live && canOn('runner', run.name) && html`<${Button} icon="stop" onClick=${cancel}>Cancel<//>`}
       <a href=${runHref(id)}>Run ${id}</a>`;
     const task = results?.[0]?.name;
+    const failure = !live && run.message;
+    const chain = results?.some(({ name }) => CHAIN_TASK.test(name ?? ''));
     return html`<${Card} title=${title} actions=${actions}><${Problem} error=${error} />
-      ${task && html`<${Results} run=${id} task=${task} attempt=${0} failure=${!live && run.message} />`}
+      ${chain && html`<${Chain} id=${id} failure=${failure} />`}
+      ${task && !chain && html`<${Results} run=${id} task=${task} attempt=${0} failure=${failure} />`}
       ${!task && (live ? html`<${Waiting} run=${id} />` : html`<pre class="padded message">${run.message}</pre>`)}
     <//>`;
   });

@@ -122,6 +122,23 @@ abstract class ArgoContract {
     return result.out();
   }
 
+  @Test
+  void aProgramTrainsInAStepAndRunsAnImageWithItsDataSource() throws Exception {
+    String program =
+        """
+        select 1 as x, 2.5 as y TO TRAIN xgboost.gbtree LABEL y INTO model;
+        select 1 TO RUN %s CMD 'sh', '-c', 'echo $SQLFLOW_DATASOURCE | cut -d @ -f 1';
+        select 1 as x TO PREDICT result.y USING model;
+        select count(y) from result
+        """
+            .formatted(SqlImage.NAME);
+
+    Client.Fetched fetched = fetch(sql(program));
+
+    assertThat(fetched.numbers()).as(fetched.end()).containsExactly(1L);
+    assertThat(fetched.lines()).contains("mysql://tester:***");
+  }
+
   /** One kill comes within a result that no log holds; another lasts while steps go on. */
   @Test
   void killsOfTheServerRunNoStepTwiceAndLoseNoRow() throws Exception {

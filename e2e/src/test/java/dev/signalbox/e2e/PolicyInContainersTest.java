@@ -1,6 +1,7 @@
 package dev.signalbox.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
@@ -55,6 +56,32 @@ class PolicyInContainersTest {
       assertThat(runs.result(run, "pod"))
           .contains("mounted 61001 NoNewPrivs: 1 61001 NoNewPrivs: 1");
       assertThat(runs.result(run, "plain")).contains("61001");
+      toRunPassesRowsThroughAPodAndObeysThePolicy(server, runs);
     }
+  }
+
+  private void toRunPassesRowsThroughAPodAndObeysThePolicy(SecuredServer server, PolicyRuns runs)
+      throws Exception {
+    String file = "duckdb:" + temp.resolve("rows.duckdb");
+    String tasks =
+        """
+        rows:
+          datasource: "%s"
+          runs-on: [kubernetes]
+          sql: |
+            select 42000 as n TO RUN %s
+              CMD 'sh', '-c', 'cp $SIGNALBOX_TO_RUN_INPUT $SIGNALBOX_TO_RUN_OUTPUT' INTO t;
+            select n as "values.n" from t
+        """;
+    var policy = PolicyRuns.policy("models", "server").addEngines("sql").addDataSources("duckdb:");
+    server.setPolicy(policy);
+    assertThatThrownBy(() -> runs.submit("models", tasks.formatted(file, KubernetesCluster.IMAGE)))
+        .hasMessageContaining("task rows.2-run uses the engine kubernetes");
+
+    server.setPolicy(policy.addEngines("kubernetes"));
+    Run run = runs.run("models", tasks.formatted(file, KubernetesCluster.IMAGE));
+    assertThat(PolicyRuns.task(run, "rows").getValuesMap())
+        .as(run.getMessage())
+        .containsEntry("n", "42000");
   }
 }

@@ -93,9 +93,14 @@ public final class DataSources {
 
   /** Whether a data source, as {@link #kept} gave it, is a file other than the default one. */
   public boolean isFile(String kept) {
+    return Datasource.isFile(url(kept));
+  }
+
+  /** The URL of a data source, as {@link #kept} gave it. It may contain a password. */
+  public String url(String kept) {
     DataSourceConfig config = named.get(kept);
     String url = SecretSeal.isSealed(kept) ? seal.open(kept).orElse("") : kept;
-    return Datasource.isFile(config == null ? url : config.url());
+    return config == null ? url : config.url();
   }
 
   /**

@@ -70,7 +70,7 @@ final class Documents {
                       "document.assetArchive", "list its paths under \"assets\" in the job")));
       case Good good ->
           new Good(
-              pinned(accepted(good.spec(), rules), document, rules.pinning()),
+              rules.withChains(pinned(accepted(good.spec(), rules), document, rules.pinning())),
               good.priority(),
               good.schedule(),
               good.alerts());

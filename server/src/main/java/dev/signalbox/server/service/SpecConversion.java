@@ -110,18 +110,17 @@ final class SpecConversion {
       task(i, spec.getTasks(i));
     }
     stopAtProblems();
+    var job =
+        new dev.signalbox.core.job.JobSpec(
+            spec.getName(),
+            spec.getParamsMap(),
+            queue(spec),
+            ms("spec.timeout", spec.hasTimeout(), spec.getTimeout()),
+            spec.getTasksList().stream().map(this::converted).toList());
     return checked(
         submission(
             request,
-            rules
-                .pinning()
-                .toDatabaseFiles(
-                    new dev.signalbox.core.job.JobSpec(
-                        spec.getName(),
-                        spec.getParamsMap(),
-                        queue(spec),
-                        ms("spec.timeout", spec.hasTimeout(), spec.getTimeout()),
-                        spec.getTasksList().stream().map(this::converted).toList())),
+            rules.withChains(rules.pinning().toDatabaseFiles(job)),
             request.getPriority(),
             cause(spec)));
   }

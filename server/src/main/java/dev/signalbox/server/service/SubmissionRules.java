@@ -1,10 +1,16 @@
 package dev.signalbox.server.service;
 
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.files.BlobPort;
+import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceLimits;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
+import dev.signalbox.server.torun.RunChains;
+import java.util.ArrayList;
+import java.util.List;
 
 /** What a submission must keep to, besides what every job must, and what it can name. */
 public record SubmissionRules(
@@ -14,4 +20,18 @@ public record SubmissionRules(
     Receivers alerts,
     Suspensions suspensions,
     BlobPort blobs,
-    Pinning pinning) {}
+    Pinning pinning) {
+  /**
+   * The job with a chain of tasks for each program that has TO RUN.
+   *
+   * @throws ServiceException SB-SPEC-400 if a program cannot run that way
+   */
+  JobSpec withChains(JobSpec job) {
+    List<SpecCheck.Problem> problems = new ArrayList<>();
+    JobSpec expanded = new RunChains(dataSources, pinning.engines()).expand(job, problems);
+    if (!problems.isEmpty()) {
+      throw Refusals.badSpec(problems);
+    }
+    return expanded;
+  }
+}

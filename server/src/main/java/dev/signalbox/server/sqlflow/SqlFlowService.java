@@ -20,6 +20,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
@@ -207,8 +208,13 @@ public final class SqlFlowService {
 
   /** Results of several tasks would be one to these clients. */
   private static void requireProgram(Run run) {
-    if (run.spec().tasks().size() != 1
-        || !(run.spec().tasks().getFirst().action() instanceof Action.Sql)) {
+    var tasks = run.spec().tasks();
+    // The last task of a chain needs all others, and each of those needs its predecessors.
+    boolean inOrder =
+        tasks.size() == 1
+            || (tasks.stream().allMatch(RunStage::isInChain)
+                && tasks.getLast().needs().size() == tasks.size() - 1);
+    if (!inOrder || !(tasks.getLast().action() instanceof Action.Sql)) {
       throw invalid(
           run.id()
               + " is not a SQL program, so SQLFlow clients cannot fetch it; use `signalbox fetch`");

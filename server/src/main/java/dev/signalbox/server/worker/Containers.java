@@ -7,6 +7,7 @@ import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.datadir.DataDir;
 import dev.signalbox.server.service.Suspensions;
+import dev.signalbox.server.torun.ImageUrls;
 import dev.signalbox.worker.engine.argo.Workflows;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.docker.DockerEngine;
@@ -62,6 +63,7 @@ public final class Containers {
             runs.sources()::connection,
             config.sql().memory().value(),
             config.sql().outputMax().value());
+    worker.withImageSources(new ImageUrls(runs.sources()));
     addDocker(worker, keepers, cluster(dataDir.key()), sql);
     if (config.worker().kubernetes().isEmpty()) {
       return Suspensions.NONE;

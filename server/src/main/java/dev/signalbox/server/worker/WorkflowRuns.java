@@ -11,6 +11,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
@@ -79,7 +80,7 @@ record WorkflowRuns(
     }
     // Each step would run the setup again, and would not have the files of the step before.
     List<Integer> all =
-        sql.setup().isEmpty() && task.files().artifacts().isEmpty()
+        sql.setup().isEmpty() && task.files().artifacts().isEmpty() && !RunStage.isInChain(task)
             ? Steps.of(sql.text(), sources.kind(sql.datasource()))
             : List.of(1);
     String resumed = task.env().getOrDefault(ContainerOrder.FROM_VARIABLE, "");

@@ -11,6 +11,7 @@ import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,11 @@ final class ExtendedStatements {
 
   private @Nullable Extension extension;
 
+  private @Nullable ChainStage stage;
+
+  /** The numbers of the TO RUN statements. */
+  private final List<Integer> runs = new ArrayList<>();
+
   private ExtendedStatements() {}
 
   /**
@@ -35,12 +41,23 @@ final class ExtendedStatements {
    */
   static ExtendedStatements check(String text, List<Statement> statements, Dialect dialect)
       throws RefusedException {
+    return check(text, statements, dialect, null);
+  }
+
+  /** With a stage, the program may have TO RUN. */
+  static ExtendedStatements check(
+      String text, List<Statement> statements, Dialect dialect, @Nullable ChainStage stage)
+      throws RefusedException {
     ExtendedStatements all = new ExtendedStatements();
+    all.stage = stage;
     for (Statement statement : statements) {
       if (statement.kind() == Statement.Kind.EXTENDED) {
         try {
           ExtendedStatement one = Parser.parse(text, statement, dialect);
           Checker.check(one);
+          if (one instanceof ExtendedStatement.Run run) {
+            all.addRun(run, statement);
+          }
           all.parsed.put(statement.body().startOffset(), one);
         } catch (ExtendedException e) {
           String report = FailureReport.ofInvalid(text, statement, failure(e, statement));
@@ -52,6 +69,22 @@ final class ExtendedStatements {
       all.extension = load();
     }
     return all;
+  }
+
+  private void addRun(ExtendedStatement.Run run, Statement statement) {
+    if (stage == null) {
+      throw new ExtendedException(
+          "SB-TORUN-400: TO RUN must be in the text that is submitted, so it cannot run at the"
+              + " prompt, in a template or in a file over 2 MiB. Use signalbox sql -e, or the sql"
+              + " key of a job.",
+          run.image().offset());
+    }
+    runs.add(statement.number());
+  }
+
+  /** The statements that this process runs, of those that were asked for. */
+  OrderRunner.Range range(OrderRunner.Range asked) throws RefusedException {
+    return stage == null ? asked : stage.range(runs);
   }
 
   private static Extension load() throws RefusedException {
@@ -67,6 +100,9 @@ final class ExtendedStatements {
 
   long run(Extension.Context context) throws SQLException, IOException {
     ExtendedStatement statement = parsed(context.source());
+    if (statement instanceof ExtendedStatement.Run run) {
+      return Objects.requireNonNull(stage).run(run, context);
+    }
     List<String> ignored = Attributes.of(statement).ignored();
     if (!ignored.isEmpty()) {
       context

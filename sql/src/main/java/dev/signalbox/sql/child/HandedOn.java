@@ -44,6 +44,10 @@ final class HandedOn {
     columns.forEach(column -> column.putInto(values));
   }
 
+  void putAll(Map<String, String> outputs) {
+    values.putAll(outputs);
+  }
+
   /** The program has succeeded: later tasks may read what it hands on. */
   void write() throws RefusedException {
     if (values.isEmpty()) {

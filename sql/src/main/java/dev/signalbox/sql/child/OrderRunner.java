@@ -34,6 +34,7 @@ final class OrderRunner {
   private final Cancellation cancellation;
 
   private @Nullable SplitProgram program;
+  private @Nullable ChainStage stage;
 
   /** How many statements have succeeded. */
   private int done;
@@ -46,11 +47,16 @@ final class OrderRunner {
       Cancellation cancellation) {
     this.order = order;
     this.range = range;
-    this.done = range.from() - 1;
     this.output = output;
     this.handedOn = new HandedOn(order.valuesFile());
     this.terminal = terminal;
     this.cancellation = cancellation;
+  }
+
+  /** Runs only one stage of a program with TO RUN. */
+  void restrictTo(ChainStage own) {
+    stage = own;
+    handedOn.putAll(own.earlierOutputs(order.params()));
   }
 
   /** Whether all of its statements look as if they only read, should they be DuckDB's. */
@@ -78,13 +84,16 @@ final class OrderRunner {
     String text = order.sql().text();
     List<Statement> statements = split(database.dialect()).statements();
     rejectUnrunnable(split(database.dialect()), database.dialect());
-    ExtendedStatements extended = ExtendedStatements.check(text, statements, database.dialect());
+    ExtendedStatements extended =
+        ExtendedStatements.check(text, statements, database.dialect(), stage);
+    Range own = extended.range(range);
+    done = Math.max(done, own.from() - 1);
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);
     runner.use(extended);
     StatementRetry retry = new StatementRetry(order, database, runner, terminal, cancellation);
-    for (; done < Math.min(range.to(), statements.size()); done++) {
+    for (; done < Math.min(own.to(), statements.size()); done++) {
       Statement statement = statements.get(done);
       if (cancellation.cancelled()) {
         return false;

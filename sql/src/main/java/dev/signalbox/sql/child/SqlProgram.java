@@ -191,6 +191,7 @@ public final class SqlProgram {
     try (FrameOutput output =
         new FrameOutput(frames, Long.getLong("signalbox.sql.output", Long.MAX_VALUE))) {
       OrderRunner runner = new OrderRunner(order, range, output, terminal, cancellation);
+      ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
       // Reopening the database for writing repeats the setup, which statement retries must not do.
       boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
       boolean reads =

@@ -23,6 +23,10 @@ public final class Workdir {
     }
   }
 
+  public String current() {
+    return current;
+  }
+
   /** The process works there from now on; where it works already costs nothing. */
   public void change(String directory) throws RefusedException {
     if (directory.equals(current)) {

@@ -72,6 +72,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   // more.
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final Deadlines deadlines;
+  private ImageSources imageSources = ImageSources.NONE;
 
   public Worker(WorkerContext context, Reports reports) {
     this.context = context;
@@ -84,6 +85,11 @@ public final class Worker implements WorkerPort, AttemptListener {
     Engine engine = made.apply(this);
     kinds.forEach(kind -> engines.put(kind, engine));
     return this;
+  }
+
+  /** Called before anything else, on a worker that knows data sources. */
+  public void withImageSources(ImageSources sources) {
+    imageSources = sources;
   }
 
   // ---- what the leader tells -----------------------------------------------------------------
@@ -163,7 +169,8 @@ public final class Worker implements WorkerPort, AttemptListener {
         ended(attempt.key(), noPlace(attempt), 0, 0);
       } else {
         assign(attempt, place);
-        place.hide(attempt.key(), context.opening().apply(attempt.secrets()).values().values());
+        TaskSecrets secrets = context.opening().apply(attempt.secrets());
+        place.hide(attempt.key(), ImageRun.of(attempt, imageSources).secretsWith(secrets));
         deadlines.begin(attempt.key(), timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
           deadlines.started(attempt.key());
@@ -264,8 +271,11 @@ public final class Worker implements WorkerPort, AttemptListener {
     AttemptKey key = attempt.key();
     TaskSpec spec = run.taskSpec(attempt.task());
     TaskSecrets secrets = context.opening().apply(attempt.secrets());
+    ImageRun image = ImageRun.of(attempt, imageSources);
     Optional<String> problem =
-        files.problem().isEmpty() ? secrets.problem(spec) : Optional.of(files.problem());
+        files.problem().isEmpty()
+            ? secrets.problem(spec).or(image::problem)
+            : Optional.of(files.problem());
     if (problem.isPresent()) {
       ended(key, Outcome.failed(problem.get()), 0, 0);
       return;
@@ -277,10 +287,11 @@ public final class Worker implements WorkerPort, AttemptListener {
               .withEnv(Parameters.environment(spec, params, secrets.values()));
       var output = context.files().file(key, attempt.task());
       assign(attempt, place);
-      place.hide(key, secrets.values().values());
+      place.hide(key, image.secretsWith(secrets));
       deadlines.begin(key, timeoutMs(attempt));
       place.start(
-          new AttemptOrder(key, run.spec().name(), task, params, output)
+          image
+              .applyTo(new AttemptOrder(key, run.spec().name(), task, params, output))
               .withPolicy(attempt.policy())
               .withFiles(files.files(), secrets.files(spec)));
     } catch (IOException e) {

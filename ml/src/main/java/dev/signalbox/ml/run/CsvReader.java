@@ -1,0 +1,119 @@
+package dev.signalbox.ml.run;
+
+import dev.signalbox.sql.extended.Expression.Name;
+import dev.signalbox.sql.extended.ExtendedException;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads RFC 4180 records, and tells quoted fields from others, which decides their type. */
+final class CsvReader implements AutoCloseable {
+  private static final int RECORD_CHARS_MAX = 16 << 20;
+  private static final int END = -1;
+  private static final char BYTE_ORDER_MARK = '\ufeff';
+
+  record Field(String text, boolean quoted) {
+    boolean isNull() {
+      return text.isEmpty() && !quoted;
+    }
+  }
+
+  private final Reader in;
+  private final Name table;
+  private final char[] buffer = new char[1 << 16];
+  private int at;
+  private int filled;
+  private long line = 1;
+  private long recordLine = 1;
+  private int recordChars;
+
+  CsvReader(Path file, Name table) throws IOException {
+    this.in = Files.newBufferedReader(file);
+    this.table = table;
+  }
+
+  /** The next record; empty at the end of the file. */
+  List<Field> next() throws IOException {
+    if (line == 1) {
+      accept(BYTE_ORDER_MARK);
+    }
+    recordLine = line;
+    recordChars = 0;
+    List<Field> fields = new ArrayList<>();
+    if (peek() == END) {
+      return fields;
+    }
+    do {
+      fields.add(accept('"') ? quoted() : plain());
+    } while (accept(','));
+    boolean ended = accept('\r');
+    if (!accept('\n') && !ended && peek() != END) {
+      throw problem("text follows a closing quote");
+    }
+    return fields;
+  }
+
+  private Field plain() throws IOException {
+    StringBuilder text = new StringBuilder();
+    for (int c = peek(); c != END && c != ',' && c != '\n' && c != '\r'; c = peek()) {
+      text.append(take());
+    }
+    return new Field(text.toString(), false);
+  }
+
+  private Field quoted() throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (peek() != END) {
+      char c = take();
+      if (c == '"' && !accept('"')) {
+        return new Field(text.toString(), true);
+      }
+      text.append(c);
+    }
+    throw problem("a quote is not closed");
+  }
+
+  private boolean accept(char wanted) throws IOException {
+    if (peek() != wanted) {
+      return false;
+    }
+    take();
+    return true;
+  }
+
+  private char take() {
+    if (++recordChars > RECORD_CHARS_MAX) {
+      throw problem("the row is longer than " + RECORD_CHARS_MAX + " characters");
+    }
+    line += buffer[at] == '\n' ? 1 : 0;
+    return buffer[at++];
+  }
+
+  private int peek() throws IOException {
+    if (at == filled) {
+      try {
+        filled = Math.max(0, in.read(buffer));
+      } catch (CharacterCodingException e) {
+        throw problem("the text at or after this line is not UTF-8");
+      }
+      at = 0;
+    }
+    return at == filled ? END : buffer[at];
+  }
+
+  ExtendedException problem(String what) {
+    return new ExtendedException(
+        "SB-TORUN-422: line %d of the image's CSV file for \"%s\": %s. No table was changed."
+            .formatted(recordLine, table.text(), what),
+        table.offset());
+  }
+
+  @Override
+  public void close() throws IOException {
+    in.close();
+  }
+}

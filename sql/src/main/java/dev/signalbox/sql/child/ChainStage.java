@@ -1,0 +1,96 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.Workdir;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** What this process does of a program with TO RUN. */
+final class ChainStage {
+  private final RunStage stage;
+  private final Map<String, String> env;
+
+  /** Where the files for and from the container are. */
+  private final Path files;
+
+  private ChainStage(RunStage stage, Map<String, String> env, Path files) {
+    this.stage = stage;
+    this.env = env;
+    this.files = files;
+  }
+
+  /** Reads the stage, if there is one, and changes to the program's working directory. */
+  static Optional<ChainStage> enter(Map<String, String> env, Workdir workdir)
+      throws RefusedException {
+    Optional<RunStage> stage = RunStage.in(env);
+    if (stage.isEmpty()) {
+      return Optional.empty();
+    }
+    Path files = Path.of(workdir.current());
+    workdir.change(env.getOrDefault(RunStage.WORKDIR_VARIABLE, workdir.current()));
+    return Optional.of(new ChainStage(stage.get(), env, files));
+  }
+
+  /**
+   * The statements of this stage.
+   *
+   * @param runs the numbers of the program's TO RUN statements
+   */
+  OrderRunner.Range range(List<Integer> runs) throws RefusedException {
+    int before = stage.runs();
+    boolean exchanges = stage.kind() != RunStage.Kind.SQL;
+    if (before + (exchanges ? 1 : 0) > runs.size()) {
+      throw new RefusedException("SB-SQL-400: " + RunStage.VARIABLE + " does not fit the program.");
+    }
+    if (exchanges) {
+      return new OrderRunner.Range(runs.get(before), runs.get(before));
+    }
+    return new OrderRunner.Range(
+        before == 0 ? 1 : runs.get(before - 1) + 1,
+        before == runs.size() ? Integer.MAX_VALUE : runs.get(before) - 1);
+  }
+
+  /** The task outputs of the earlier stages; of two with one name, the later one. */
+  Map<String, String> earlierOutputs(Map<String, String> params) {
+    Map<String, String> outputs = new TreeMap<>();
+    for (String task : env.getOrDefault(RunStage.EARLIER_VARIABLE, "").split(",", -1)) {
+      String prefix = "tasks." + task + ".";
+      params.forEach(
+          (name, value) -> {
+            if (name.startsWith(prefix)) {
+              outputs.put(name.substring(prefix.length()), value);
+            }
+          });
+    }
+    return outputs;
+  }
+
+  long run(ExtendedStatement.Run statement, Extension.Context context)
+      throws SQLException, IOException {
+    Path input = files.resolve(env.getOrDefault(RunStage.INPUT_VARIABLE, ""));
+    if (stage.kind() == RunStage.Kind.EXPORT) {
+      return TableFiles.load().exportRows(statement, input, context);
+    }
+    List<Path> outputs =
+        Stream.of(env.getOrDefault(RunStage.OUTPUT_VARIABLE, "").split(",", -1))
+            .filter(name -> !name.isEmpty())
+            .map(files::resolve)
+            .toList();
+    long rows = TableFiles.load().importTables(statement, outputs, context);
+    // Otherwise every later task of the run would receive them.
+    Files.deleteIfExists(input);
+    for (Path output : outputs) {
+      Files.delete(output);
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.sql.extended.ExtendedStatement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+
+/**
+ * Moves the rows of TO RUN to and from CSV files. Implemented in {@code ml}, which writes tables.
+ */
+public interface TableFiles {
+  /** Writes the selected rows, and returns their number. */
+  long exportRows(ExtendedStatement.Run statement, Path file, Extension.Context context)
+      throws SQLException, IOException;
+
+  /** Replaces each INTO table with its file, and returns the number of rows. */
+  long importTables(ExtendedStatement.Run statement, List<Path> files, Extension.Context context)
+      throws SQLException, IOException;
+
+  static TableFiles load() {
+    try {
+      return Class.forName("dev.signalbox.ml.run.CsvFiles")
+          .asSubclass(TableFiles.class)
+          .getConstructor()
+          .newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the ml module was there when the program was checked", e);
+    }
+  }
+}
