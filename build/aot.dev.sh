@@ -118,7 +118,8 @@ aot_train() { # WORK
   trap 'aot_end "$work" KILL; exit 1' INT TERM
   # The timeout ends the server if this script is killed. Its supervisor then exits by itself.
   ! command -v timeout >/dev/null || limit=(timeout --foreground --signal KILL 900)
-  "${limit[@]}" "$work/signalbox" server --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
+  # With --local it rejects the machine's other users, who could otherwise run commands as this user.
+  "${limit[@]}" "$work/signalbox" server --local --local.idle-timeout 15m --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
   for _ in $(seq 1200); do
     [[ -s $data/server.address ]] && break
     kill -0 $! 2>/dev/null || break

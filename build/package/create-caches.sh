@@ -18,13 +18,11 @@ say() { printf '%s\n' "$*" >&2; }
 # shellcheck source=/dev/null
 . "$root/aot.sh"
 
-# With --local, the training server rejects the machine's other users. Otherwise they could run commands as this user, who may be root.
 aot_launcher() { # WORK
   mkdir "$1/out"
   cat >"$1/signalbox" <<END
 #!/usr/bin/env bash
 export SIGNALBOX_AOT_TRAIN=${1@Q}/out SIGNALBOX_LAUNCHER=${1@Q}/signalbox
-[[ \$1 != server ]] || set -- "\$@" --local
 exec ${root@Q}/bin/signalbox "\$@"
 END
   chmod +x "$1/signalbox"
