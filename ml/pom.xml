@@ -20,9 +20,12 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- With the native library of one platform instead of five. -->
+      <!-- With the native library of one platform instead of five. Only its loader, which we replace, needs JNA. -->
       <groupId>com.google.ortools</groupId><artifactId>ortools-java</artifactId><version>${ortools.version}</version>
-      <exclusions><exclusion><groupId>com.google.ortools</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      <exclusions>
+        <exclusion><groupId>com.google.ortools</groupId><artifactId>*</artifactId></exclusion>
+        <exclusion><groupId>net.java.dev.jna</groupId><artifactId>*</artifactId></exclusion>
+      </exclusions>
     </dependency>
     <dependency><groupId>com.google.ortools</groupId><artifactId>ortools-${ortools.platform}</artifactId><version>${ortools.version}</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
