@@ -27,7 +27,7 @@ image_requires() { # PROGRAM DEBIAN_PACKAGE
 }
 
 image_files() { # ROOT
-  local home=$1/opt/signalbox names name
+  local home=$1/opt/signalbox names name libraries
   mkdir -p "$1"/{bin,etc,tmp} "$home"/{lib,drivers}
   "$JDK/bin/jlink" --output "$home/jdk" --no-header-files --no-man-pages --generate-cds-archive \
     --add-modules java.se,jdk.charsets,jdk.management,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported >/dev/null
@@ -36,9 +36,10 @@ image_files() { # ROOT
   for name in ${names//:/ }; do cp "$dist/lib/${name#@LIB@/}" "$home/lib"; done
   cp "$dist"/lib/libduckdb_java.* "$home/lib"
   image_busybox "$1"
+  libraries=$(image_libraries "$1" "$1/bin/busybox" "$home"/lib/libduckdb_java.* "$home"/jdk/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so})
+  libraries+=$'\n'$(image_model_libraries "$libraries")
   # Without the locale, file names are ASCII.
-  image_copy "$1" /etc/ssl/certs/ca-certificates.crt /usr/lib/locale/C.utf8 \
-    $(image_libraries "$1" "$1/bin/busybox" "$home"/lib/libduckdb_java.* "$home"/jdk/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so})
+  image_copy "$1" /etc/ssl/certs/ca-certificates.crt /usr/lib/locale/C.utf8 $libraries
   # Pods run as nonroot where Pod Security requires it.
   printf '%s\n' 'root:x:0:0::/tmp:/bin/sh' 'nonroot:x:65532:65532::/tmp:/bin/sh' >"$1/etc/passwd"
   image_sql_program "$1/bin/signalbox-sql" /opt/signalbox/jdk/bin/java "${names//@LIB@//opt/signalbox/lib}"
@@ -56,6 +57,14 @@ image_busybox() { # ROOT
 # Prints the shared libraries outside ROOT that the files need.
 image_libraries() { # ROOT FILE...
   { ldd "${@:2}" 2>/dev/null || true; } | grep $'^\t' | grep -vF "$1" | grep -o '/[^ ]*' | sort -u
+}
+
+# Prints what XGBoost and OR-Tools need. Their native libraries are inside jars, where ldd does not look.
+image_model_libraries() { # OTHER_LIBRARIES
+  local libc
+  libc=$(grep -m 1 '/libc\.so' <<<"$1")
+  [[ -e ${libc%/*}/libgomp.so.1 ]] || { say "image: the OpenMP runtime is required for the image: apt-get install libgomp1" >&2 && return 2; }
+  printf '%s\n' "${libc%/*}"/lib{gomp.so.1,stdc++.so.6,gcc_s.so.1,dl.so.2,m.so.6,pthread.so.0,rt.so.1}
 }
 
 image_copy() { # ROOT PATH...; skips those that this machine lacks
@@ -133,7 +142,8 @@ image_system() { # ROOT
     "$tree"/lib/signalbox/{lib/lib*.so*,runtime/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so}})
   libc=$(grep -m 1 '/libc\.so' <<<"$libraries")
   # glibc loads the first three by name, and native libraries in jars need the others.
-  libraries+=$(printf '\n%s' "${libc%/*}"/{libnss_{dns,files}.so.2,libresolv.so.2,libutil.so.1,libcrypt.so.1,libgomp.so.1})
+  libraries+=$(printf '\n%s' "${libc%/*}"/{libnss_{dns,files}.so.2,libresolv.so.2,libutil.so.1,libcrypt.so.1})
+  libraries+=$'\n'$(image_model_libraries "$libraries")
   image_copy "$1" $libraries /usr/lib/locale/C.utf8
   [[ -d /usr/share/zoneinfo ]] || { say "image: time zones are required for the image: apt-get install tzdata" && exit 2; }
   tar -C /usr/share --exclude=zoneinfo/{right,posix,localtime} -c zoneinfo | tar -C "$1/usr/share" -x

@@ -133,6 +133,12 @@ class ArchiveTest {
   }
 
   @Test
+  void itTrainsAModelAndSolvesAProblem() throws Exception {
+    assertThat(machine.run("signalbox sql -e \"$0\"", NativeStatements.PROGRAM).orThrow())
+        .contains(NativeStatements.RESULT);
+  }
+
+  @Test
   void itServesTheWebUi() throws Exception {
     String script =
         """

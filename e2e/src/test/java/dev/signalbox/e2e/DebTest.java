@@ -171,6 +171,8 @@ final class DebTest {
     assertThat(run(USER + "signalbox run /usr/share/signalbox/examples/weather.sql"))
         .contains("1461")
         .doesNotContain("WARNING");
+    assertThat(run(USER + "signalbox sql -e \"" + NativeStatements.PROGRAM + "\""))
+        .contains(NativeStatements.RESULT);
   }
 
   private String job(String place, String command) throws Exception {

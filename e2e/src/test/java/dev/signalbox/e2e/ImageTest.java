@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packages")
 class ImageTest {
   private static final String RUN =
-      "run --read-only --tmpfs /tmp --network none --cap-drop ALL --security-opt no-new-privileges";
+      "run --read-only --tmpfs /tmp:exec --network none --cap-drop ALL --security-opt no-new-privileges";
   private static final String WEATHER = "/usr/local/share/signalbox/examples/weather.sql";
 
   @TempDir Path directory;
@@ -38,6 +38,8 @@ class ImageTest {
       assertThat(docker("exec server signalbox run " + WEATHER))
           .contains("2012-07-23", "r1 SUCCEEDED")
           .doesNotContain("WARNING");
+      assertThat(docker("exec server signalbox sql -e \"" + NativeStatements.PROGRAM + "\""))
+          .contains(NativeStatements.RESULT);
       String task =
           "'id -u; TZ=Asia/Tokyo date -d @0 +%H:%M; printf \"\\303\\251\" | wc -m; getent hosts localhost'";
       assertThat(docker("exec server signalbox run -- bash -c " + task))
@@ -66,13 +68,13 @@ class ImageTest {
             name: answer
             container: %s
             datasource: "duckdb::memory:"
-            sql: select 6000 * 7 as answer
+            sql: select 6000 * 7 as answer; %s
             """
-                .formatted(Packages.imageName()));
+                .formatted(Packages.imageName(), NativeStatements.PROGRAM));
     Path data = directory.resolve("data");
     try (var _ = ServerProcess.start(data, "--docker.host", DockerDaemon.shared().host())) {
       Launcher.Result result = Launcher.run("run", "--data-dir", data.toString(), job.toString());
-      assertThat(result.out()).as(result.err()).contains("42000");
+      assertThat(result.out()).as(result.err()).contains("42000", NativeStatements.RESULT);
     }
   }
 

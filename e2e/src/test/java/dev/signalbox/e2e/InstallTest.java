@@ -37,10 +37,16 @@ class InstallTest {
           """
           export SIGNALBOX_CLI_OPTS=-XX:AOTMode=on SIGNALBOX_SERVER_OPTS=-XX:AOTMode=on
           signalbox run "$PREFIX/share/signalbox/examples/weather.sql"
+          signalbox sql -e "$0"
           grep -lF -e -XX:AOTCache= /proc/[0-9]*/cmdline | xargs -r cat | tr '\\0' '\\n' || true
           """;
-      assertThat(machine.run(run).orThrow())
-          .contains("2012-07-23", "r1 SUCCEEDED", "/aot/server-", "/aot/keeper-");
+      assertThat(machine.run(run, NativeStatements.PROGRAM).orThrow())
+          .contains(
+              "2012-07-23",
+              NativeStatements.RESULT,
+              "r1 SUCCEEDED",
+              "/aot/server-",
+              "/aot/keeper-");
     }
     Shell.run("\"$0/lib/signalbox/bin/install\" --uninstall", prefix().toString()).orThrow();
     assertThat(prefix()).isEmptyDirectory();

@@ -250,6 +250,15 @@ class KubernetesTest {
         assertThat(other.numbers()).isEqualTo(process.numbers());
         assertThat(other.lines()).isEqualTo(process.lines());
       }
+      for (String queue : List.of("default", "pods")) {
+        String models =
+            "queue: %s\n%s\ndatasource: 'duckdb::memory:'\nsql: %s"
+                .formatted(queue, container, NativeStatements.PROGRAM);
+        Client.Fetched solved = run(server, models);
+        assertThat(solved.numbers())
+            .as(solved.end())
+            .endsWith(Long.valueOf(NativeStatements.RESULT));
+      }
       assertThat(namespace.kubectl("get", "events"))
           .contains("-r3-rows-1")
           .doesNotContain("-r2-rows-1");

@@ -7,7 +7,6 @@ import dev.signalbox.ml.predict.Prediction;
 import dev.signalbox.ml.predict.ShowTrain;
 import dev.signalbox.ml.train.Training;
 import dev.signalbox.sql.child.Extension;
-import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.ExtendedStatement;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -28,11 +27,7 @@ public final class ModelStatements implements Extension {
 
       case ExtendedStatement.Optimize optimize -> Optimize.run(optimize, context);
 
-      case ExtendedStatement.Run _ -> unavailable();
+      case ExtendedStatement.Run _ -> throw new IllegalArgumentException("TO RUN uses CsvFiles");
     };
-  }
-
-  private static long unavailable() {
-    throw new ExtendedException("SB-SQL-501: this build cannot run the statement.");
   }
 }
