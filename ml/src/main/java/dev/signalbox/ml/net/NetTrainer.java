@@ -110,13 +110,7 @@ public final class NetTrainer {
     int rows = training.features().rows();
     Optimizer.Rule rule = rule();
     Schedule schedule = Schedule.of(attributes, rows, rule.defaultRate * (linear ? 3 : 1));
-    log.accept(
-        "%d epochs in batches of %d rows, %s with learning rate %s"
-            .formatted(
-                schedule.epochs(),
-                schedule.batchRows(),
-                attributes.text("model.optimizer"),
-                number(schedule.rate())));
+    announce(schedule);
     // A regression network with less than this overfits a few hundred noisy rows.
     double defaultL2 = linear ? 1 : net.outputs() == 1 ? 10 : 3;
     double penalty = attributes.number("model.l2", defaultL2) / rows;
@@ -156,6 +150,16 @@ public final class NetTrainer {
         report(net, "epoch " + epoch + "/" + schedule.epochs(), loss / done, validation);
       }
     }
+  }
+
+  private void announce(Schedule schedule) {
+    log.accept(
+        "%d epochs in batches of %d rows, %s with learning rate %s"
+            .formatted(
+                schedule.epochs(),
+                schedule.batchRows(),
+                attributes.text("model.optimizer"),
+                number(schedule.rate())));
   }
 
   private Optimizer.Rule rule() {

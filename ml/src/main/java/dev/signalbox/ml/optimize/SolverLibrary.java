@@ -5,6 +5,7 @@ import com.google.ortools.init.CppFlags;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.foreign.SymbolLookup;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.nio.file.Files;
@@ -23,14 +24,14 @@ import java.util.jar.JarFile;
 final class SolverLibrary {
   private static final String ENTRY_POINT = "libjniortools.so";
   private static final int ONLY_FATAL_MESSAGES = 3;
-
-  /** Native libraries belong to the process, so this state does too. */
-  private static boolean loaded;
+  private static final String ANY_SYMBOL =
+      "Java_com_google_ortools_init_mainJNI_CppBridge_1initLogging";
 
   private SolverLibrary() {}
 
+  /** Does nothing after it has succeeded once. */
   static synchronized void load() {
-    if (loaded) {
+    if (SymbolLookup.loaderLookup().find(ANY_SYMBOL).isPresent()) {
       return;
     }
     try {
@@ -46,7 +47,6 @@ final class SolverLibrary {
     flags.setStderrthreshold(ONLY_FATAL_MESSAGES);
     CppBridge.setFlags(flags);
     flags.delete();
-    loaded = true;
   }
 
   static URL locate(String system, String architecture) {

@@ -82,9 +82,8 @@ class OptimizeTest {
     assertThat(temporary).isDirectoryNotContaining("glob:**ortools*");
   }
 
-  @Test
-  void failuresNameTheirCauseAndLeaveThePreviousTable() throws Exception {
-    String best = furniture("maximize sum(profit * n)", "Binary");
+  /** Failing statements, most of them variants of a good one, and how their errors start. */
+  private static Map<String, String> errors(String best) {
     Map<String, String> errors = new LinkedHashMap<>();
     for (String type : List.of("Reals", "Integers")) {
       errors.put(
@@ -116,13 +115,18 @@ class OptimizeTest {
     errors.put(
         best.replace("* from furniture", "range as item, 1 as profit from range(250001)"), "413");
     errors.put(hard("0.2"), "408: the solver did not prove an optimum in 0.2 seconds");
+    return errors;
+  }
 
+  @Test
+  void failuresNameTheirCauseAndLeaveThePreviousTable() throws Exception {
+    String best = furniture("maximize sum(profit * n)", "Binary");
     SqlChild session = SqlChild.Setup.in(dir).session();
     try {
       for (String statement : (FURNITURE + best).split("\n", -1)) {
         session.ask(statement);
       }
-      for (Map.Entry<String, String> error : errors.entrySet()) {
+      for (Map.Entry<String, String> error : errors(best).entrySet()) {
         assertThat(session.ask(error.getKey()).toString())
             .as(error.getKey())
             .contains("SB-SOLVER-" + error.getValue());
