@@ -21,6 +21,9 @@ export function Picture({ source: { run, task, attempt }, result }) {
     const value = rows[0]?.values?.[0];
     const source = value && `data:${TYPE},${encodeURIComponent(textOf(value))}`;
     const text = `Picture of statement ${result.statement}. The next table has its numbers.`;
-    return source && html`<div class="picture"><img src=${source} alt=${text} /></div>`;
+    return html`<div class="statement">
+      <div class="toolbar row"><strong>Statement ${result.statement}</strong><span class="muted">picture</span></div>
+      ${source && html`<div class="picture"><img src=${source} alt=${text} /></div>`}
+    </div>`;
   });
 }

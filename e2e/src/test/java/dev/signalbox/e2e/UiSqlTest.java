@@ -14,6 +14,7 @@ import com.microsoft.playwright.options.AriaRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -147,6 +148,29 @@ final class UiSqlTest {
   }
 
   @Test
+  void extendedStatementsShowPicturesAndThePlaceOfAnError() throws Exception {
+    Page page = open("");
+    String program =
+        """
+        select range % 7 as a, range % 5 as b, a * b as y from range(500)
+        TO TRAIN xgboost.gbtree LABEL y INTO picture_model;
+        select range % 7 as a, range % 5 as b from range(500)
+        TO EXPLAIN picture_model WITH seed = 1;
+        drop table picture_model;
+        """;
+    run(page, program.replace("seed", "sed"));
+    expect(page.locator("pre.message")).containsText("4 | TO EXPLAIN picture_model WITH sed");
+
+    run(page, program);
+    expect(page.getByText("Succeeded")).isVisible();
+    expect(page.getByRole(AriaRole.CELL).first()).hasText(Pattern.compile("[ab]"));
+    page.waitForCondition(
+        () ->
+            Boolean.TRUE.equals(page.locator(".picture img").evaluate("i => i.naturalWidth > 0")));
+    ui.assertSound(page);
+  }
+
+  @Test
   void aSelectionRunsAloneAndAnErrorIsShownOnce() throws Exception {
     Page page = open("");
     write(page, "select * from absent;\nselect 42 as answer;");
@@ -155,8 +179,9 @@ final class UiSqlTest {
     expect(page.getByRole(AriaRole.CELL)).hasText("42");
 
     run(page, "select range as n from range(250); select * from absent");
-    expect(page.getByText("Failed")).isVisible();
+    expect(page.getByText(Pattern.compile("Failed"))).isVisible();
     expect(page.getByRole(AriaRole.ALERT)).containsText("absent does not exist");
+    expect(page.getByRole(AriaRole.ALERT)).containsText("1 | select range as n");
     button(page, "Next").click();
     expect(page.getByRole(AriaRole.CELL).first()).hasText("100");
     button(page, "Next").click();

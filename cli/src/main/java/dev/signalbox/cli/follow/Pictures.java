@@ -25,6 +25,9 @@ final class Pictures implements Results {
   /** The statement number of each picture whose row comes next. */
   private final Map<Source, Integer> open = new HashMap<>();
 
+  /** Each is shown after the tables of its statement. */
+  private final Map<Source, String> notices = new HashMap<>();
+
   Pictures(Results results, Screen screen, @Nullable Path directory) {
     this.results = results;
     this.screen = screen;
@@ -55,7 +58,7 @@ final class Pictures implements Results {
             directory == null
                 ? "to save it, use: signalbox results RUN --save-pictures DIR"
                 : "saved as " + save(svg.value(), file(directory, response.getTask(), statement));
-        screen.errLine("signalbox: statement " + statement + " has a picture; " + advice);
+        notices.put(Source.of(response), "statement " + statement + " has a picture; " + advice);
       }
     }
   }
@@ -78,6 +81,10 @@ final class Pictures implements Results {
   public void end(Response response) {
     open.remove(Source.of(response));
     results.end(response);
+    String notice = notices.remove(Source.of(response));
+    if (notice != null) {
+      screen.errLine("signalbox: " + notice);
+    }
   }
 
   @Override

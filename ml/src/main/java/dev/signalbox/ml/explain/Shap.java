@@ -13,8 +13,10 @@ final class Shap {
   private static final int SAMPLE_ROWS = 400;
   private static final int BATCH_FLOATS = 1 << 20;
 
-  /** A batch cannot be cancelled, and a row of a deep forest takes milliseconds. */
-  private static final int BATCH_ROWS_MAX = 256;
+  /** Limits rows times trees, because a batch cannot be cancelled. */
+  private static final int BATCH_TREES = 200_000;
+
+  private static final int BATCH_ROWS_MIN = 32;
 
   /** Takes the values of one row and class: one for each source, and then the bias. */
   @FunctionalInterface
@@ -46,7 +48,9 @@ final class Shap {
 
   int batchRows() {
     long floatsPerRow = booster.groups() * (sources.ofColumn().length + 1L);
-    return Math.clamp(BATCH_FLOATS / floatsPerRow, 1, BATCH_ROWS_MAX);
+    int trees = Math.max(1, booster.rounds() * booster.groups());
+    return Math.clamp(
+        BATCH_FLOATS / floatsPerRow, 1, Math.max(BATCH_ROWS_MIN, BATCH_TREES / trees));
   }
 
   long rows() {
