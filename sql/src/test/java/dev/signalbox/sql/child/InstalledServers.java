@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Starts servers that are installed on the machine, for the suite {@code databases}. */
-final class InstalledServers {
+public final class InstalledServers {
   static final boolean AS_ROOT = System.getProperty("user.name").equals("root");
 
   private InstalledServers() {}
 
   /** The first program of this name on the PATH whose version has this text. */
-  static String find(String name, String version) throws Exception {
+  public static String find(String name, String version) throws Exception {
     String path = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
     for (String directory : path.split(File.pathSeparator, -1)) {
       Path program = Path.of(directory, name);
@@ -31,7 +31,7 @@ final class InstalledServers {
     return abort(name + " (" + version + ") is not on the PATH");
   }
 
-  static String run(String... command) throws Exception {
+  public static String run(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
@@ -39,7 +39,7 @@ final class InstalledServers {
   }
 
   /** Starts a server, and waits until its log has the text. */
-  static Process start(List<String> command, Path log, String ready) throws Exception {
+  public static Process start(List<String> command, Path log, String ready) throws Exception {
     Process server =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     Runtime.getRuntime().addShutdownHook(new Thread(server::destroyForcibly));
@@ -50,7 +50,7 @@ final class InstalledServers {
     return server;
   }
 
-  static int freePort() throws IOException {
+  public static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }

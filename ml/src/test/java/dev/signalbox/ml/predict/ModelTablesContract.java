@@ -1,0 +1,275 @@
+package dev.signalbox.ml.predict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.output.Value;
+import dev.signalbox.sql.child.SqlChild;
+import dev.signalbox.sql.child.TestDatabase;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What PREDICT, EVALUATE and stored models do on every database. The tests share one session. */
+@Tag("slow")
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init") // JUnit calls open() first.
+abstract class ModelTablesContract {
+  static final String USING = " USING sqlflow_models.sizes";
+  static final String LARGE = "large, \"é\"";
+
+  Path dir;
+  SqlChild.Setup setup;
+  Prompt sql;
+
+  abstract TestDatabase database();
+
+  /** Creates the table {@code typed} with the columns x and others, and a row of NULLs. */
+  abstract List<String> typedTable();
+
+  /** A query for the name and declared type of each column of a table. */
+  abstract String declaredTypes(String table);
+
+  /** An expression with a new number from 0 to 100 each time. */
+  abstract String random();
+
+  /** A query for the names of all tables, and the temporary ones where the database lists them. */
+  abstract String tableNames();
+
+  /** Creates an empty database. */
+  SqlChild.Setup create(Path directory) throws Exception {
+    return database().create(directory);
+  }
+
+  @BeforeAll
+  void open(@TempDir Path temporary) throws Exception {
+    dir = temporary;
+    setup = create(dir);
+    sql = new Prompt(setup);
+    sql.createSizes();
+  }
+
+  @AfterAll
+  void close() throws Exception {
+    if (sql != null) {
+      sql.close();
+    }
+  }
+
+  void assertNoWorkTables() {
+    assertThat(sql.rows(tableNames()))
+        .contains("points")
+        .noneMatch(n -> n.startsWith("_signalbox"));
+  }
+
+  @Test
+  void predictKeepsTheTypesAndValuesOfTheSelectedColumns() {
+    typedTable().forEach(sql::run);
+    sql.run("select * from typed TO PREDICT typed_result.size" + USING);
+
+    List<String> types = sql.rows(declaredTypes("typed_result"));
+    assertThat(types.subList(0, types.size() - 1)).isEqualTo(sql.rows(declaredTypes("typed")));
+    List<String> source = sql.rows("select * from typed order by x");
+    assertThat(sql.rows("select * from typed_result order by x"))
+        .containsExactly(source.get(0) + " small", source.get(1) + " " + LARGE);
+    assertNoWorkTables();
+  }
+
+  @Test
+  void eachPredictionBelongsToItsRowWhenTheQueryIsRandom() {
+    sql.run("select " + random() + " as x from n a, n b TO PREDICT drawn.size" + USING);
+
+    assertThat(sql.rows("select count(*) from drawn")).containsExactly("10000");
+    assertThat(sql.rows("select distinct size from drawn where x < 49")).containsExactly("small");
+    assertThat(sql.rows("select distinct size from drawn where x > 50")).containsExactly(LARGE);
+  }
+
+  @Test
+  void thePredictionReplacesTheColumnOfItsNameAndTheQueryMayReadTheTarget() {
+    sql.run(
+        "create table own as select 7 as size, i as x from n",
+        "select * from own where x in (1, 98, 99) order by x desc -- three\n TO PREDICT Own.Size"
+                .replace("Own", database() == TestDatabase.MARIADB ? "own" : "Own")
+            + USING);
+
+    assertThat(sql.rows("select * from own"))
+        .containsExactly("99 " + LARGE, "98 " + LARGE, "1 small");
+    assertThat(sql.columns("select * from own"))
+        .containsExactly("x", database() == TestDatabase.POSTGRES ? "size" : "Size");
+  }
+
+  @Test
+  void probabilitiesGetAColumnForEachClass() {
+    sql.run("select 3 as x TO PREDICT chances.size WITH predict.probabilities = True" + USING);
+
+    assertThat(sql.columns("select * from chances"))
+        .containsExactly("x", "size", "size_" + LARGE, "size_small");
+    List<Value> row = sql.values("select * from chances").getFirst();
+    double small = ((Value.Real) row.get(3)).value();
+    assertThat(small).isGreaterThan(0.9);
+    assertThat(((Value.Real) row.get(2)).value() + small).isBetween(0.9999, 1.0001);
+  }
+
+  @Test
+  void anEmptyQueryGivesAnEmptyTable() {
+    sql.run("select * from points where x < 0 TO PREDICT nothing_found.guess" + USING);
+
+    assertThat(sql.columns("select * from nothing_found")).containsExactly("x", "size", "guess");
+    assertThat(sql.rows("select * from nothing_found")).isEmpty();
+  }
+
+  @Test
+  void aFailureLeavesThePreviousTable() {
+    sql.run("select 1 as x TO PREDICT previous.size" + USING);
+
+    assertThat(sql.error("select 'tall' as x TO PREDICT previous.size" + USING)).contains("tall");
+    assertThat(sql.error("select 1 as y TO PREDICT previous.size" + USING))
+        .contains("no column \"x\"")
+        .doesNotContain("_signalbox");
+    assertThat(sql.error("select x from no_table TO PREDICT previous.size" + USING))
+        .contains("no_table");
+
+    assertThat(sql.rows("select * from previous")).containsExactly("1 small");
+    assertNoWorkTables();
+    sql.run("select 2 as x TO PREDICT previous.size" + USING);
+    assertThat(sql.rows("select * from previous")).containsExactly("2 small");
+  }
+
+  @Test
+  void aViewShowsTheNewRows() {
+    sql.run(
+        "select 1 as x TO PREDICT viewed.size" + USING,
+        "create view shown as select size from viewed",
+        "select 99 as x TO PREDICT viewed.size" + USING);
+
+    assertThat(sql.rows("select * from shown")).containsExactly(LARGE);
+    assertThat(sql.error("select 1 as x TO PREDICT shown.size" + USING))
+        .contains("SB-MODEL-409", "is not a table");
+  }
+
+  @Test
+  void theQuerySeesTemporaryTables() {
+    sql.run(
+        "create temporary table recent as select 60 as x",
+        "with q as (select * from recent) select * from q TO PREDICT from_temporary.size" + USING);
+
+    assertThat(sql.rows("select * from from_temporary")).containsExactly("60 " + LARGE);
+  }
+
+  @Test
+  void theProgramsTransactionIncludesTheResultOrRefusesIt() {
+    sql.run(
+        "select 1 as x TO PREDICT undone.size" + USING, "begin", "insert into digits values (77)");
+    String error = sql.error("select 99 as x TO PREDICT undone.size" + USING);
+    List<String> inside = sql.rows("select x from undone");
+    sql.run("rollback");
+
+    boolean refuses = database() == TestDatabase.MARIADB;
+    assertThat(error).matches(refuses ? "SB-MODEL-425.*" : "");
+    assertThat(inside).containsExactly(refuses ? "1" : "99");
+    assertThat(sql.rows("select x from undone")).containsExactly("1");
+    assertThat(sql.rows("select * from digits where d = 77")).isEmpty();
+  }
+
+  @Test
+  void aFailureInATransactionKeepsItsEarlierChanges() {
+    sql.run("begin", "create table earlier as select 5 as x");
+    assertThat(sql.error("select 'tall' as x TO PREDICT earlier.size" + USING)).contains("tall");
+    sql.run("commit");
+
+    assertThat(sql.rows("select * from earlier")).containsExactly("5");
+    assertNoWorkTables();
+  }
+
+  @Test
+  void modelsAndOtherTablesNeverReplaceEachOther() {
+    // The query would fail, so the target is checked first.
+    assertThat(sql.error("select * from no_table TO TRAIN xgboost.gbtree LABEL x INTO points"))
+        .contains("SB-MODEL-409", "holds no model");
+    assertThat(sql.error("select * from no_table TO TRAIN xgboost.gbtree LABEL x INTO typo.m"))
+        .contains("SB-MODEL-409", "schema that does not exist");
+    assertThat(sql.error("select 1 as x TO PREDICT sqlflow_models.sizes.size" + USING))
+        .contains("SB-MODEL-409", "is a model");
+    assertThat(sql.error("SHOW TRAIN points")).contains("SB-MODEL-415");
+    assertThat(sql.error("SHOW TRAIN typo.m")).contains("SB-MODEL-404");
+    assertThat(sql.rows("select count(*) from points")).containsExactly("100");
+  }
+
+  @Test
+  void showTrainGivesTheStatementAndTheMetrics() {
+    String show = "SHOW TRAIN sqlflow_models.sizes";
+
+    assertThat(sql.columns(show))
+        .startsWith("Model", "Train Statement", "Estimator", "Rows")
+        .anyMatch(name -> name.startsWith("train-"));
+    assertThat(sql.rows(show).getFirst())
+        .startsWith("sqlflow_models.sizes select * from points TO TRAIN")
+        .contains(" xgboost.gbtree 100 0.");
+  }
+
+  @Test
+  void aLargeModelIsStoredInChunksAndDamageIsDetected() {
+    sql.run(
+        "select a.i as x, b.i as y, "
+            + random()
+            + " as z from n a, n b TO TRAIN xgboost.gbtree"
+            + " WITH max_depth = 14, train.num_boost_round = 25 LABEL z INTO big",
+        "SHOW TRAIN big");
+    assertThat(sql.rows("select chunk from big where part = 'parameters'")).contains("2");
+
+    sql.run("delete from big where chunk = 1");
+    assertThat(sql.error("SHOW TRAIN big")).contains("SB-MODEL-415", "checksums");
+    sql.run("update big set data = '?' where chunk = 2");
+    assertThat(sql.error("SHOW TRAIN big")).contains("SB-MODEL-415", "Base64");
+    sql.run("update big set signalbox_model_format = 2");
+    assertThat(sql.error("SHOW TRAIN big")).contains("SB-MODEL-415", "Upgrade");
+    sql.run(
+        "select x, x as y from points TO TRAIN xgboost.gbtree LABEL y INTO big", "SHOW TRAIN big");
+  }
+
+  @Test
+  void evaluateWritesOneRowOfMetrics() {
+    String rows = "select x, case when x < 60 then 'small' else size end as truth from points";
+    sql.run(
+        rows
+            + " TO EVALUATE sqlflow_models.sizes WITH validation.metrics = \"Accuracy,AUC\""
+            + " LABEL truth INTO quality");
+
+    assertThat(String.join(" ", sql.columns("select * from quality")))
+        .isEqualToIgnoringCase("loss accuracy auc");
+    assertThat(sql.rows("select accuracy from quality")).containsExactly("0.9");
+    assertThat(
+            sql.error(
+                "select * from points where x < 0 TO EVALUATE sqlflow_models.sizes LABEL size INTO quality"))
+        .contains("SB-MODEL-422", "no rows");
+    assertThat(sql.rows("select accuracy from quality")).containsExactly("0.9");
+  }
+
+  @Test
+  void halfAMillionRowsPassThroughASmallHeap() throws Exception {
+    SqlChild.Setup own = create(Files.createDirectory(dir.resolve("many")));
+    try (Prompt prompt = new Prompt(own)) {
+      prompt.createSizes();
+    }
+    SqlChild.Result result =
+        own.run(
+            """
+            select a.i as x from n a, n b, n c where c.i < 50
+            TO PREDICT many.size USING sqlflow_models.sizes;
+            select * from many TO EVALUATE sqlflow_models.sizes LABEL size INTO quality;
+            select count(*), min(accuracy) from many, quality where (x < 50) = (size = 'small');
+            """,
+            "-Xmx32m",
+            "-Dsignalbox.sql.memory=64MiB");
+
+    assertThat(result.exitCode()).as(result.stderr()).isZero();
+    assertThat(Prompt.text(result.rows(3))).containsExactly("500000 1.0");
+  }
+}
