@@ -3,6 +3,7 @@ package dev.signalbox.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.microsoft.playwright.Page;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TO RUN with a real Docker daemon. */
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ToRunTest {
   private static final String COPY =
       "TO RUN IMAGE CMD 'sh', '-c', 'cp $SIGNALBOX_TO_RUN_INPUT $SIGNALBOX_TO_RUN_OUTPUT'";
+
+  @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
   private Path temp;
   private ServerProcess server;
@@ -220,6 +224,19 @@ class ToRunTest {
             new SqlFlowClients.Result(List.of("a"), List.of(List.of("int 1"))),
             new SqlFlowClients.Result(List.of("b"), List.of(List.of("int 2"))));
     assertThat(answers.getLast().details()).contains("program.2-run", "exit code 3");
+  }
+
+  @Test
+  void theSqlPageShowsTheResultsOfAllStages() throws Exception {
+    Job run = submit("select 'early'; select 1 TO RUN IMAGE CMD 'true'; select 'late'", "");
+    String url = "http://" + server.httpAddress() + "/ui/sql?run=" + run.getId();
+    Page page = CHROMIUM.open(url, Chromium.Options.DESKTOP);
+    fetch(run);
+
+    page.locator("td:text-is('late')").waitFor();
+    page.locator("td:text-is('early')").waitFor();
+    assertThat(page.getByText("Container log").getAttribute("href")).contains("main.3-run");
+    assertThat(CHROMIUM.problems()).isEmpty();
   }
 
   @Test

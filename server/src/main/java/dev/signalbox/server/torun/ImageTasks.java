@@ -80,7 +80,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
   /** A container that reads the file of an export task, and writes a file for each table. */
   TaskSpec exchanging(
       ExtendedStatement.Run run, String export, String input, List<String> outputs) {
-    String directory = Workspace.CONTAINER_HOME + "/work/";
+    String directory = Workspace.CONTAINER_WORKDIR + "/";
     Map<String, String> env =
         Map.of(
             RunStage.INPUT_VARIABLE,

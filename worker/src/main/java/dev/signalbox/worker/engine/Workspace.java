@@ -39,6 +39,10 @@ public final class Workspace {
   public static final String CONTAINER_HOME = "/signalbox-workspace";
 
   private static final String WORK = "work";
+
+  /** The working directory of a container that has artifacts and no workdir. */
+  public static final String CONTAINER_WORKDIR = CONTAINER_HOME + "/" + WORK;
+
   private static final String ASSETS = "assets";
 
   /** A task output may name a huge file only to report it. */
