@@ -13,29 +13,32 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of docs/guides/models.md, and the guide's commands that export its model. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ForecastExampleTest {
   private static final int NO_PYTHON = 3;
 
-  @TempDir static Path temp;
-  private static ServerProcess server;
-  private static String output;
+  private Path temp;
+  private ServerProcess server;
+  private String output;
 
   @BeforeAll
-  static void runTheExample() throws Exception {
+  void runTheExample(@TempDir Path directory) throws Exception {
+    temp = directory;
     server = ServerProcess.start(temp.resolve("data"));
     output = shell("signalbox run \"$1/examples/forecast.sql\"");
   }
 
   @AfterAll
-  static void stop() {
+  void stop() {
     server.close();
   }
 
-  private static String shell(String script) throws Exception {
+  private String shell(String script) throws Exception {
     String setup =
         "set -eo pipefail; cd \"$0\"; export SIGNALBOX_SERVER=%s PATH=\"$1/bin:$PATH\"\n"
             .formatted(server.address());
