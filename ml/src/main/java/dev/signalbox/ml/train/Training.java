@@ -15,6 +15,7 @@ import dev.signalbox.ml.read.Spool;
 import dev.signalbox.ml.store.ModelStore;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.train.MemoryBudget.Need;
+import dev.signalbox.ml.tree.NativeLibrary;
 import dev.signalbox.sql.child.Extension.Context;
 import dev.signalbox.sql.database.ReadOnlyException;
 import dev.signalbox.sql.extended.Attributes;
@@ -29,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one TO TRAIN statement. The stored model is replaced only after training has succeeded. */
@@ -40,6 +42,7 @@ public final class Training implements AutoCloseable {
   private final Estimator estimator;
   private final Attributes attributes;
   private final Trainer trainer;
+  private final CompletableFuture<Void> libraryLoaded;
   private final MemoryBudget budget = MemoryBudget.ofProcess();
   private final List<Spool> spools = new ArrayList<>();
 
@@ -48,6 +51,8 @@ public final class Training implements AutoCloseable {
     this.context = context;
     this.estimator = Estimator.of(statement.estimator());
     this.attributes = Attributes.of(statement);
+    this.libraryLoaded =
+        estimator.isXgboost() ? NativeLibrary.preload() : CompletableFuture.completedFuture(null);
     this.trainer =
         estimator.isXgboost()
             ? new TreeTrainer(estimator, attributes, context)
@@ -237,5 +242,7 @@ public final class Training implements AutoCloseable {
   @Override
   public void close() {
     spools.forEach(Spool::close);
+    // If the process exited now, the unpacked library would be left behind.
+    libraryLoaded.join();
   }
 }

@@ -7,14 +7,22 @@ import java.io.OutputStream;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import ml.dmlc.xgboost4j.java.XGBoostJNI;
 
 /**
  * Loads XGBoost's native library. XGBoost4J's own loader logs to the console, and leaves an 18 MB
  * file behind if the process is killed.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
   private NativeLibrary() {}
+
+  /** Starts loading, which takes a few tenths of a second. The first use reports a failure. */
+  public static CompletableFuture<Void> preload() {
+    return CompletableFuture.runAsync(
+            NativeLibrary::load, task -> Thread.ofPlatform().name("xgboost-load").start(task))
+        .exceptionally(reportedLater -> null);
+  }
 
   /** Does nothing after it has succeeded once. */
   static synchronized void load() {
