@@ -126,6 +126,21 @@ class BootstrapTest {
   }
 
   @Test
+  void aTokenCommandBeforeTheFirstStartCreatesNoCluster() throws Exception {
+    Path dataDir = temp.resolve("early");
+    for (String command :
+        List.of(
+            "auth token create --role admin --namespace *",
+            "auth join-token server",
+            "auth ca",
+            "audit list")) {
+      var result = Launcher.run((command + " --data-dir " + dataDir).split(" ", -1));
+      assertThat(result.err()).as(command).contains("SB-CLUSTER-413", "no server has run");
+      assertThat(dataDir).doesNotExist();
+    }
+  }
+
+  @Test
   void aDirectoryOfAnotherClusterIsRejected() throws Exception {
     Path files = bootstrap("files");
     Path open = temp.resolve("open");

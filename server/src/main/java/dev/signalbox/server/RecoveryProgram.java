@@ -164,7 +164,7 @@ final class RecoveryProgram {
     long running =
         state.runs().values().stream().filter(run -> run.state() == RunState.RUNNING).count();
     return """
-    The state is that of %s, with %d registered jobs, %d running and %d queued runs.
+    The last recorded change was at %s. There are %d registered jobs, %d running and %d queued runs.
     What the old cluster accepted after that is lost.
     Running tasks become LOST, and start again if they have retries.
     Queued runs and missed schedules will start, even if the old cluster has run them since.

@@ -117,6 +117,11 @@ public final class LocalNode implements Endpoint {
         && AddressFile.mayBeHeld(dataDir);
   }
 
+  /** Whether the directory has no cluster, and no server is starting on it. */
+  public static boolean isUnused(Path dataDir) {
+    return !Files.exists(dataDir.resolve("server.key")) && owner(dataDir).isEmpty();
+  }
+
   /** The process that last held a data directory, if it is still there. */
   public static Optional<ProcessHandle> owner(Path dataDir) {
     try {

@@ -15,6 +15,7 @@ import dev.signalbox.cli.connect.RetryPeriod;
 import dev.signalbox.cli.local.AddressFile;
 import dev.signalbox.cli.local.LocalNode;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -66,6 +67,15 @@ public final class Session implements AutoCloseable {
       return new Session(new Link(remote, notices), Optional.empty(), Optional.of(remote), named);
     }
     Path dataDir = dataDir(context, options);
+    if (options.needsExistingCluster() && LocalNode.isUnused(dataDir)) {
+      // A local server would found its own cluster there, and the intended server could not join
+      // one.
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          "SB-CLUSTER-413: no server has run on "
+              + dataDir
+              + " yet; start it first, or use --server. For a single new server, run: signalbox auth init");
+    }
     LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
     return new Session(new Link(node, notices), Optional.of(dataDir), Optional.empty(), named);

@@ -3,7 +3,9 @@ package dev.signalbox.cli.session;
 import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Options of every command that talks to a server. */
 public final class TargetOptions extends HelpOption {
@@ -38,6 +40,15 @@ public final class TargetOptions extends HelpOption {
       order = 2,
       description = "Print JSON, as one document or one line per item.")
   public boolean json;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
+  /** Whether the command has a purpose only on a cluster that has been set up before. */
+  boolean needsExistingCluster() {
+    String name = command == null ? "" : command.qualifiedName() + " ";
+    return (name.contains(" auth ") && !name.endsWith(" auth init ")) || name.contains(" audit ");
+  }
 
   public Printer printer(ProcessContext context) {
     return new Printer(context.terminal(), json);

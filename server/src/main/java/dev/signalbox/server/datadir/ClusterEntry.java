@@ -59,7 +59,7 @@ public record ClusterEntry(ServerConfig config, DataDir dataDir, DataFormat form
     }
     if (!tls().enforced()) {
       throw new IOException(
-          "SB-CLUSTER-410: %s belongs to a cluster that is not secured, and bootstrap secures only new clusters. Omit bootstrap, and run: signalbox auth init"
+          "SB-CLUSTER-410: %s belongs to a cluster that is not secured, and bootstrap secures only new clusters. If it has nothing that you need, empty it. Otherwise omit bootstrap, and run: signalbox auth init"
               .formatted(dataDir.root()));
     }
     if (tls()

@@ -215,6 +215,9 @@ final class CertificateChecks {
           .stream()
           .filter(name -> name.getFirst().equals(DNS_NAME) || name.getFirst().equals(IP_ADDRESS))
           .map(name -> String.valueOf(name.get(1)).replace("0:0:0:0:0:0:0:1", "::1"))
+          .distinct()
+          // A long list is shortened, so the names that users choose come first.
+          .sorted(Comparator.comparing(name -> name.matches("[0-9.]+|.*:.*|localhost")))
           .toList();
     } catch (GeneralSecurityException e) {
       return List.of();

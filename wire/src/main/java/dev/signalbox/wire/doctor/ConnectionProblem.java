@@ -90,7 +90,8 @@ public record ConnectionProblem(String cause, String advice) {
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
       return Optional.of(UNKNOWN_HOST);
-    } else if (type.equals("ConnectTimeoutException")) {
+    } else if (type.equals("ConnectTimeoutException")
+        || type.equals("SslHandshakeTimeoutException")) {
       return Optional.of(SILENT);
     } else if (cause instanceof ConnectException && message.contains("refused")) {
       return Optional.of(REFUSED);
