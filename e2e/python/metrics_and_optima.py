@@ -22,15 +22,15 @@ def classification(classes):
     average = "binary" if classes == 2 else "macro"
     ranked = (labels, scores[:, 1]) if classes == 2 else (np.eye(classes)[labels], scores)
     expected = {"loss": m.log_loss(labels, scores), "log_loss": m.log_loss(labels, scores)}
-    for name in "accuracy_score balanced_accuracy_score cohen_kappa_score zero_one_loss hamming_loss".split():
+    for name in ["accuracy_score", "balanced_accuracy_score", "cohen_kappa_score", "zero_one_loss", "hamming_loss"]:
         expected[name] = getattr(m, name)(labels, predicted)
-    for name in "precision_score recall_score f1_score".split():
+    for name in ["precision_score", "recall_score", "f1_score"]:
         expected[name] = getattr(m, name)(labels, predicted, average=average)
-    for name in "roc_auc_score average_precision_score".split():
+    for name in ["roc_auc_score", "average_precision_score"]:
         expected[name] = getattr(m, name)(*ranked)
     if classes == 2:
         expected["brier_score_loss"] = m.brier_score_loss(*ranked)
-        names = "TrueNegatives FalsePositives FalseNegatives TruePositives".split()
+        names = ["TrueNegatives", "FalsePositives", "FalseNegatives", "TruePositives"]
         expected.update(zip(names, m.confusion_matrix(labels, predicted).ravel()))
     return case(classes, scores, labels, expected)
 

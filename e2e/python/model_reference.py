@@ -12,7 +12,14 @@ from pathlib import Path
 
 import numpy as np
 import xgboost
-from sklearn import datasets, linear_model, metrics, neural_network, pipeline, preprocessing
+from sklearn import (
+    datasets,
+    linear_model,
+    metrics,
+    neural_network,
+    pipeline,
+    preprocessing,
+)
 
 ROUNDS = 20
 TOLERANCE_POINTS = 3
