@@ -92,5 +92,16 @@ class ForecastExampleTest {
 
     assertThat(Double.parseDouble(lines.getFirst())).isCloseTo(6.5, within(2.0));
     assertThat(lines.getLast()).isEqualTo("364");
+
+    shell(
+        """
+        signalbox sql -e "SELECT * EXCLUDE (date) FROM forecast_days TO TRAIN xgboost.dart WITH rate_drop = 0.3, train.num_boost_round = 20
+          LABEL next_high INTO forecast_model; FROM forecast_2015 TO PREDICT forecast_2015.predicted_high USING forecast_model"
+        """);
+    shell(blocks("sh").getFirst() + "signalbox sql --output csv -e 'FROM forecast_2015' >days.csv");
+    assertThat(
+            shell("\"$1/e2e/target/python/reference/bin/python\" predict.py 2>/dev/null").lines())
+        .as("a model whose trees have weights")
+        .endsWith("364");
   }
 }

@@ -84,10 +84,10 @@ sealed interface Category {
 
     @Override
     public Reader reader(Input input) {
-      return tokenReader(input, tokens, this::indexOf);
+      return tokenReader(input, tokens, value -> indexOf(value, input.unseen()));
     }
 
-    private int indexOf(Value value) {
+    private int indexOf(Value value, UnseenValues unseen) {
       int index = Collections.binarySearch(values, Cells.key(value));
       if (index >= 0 || Cells.isMissing(value)) {
         return index;
@@ -99,6 +99,7 @@ sealed interface Category {
         throw Cells.invalid(
             tokens.column(), value, "but the model was trained on " + trained + " there.");
       }
+      unseen.add(tokens.column(), value);
       return index;
     }
   }

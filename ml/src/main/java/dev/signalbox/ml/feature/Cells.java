@@ -2,6 +2,7 @@ package dev.signalbox.ml.feature;
 
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.extended.ExtendedException;
+import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -90,7 +91,9 @@ final class Cells {
     switch (value) {
       case Value.Null _ -> {}
       case Value.Array(List<Value> items) -> items.forEach(item -> flatten(item, elements));
-      case Value.Text(_, String text) when !delimiter.isEmpty() -> split(text, delimiter, elements);
+      case Value.Text(Value.Kind kind, String text)
+          when !delimiter.isEmpty() && kind != Value.Kind.DECIMAL ->
+          split(text, delimiter, elements);
       default -> elements.add(value);
     }
     return elements;
@@ -121,19 +124,24 @@ final class Cells {
     }
   }
 
-  /** The text that identifies a category. TRUE, 1 and 1.0 are the same. */
+  /**
+   * The text that identifies a category. TRUE, 1 and 1.0 are the same, and so are a date and its
+   * midnight.
+   */
   static String key(Value value) {
     return switch (value) {
       case Value.Bool(boolean truth) -> truth ? "1" : "0";
       case Value.Int(long number) -> Long.toString(number);
       case Value.Real(double number) ->
-          number == Math.rint(number) && Math.abs(number) < 1e18
-              ? Long.toString((long) number)
+          Double.isFinite(number)
+              ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
               : Double.toString(number);
       case Value.Text(Value.Kind kind, String text) ->
-          kind == Value.Kind.DECIMAL && text.contains(".")
-              ? text.replaceFirst("\\.?0*$", "")
-              : text;
+          switch (kind) {
+            case DECIMAL -> text.contains(".") ? text.replaceFirst("\\.?0*$", "") : text;
+            case TIMESTAMP -> text.replaceFirst("[T ]00:00(:00(\\.0+)?)?$", "");
+            default -> text;
+          };
       case Value.Bytes(byte[] bytes) -> HexFormat.of().formatHex(bytes);
       case Value.Array(List<Value> items) -> items.stream().map(Cells::key).toList().toString();
       case Value.Null _ -> "NULL";

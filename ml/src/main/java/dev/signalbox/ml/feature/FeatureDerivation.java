@@ -83,14 +83,27 @@ public final class FeatureDerivation {
     return numbers(column).orElseGet(() -> new Feature.Indicator(categories(column), Combiner.SUM));
   }
 
-  private static Optional<Feature> numbers(Profile column) {
+  private Optional<Feature> numbers(Profile column) {
     Optional<Feature.Unit> unit = column.unit();
     if (unit.isPresent()) {
       return Optional.of(new Feature.Numeric(column.name(), unit.get()));
     }
-    return column.hasNumberLists()
-        ? Optional.of(new Feature.Dense(column.name(), column.length(","), ","))
-        : Optional.empty();
+    if (!column.hasNumberLists()) {
+      return Optional.empty();
+    }
+    int length = column.length(",");
+    column
+        .find(
+            value ->
+                value instanceof Value.Text(_, String text)
+                    && text.contains(",")
+                    && !text.strip().startsWith("["))
+        .ifPresent(
+            example ->
+                notices.accept(
+                    "Column \"%s\" is read as %d numbers in each row, as in %s. If that is one number, convert it in the SELECT."
+                        .formatted(column.name(), length, Cells.quote(example))));
+    return Optional.of(new Feature.Dense(column.name(), length, ","));
   }
 
   private Category categories(Profile column) {

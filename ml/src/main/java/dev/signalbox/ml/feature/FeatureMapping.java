@@ -29,14 +29,34 @@ public final class FeatureMapping {
   private final int width;
 
   /** Encodes the batches of one result. */
-  @FunctionalInterface
-  public interface Encoder {
+  public final class Encoder {
+    private final Map<String, Integer> positions;
+    private final UnseenValues unseen = new UnseenValues();
+
+    private Encoder(Map<String, Integer> positions) {
+      this.positions = positions;
+    }
+
     /**
      * Returns a new matrix, with a row for each row of the batch.
      *
      * @throws ExtendedException if a value does not have the type that it had in training
      */
-    Matrix encode(Batch batch);
+    public Matrix encode(Batch batch) {
+      Input input = new Input(batch, positions, unseen);
+      Matrix matrix = new Matrix(batch.rows(), width, new float[batch.rows() * width]);
+      int offset = 0;
+      for (Feature feature : features) {
+        feature.write(input, matrix, offset);
+        offset += feature.width();
+      }
+      return matrix;
+    }
+
+    /** What the user should know about the batches so far. */
+    public List<String> notices() {
+      return unseen.notices();
+    }
   }
 
   @JsonCreator
@@ -119,15 +139,6 @@ public final class FeatureMapping {
     for (String name : columns()) {
       positions.put(name, ColumnNames.require(columns, name, "which the model needs"));
     }
-    return batch -> {
-      Input input = new Input(batch, positions);
-      Matrix matrix = new Matrix(batch.rows(), width, new float[batch.rows() * width]);
-      int offset = 0;
-      for (Feature feature : features) {
-        feature.write(input, matrix, offset);
-        offset += feature.width();
-      }
-      return matrix;
-    };
+    return new Encoder(positions);
   }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** A batch whose columns have been matched by name. */
-record Input(Batch batch, Map<String, Integer> positions) {
+record Input(Batch batch, Map<String, Integer> positions, UnseenValues unseen) {
   int rows() {
     return batch.rows();
   }

@@ -72,6 +72,7 @@ public final class Evaluation {
         progress.report(batches.count());
       }
     }
+    encoder.notices().forEach(context.log()::line);
     return batches.count();
   }
 

@@ -122,6 +122,7 @@ public final class Prediction {
       }
       progress.report(batches.count());
     }
+    encoder.notices().forEach(context.log()::line);
     return batches.count();
   }
 

@@ -167,6 +167,11 @@ final class TreeTrainer implements Trainer {
     if (bestRound < rounds) {
       context.log().line("Early stopping: the model is that of round " + bestRound + ", the best.");
     }
+    if (estimator == Estimator.DART) {
+      booster.restore(bestModel);
+      booster.applyTreeWeights();
+      bestModel = booster.toBytes();
+    }
     return new Result(objective, train.rows(), best, bestModel);
   }
 

@@ -2,9 +2,13 @@ package dev.signalbox.ml.tree;
 
 import static dev.signalbox.ml.tree.NativeLibrary.check;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.learn.Predictor;
 import dev.signalbox.sql.extended.ExtendedException;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +172,36 @@ public final class Booster implements Predictor {
     byte[][] bytes = new byte[1][];
     check(XGBoostJNI.XGBoosterSaveModelToBuffer(handle, "ubj", bytes));
     return bytes[0];
+  }
+
+  /**
+   * Multiplies the leaves of a dart model by their trees' weights, which leaves its predictions
+   * unchanged. XGBoost before 3.4 loads such a model without an error, but ignores the weights.
+   */
+  public void applyTreeWeights() {
+    byte[][] bytes = new byte[1][];
+    check(XGBoostJNI.XGBoosterSaveModelToBuffer(handle, "json", bytes));
+    ObjectMapper json = new ObjectMapper();
+    try {
+      JsonNode model = json.readTree(bytes[0]);
+      if (!(model.findValue("weight_drop") instanceof ArrayNode weights)) {
+        return;
+      }
+      JsonNode trees = model.findPath("trees");
+      for (int i = 0; i < weights.size(); i++) {
+        // A leaf has its value in place of a threshold.
+        ArrayNode values = (ArrayNode) trees.get(i).get("split_conditions");
+        for (int node = 0; node < values.size(); node++) {
+          if (trees.get(i).get("left_children").get(node).intValue() < 0) {
+            values.set(node, values.get(node).floatValue() * weights.get(i).floatValue());
+          }
+        }
+        weights.set(i, 1f);
+      }
+      restore(json.writeValueAsBytes(model));
+    } catch (IOException e) {
+      throw new IllegalStateException("XGBoost wrote invalid JSON", e);
+    }
   }
 
   @Override

@@ -66,6 +66,48 @@ class TrainingTest {
   }
 
   @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "INDICATOR(c) | k | k::decimal(4, 1)",
+        "INDICATOR(c) | (k / 2)::decimal(3, 1) | (k / 2)::decimal(6, 3)",
+        "INDICATOR(c) | k / 100000 | (k / 100000)::decimal(9, 6)",
+        "CATEGORY_HASH(c, 50) | k * 10 | (k * 10)::decimal(6, 2)",
+        "INDICATOR(c) | date '2020-01-01' + k::int | (date '2020-01-01' + k::int)::timestamp",
+      })
+  void aCategoryIsTheSameInAnotherSqlType(String column, String trained, String later)
+      throws Exception {
+    String rows = " as c, k, k * 10.0 as y from (select i % 6 as k from range(60) r(i)) ";
+    ask(
+        "select c, y from (select "
+            + trained
+            + rows
+            + ") TO TRAIN xgboost.gbtree WITH eta=1, lambda=0 COLUMN "
+            + column
+            + " LABEL y INTO m");
+    ask("select " + later + rows + "TO PREDICT p.guess USING m");
+    assertThat(one("select count(*) from p where abs(guess - y) > 0.5"))
+        .isEqualTo(new Value.Int(0));
+  }
+
+  @Test
+  void theLogNamesUnseenCategoriesAndTextThatIsReadAsLists(@TempDir Path dir) throws Exception {
+    SqlChild.Result result =
+        SqlChild.Setup.in(dir)
+            .run(
+                """
+                create table t as select ['a', 'b'][1 + i % 2] as city, '1,' || (100 + i) as price, i as y from range(40) r(i);
+                from t TO TRAIN xgboost.gbtree LABEL y INTO m;
+                select * replace (if(y < 30, 'Paris', city) as city) from t TO PREDICT p.y USING m;
+                select * replace (if(y < 7, 'Rome', city) as city) from t TO EVALUATE m LABEL y INTO q;
+                """);
+    assertThat(result.stderr())
+        .contains("Column \"price\" is read as 2 numbers in each row, as in '1,100'.")
+        .contains("Column \"city\" has 30 values that training did not see, such as 'Paris'.")
+        .contains("Column \"city\" has 7 values that training did not see, such as 'Rome'.");
+  }
+
+  @ParameterizedTest
   @EnumSource
   void everyTypeOfFeatureAndLabelWorksOnEveryDatabase(TestDatabase database, @TempDir Path dir)
       throws Exception {

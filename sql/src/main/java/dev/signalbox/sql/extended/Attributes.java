@@ -67,8 +67,12 @@ public final class Attributes {
     String leaf = leaf(key.text());
     // A missing or wrong prefix is the usual mistake: n_classes for model.n_classes.
     String advice =
-        Nearest.to(key.text(), names)
-            .filter(near -> Nearest.distance(near, key.text()) <= 2)
+        Optional.of("train.num_boost_round")
+            .filter(rounds -> leaf.equals("n_estimators") && names.contains(rounds))
+            .or(
+                () ->
+                    Nearest.to(key.text(), names)
+                        .filter(near -> Nearest.distance(near, key.text()) <= 2))
             .or(
                 () ->
                     Nearest.to(leaf, names.stream().map(Attributes::leaf).toList())

@@ -174,6 +174,12 @@ public record Optimization(String variable, List<String> keys, VariableType type
               offset);
         }
       }
+      case Binary(_, String operator, _, int offset) when Set.of("<=", ">=").contains(operator) ->
+          throw error("a constraint has one comparison. Write a range as two constraints.", offset);
+      case Expression.Text(_, int offset) ->
+          throw error(
+              "a formula cannot have text. If that is a column, put its name in backticks.",
+              offset);
       default ->
           throw error(
               "a formula can only have numbers, columns, the variable, SUM and + - * /. Compute anything else in the SELECT.",

@@ -20,6 +20,7 @@ final class Scanner {
   /** In a formula, {@code a-b} and {@code a/b} are arithmetic. */
   static final String VARIABLE = "_.$";
 
+  private static final String NAME_QUOTES = "\"'`";
   private static final int SHOWN_CHARS_MAX = 60;
   private static final Pattern NUMBER =
       Pattern.compile("(?:\\d++(?:\\.\\d*+)?+|\\.\\d++)(?:[eE][-+]?+\\d++)?+");
@@ -98,9 +99,28 @@ final class Scanner {
     }
   }
 
-  /** A name, which may be quoted. */
+  /** A name, which may be quoted as a whole or part by part. */
   Name name(String what) {
-    Optional<Text> quoted = acceptQuoted("\"'`");
+    int start = at;
+    StringBuilder text = new StringBuilder();
+    while (true) {
+      boolean quoted = isAtQuote();
+      String part = namePart(what).text();
+      text.append(part);
+      if (quoted && acceptOperator(".")) {
+        text.append('.');
+      } else if (quoted || !part.endsWith(".") || !isAtQuote()) {
+        return new Name(text.toString(), start);
+      }
+    }
+  }
+
+  private boolean isAtQuote() {
+    return at < end && NAME_QUOTES.indexOf(program.charAt(at)) >= 0;
+  }
+
+  private Name namePart(String what) {
+    Optional<Text> quoted = acceptQuoted(NAME_QUOTES);
     if (quoted.isPresent() && quoted.get().value().isEmpty()) {
       throw error("expected " + what + ", but found an empty name.", quoted.get().offset());
     }

@@ -36,7 +36,8 @@ class OptimizationTest {
           sum(c) | must use x
           sum(x) constraint x < 1 | one comparison
           sum(x) constraint x <= 1 and x >= 0 | one comparison
-          sum(x) constraint 0 <= x <= 1 | can only have
+          sum(x) constraint 0 <= x <= 1 | two constraints
+          sum(x) constraint x <= "Max Num" | in backticks
           sum(x) constraint c <= 1 | does not use the variable
           sum(x) constraint x <= 1 group by a | GROUP BY needs a SUM
           sum(x) with variables="x(a)" | needs both

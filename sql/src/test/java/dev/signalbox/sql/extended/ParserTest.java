@@ -49,6 +49,21 @@ final class ParserTest {
     assertThat(statement.select()).isEqualTo(SELECT.strip());
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "`my out.a b`",
+        "`my out`.`a b`",
+        "\"my out\".\"a b\"",
+        "db.`my out`.`a b`",
+        "`my out`.a"
+      })
+  void theQuotedPartsOfANameAreJoined(String name) {
+    var predict =
+        (ExtendedStatement.Predict) Parser.parse(SELECT + "TO PREDICT " + name + " USING m");
+    assertThat(predict.target().text()).isEqualTo(name.replaceAll("[`\"]", ""));
+  }
+
   @Test
   void clausesMayHaveCommentsAndEscapes() {
     String text =
