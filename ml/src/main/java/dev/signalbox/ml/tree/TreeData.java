@@ -1,10 +1,19 @@
 package dev.signalbox.ml.tree;
 
 import static dev.signalbox.ml.tree.NativeLibrary.check;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.sql.extended.ExtendedException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
 import ml.dmlc.xgboost4j.java.XGBoostJNI;
 
 /** Rows in XGBoost's native memory. */
@@ -28,17 +37,35 @@ public final class TreeData implements AutoCloseable {
   /** Copies features from native memory, where they are floats in row-major order. */
   public static TreeData of(MemorySegment features, int columns, float[] labels) {
     NativeLibrary.load();
-    long[] handle = new long[1];
-    check(
-        XGBoostJNI.XGDMatrixCreateFromMatRef(
-            features.address(), labels.length, columns, Float.NaN, handle));
-    TreeData data = new TreeData(handle[0], labels.length);
+    TreeData data = new TreeData(copyInParallel(features, labels.length, columns), labels.length);
     try {
-      check(XGBoostJNI.XGDMatrixSetFloatInfo(handle[0], "label", labels));
+      check(XGBoostJNI.XGDMatrixSetFloatInfo(data.handle, "label", labels));
       return data;
     } catch (ExtendedException e) {
       data.close();
       throw e;
+    }
+  }
+
+  /** XGBoost4J offers only the single-threaded form of this C function. */
+  // A downcall is restricted; the launcher enables native access.
+  @SuppressWarnings("restricted")
+  private static long copyInParallel(MemorySegment features, long rows, long columns) {
+    MethodHandle create =
+        Linker.nativeLinker()
+            .downcallHandle(
+                SymbolLookup.loaderLookup().findOrThrow("XGDMatrixCreateFromMat_omp"),
+                FunctionDescriptor.of(
+                    JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG, JAVA_FLOAT, ADDRESS, JAVA_INT));
+    int threads = Runtime.getRuntime().availableProcessors();
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment created = arena.allocate(JAVA_LONG);
+      check((int) create.invokeExact(features, rows, columns, Float.NaN, created, threads));
+      return created.get(JAVA_LONG, 0);
+    } catch (RuntimeException | Error e) {
+      throw e;
+    } catch (Throwable e) {
+      throw new IllegalStateException("a C function throws no checked exception", e);
     }
   }
 
