@@ -90,14 +90,16 @@ final class LeaseTest {
 
   @Test
   void whatIsOrderedAfterTheLeaseDoesNotStart() {
-    long endNs = in(50);
-    engine.renew(endNs);
-    while (System.nanoTime() - endNs < 0) {
-      Thread.onSpinWait();
-    }
-    TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("touch", worker + "/ran")));
-    engine.start(new AttemptOrder(KEY, "job", task, Map.of(), output));
+    // The supervisor counts from when it reads a renewal, so only it can show that the lease is
+    // over.
+    start();
+    engine.renew(in(50));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
+
+    AttemptKey second = new AttemptKey(new RunId(2), "task", 1, 2);
+    TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("touch", worker + "/ran")));
+    engine.start(new AttemptOrder(second, "job", task, Map.of(), output));
+    assertThat(recorder.awaitEnd(second).state()).isEqualTo(AttemptState.LOST);
     assertThat(worker.resolve("ran")).doesNotExist();
   }
 
