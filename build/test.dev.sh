@@ -63,8 +63,10 @@ run_module() { # MODULE CLASS ARGS...
 
 do_sim() { run_module sim dev.signalbox.sim.Main "$@"; }
 
-# Measures the program as it is used, so that is built first.
+# Measures the program as it is used, so that is built first. The build and the servers write to the log.
 do_bench() {
-  (do_build)
+  local log=$root/target/bench.log
+  mkdir -p target
+  (do_build) >"$log" 2>&1 || { tail -n 30 "$log" >&2 && say "The build failed; the full output is in $log." && exit 2; }
   run_module bench dev.signalbox.bench.Main "$@"
 }

@@ -1,10 +1,12 @@
 package dev.signalbox.bench;
 
+import com.google.common.io.Closer;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.RunRequest;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,13 +43,23 @@ final class BenchCluster implements AutoCloseable {
   static BenchCluster startWith(String options, String... more) throws IOException {
     BenchCluster cluster = new BenchCluster(options, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
-      try (ServerSocket free = new ServerSocket(0)) {
-        cluster.ports.add("127.0.0.1:" + free.getLocalPort());
-      }
+      cluster.ports.add("127.0.0.1:" + freePorts(1).getFirst());
       cluster.dataDirs.add(BenchServer.newDataDir());
       cluster.servers.add(cluster.spawn(i));
     }
     return cluster;
+  }
+
+  /** Distinct loopback ports that are free now. */
+  static List<Integer> freePorts(int count) throws IOException {
+    List<Integer> ports = new ArrayList<>();
+    try (Closer closer = Closer.create()) {
+      while (ports.size() < count) {
+        ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ports.add(closer.register(socket).getLocalPort());
+      }
+    }
+    return ports;
   }
 
   private BenchServer spawn(int index) throws IOException {

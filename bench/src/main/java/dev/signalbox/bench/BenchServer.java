@@ -12,9 +12,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +43,11 @@ final class BenchServer implements AutoCloseable {
     return Path.of(System.getProperty("signalbox.home", ".")).toAbsolutePath().normalize();
   }
 
+  /** Where child processes log, so that the benchmark prints only its table. */
+  static ProcessBuilder.Redirect log() {
+    return ProcessBuilder.Redirect.appendTo(root().resolve("target/bench.log").toFile());
+  }
+
   static Path newDataDir() throws IOException {
     return Files.createTempDirectory("signalbox-bench");
   }
@@ -58,9 +65,10 @@ final class BenchServer implements AutoCloseable {
     command.addAll(List.of("--http", "127.0.0.1:0"));
     command.addAll(List.of(more));
     long beganNs = System.nanoTime();
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().put("SIGNALBOX_SERVER_OPTS", options);
+    ProcessBuilder builder = new ProcessBuilder(command).redirectError(log());
+    builder
+        .environment()
+        .merge("SIGNALBOX_SERVER_OPTS", options, (own, added) -> own + " " + added);
     Process process = builder.start();
     readyLine(process);
     double readyMs = (System.nanoTime() - beganNs) / 1e6;
@@ -79,7 +87,7 @@ final class BenchServer implements AutoCloseable {
       line = out.readLine();
     }
     if (line == null) {
-      throw new IOException("the server ended before it was ready");
+      throw new IOException("the server ended before it was ready; see " + log().file());
     }
     return line;
   }
@@ -94,7 +102,11 @@ final class BenchServer implements AutoCloseable {
 
   /** The web UI's address, with a slash at its end. */
   String uiUrl() throws IOException {
-    return "http://" + Files.readAllLines(dataDir.resolve("server.address")).get(1) + "/ui/";
+    return "http://" + httpAddress() + "/ui/";
+  }
+
+  String httpAddress() throws IOException {
+    return Files.readAllLines(dataDir.resolve("server.address")).get(1);
   }
 
   Path dataDir() {
@@ -194,17 +206,32 @@ final class BenchServer implements AutoCloseable {
     }
   }
 
+  /** The processes with an argument in this directory: a server and its task supervisor. */
+  static Stream<ProcessHandle> processesOf(Path directory) {
+    return ProcessHandle.allProcesses()
+        .filter(process -> arguments(process).anyMatch(each -> isWithin(each, directory)));
+  }
+
+  /** Reads the file, because {@link ProcessHandle.Info} omits arguments after a long class path. */
+  private static Stream<String> arguments(ProcessHandle process) {
+    try {
+      byte[] line = Files.readAllBytes(Path.of("/proc/" + process.pid() + "/cmdline"));
+      return Arrays.stream(new String(line, StandardCharsets.UTF_8).split("\0", -1));
+    } catch (IOException ended) {
+      return Stream.empty();
+    }
+  }
+
+  private static boolean isWithin(String argument, Path directory) {
+    return (argument + "/").startsWith(directory + "/");
+  }
+
   /**
    * What a server leaves running goes on by design; the keeper of a directory that goes away must
    * not.
    */
   private static void endWhatRuns(Path directory) {
-    ProcessHandle.allProcesses()
-        .filter(
-            p ->
-                p.info().arguments().stream()
-                    .flatMap(Stream::of)
-                    .anyMatch(a -> a.startsWith(directory.toString())))
+    processesOf(directory)
         .forEach(
             keeper -> {
               keeper.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -18,6 +18,10 @@ record Figure(
     return limit == 0 ? 0 : value / limit;
   }
 
+  Figure withAim(String other, boolean otherMet) {
+    return new Figure(name, value, unit, limit, limitIs, other, otherMet);
+  }
+
   String json() {
     return String.format(
         Locale.ROOT,
@@ -33,17 +37,17 @@ record Figure(
         met);
   }
 
+  /** A row of the table, without the parts that this figure lacks. */
   String line() {
-    return String.format(
-        Locale.ROOT,
-        "%-18s %12.2f %-10s limit %12.2f (%s)  ratio %6.3f  aim %s: %s",
-        name,
-        value,
-        unit,
-        limit,
-        limitIs,
-        ratio(),
-        aim,
-        met ? "met" : "MISSED");
+    String line = String.format(Locale.ROOT, "%-34s %12.2f %-10s", name, value, unit);
+    if (limit != 0) {
+      line += String.format(Locale.ROOT, " baseline %10.2f  ratio %6.3f ", limit, ratio());
+    }
+    if (!limitIs.equals("none")) {
+      line += " (" + limitIs + ")";
+    }
+    return aim.equals("none")
+        ? line.stripTrailing()
+        : line + "  aim " + aim + (met ? ": met" : ": MISSED");
   }
 }

@@ -48,7 +48,7 @@ final class Jobs {
     apply.environment().put("SIGNALBOX_SERVER", server.address());
     apply.redirectOutput(ProcessBuilder.Redirect.DISCARD);
     long beganNs = System.nanoTime();
-    int exitCode = apply.redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor();
+    int exitCode = apply.redirectError(BenchServer.log()).start().waitFor();
     if (exitCode != 0) {
       throw new IOException("job apply ended with " + exitCode);
     }

@@ -41,11 +41,17 @@ public final class Main {
       System.err.println("no figure " + unknown + "; there are " + all().keySet());
       System.exit(2);
     }
+    // A measurement that fails or is interrupted must not leave servers behind.
+    Runtime.getRuntime().addShutdownHook(new Thread(Main::killChildren));
     List<Figure> figures = measure(only);
     if (json != null) {
       Files.write(json, figures.stream().map(Figure::json).toList());
     }
     System.exit(0);
+  }
+
+  private static void killChildren() {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
   }
 
   private static List<Figure> measure(Set<String> only) throws Exception {
@@ -67,7 +73,7 @@ public final class Main {
     all.put("submit_batch", Submissions::batch);
     all.put("runs_true", Runs::trues);
     all.put("submit_to_start", Runs::submitToStart);
-    all.put("first_runs", Runs::first);
+    all.put("fresh", FreshServers::all);
     all.put("status_polls", Polls::polls);
     all.put("status_polls_tls", SecuredPolls::ratio);
     all.put("ready", Starts::ready);

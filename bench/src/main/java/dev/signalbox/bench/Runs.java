@@ -7,7 +7,6 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunManyResponse;
-import dev.signalbox.api.v1.RunRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -117,34 +116,6 @@ final class Runs {
           started("submit_to_start_p99", warm, 0.99, direct, 12),
           started("submit_to_start_fresh_p50", fresh, 0.5, direct, Double.NaN));
     }
-  }
-
-  /** What a server's first users get, from the moment at which it is ready. */
-  static List<Figure> first() throws Exception {
-    // This client is not what is measured: it warms up on another server.
-    try (BenchServer other = BenchServer.start(BenchServer.newDataDir())) {
-      oneByOne(other, 500);
-    }
-    double[] ms;
-    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
-      ms = latenciesMs(server, 100);
-    }
-    double rate;
-    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
-      rate = oneByOne(server, 500);
-    }
-    return List.of(
-        started("first_100_to_start_p50", ms, 0.5, directMs(100), 4.8),
-        new Figure("first_500_runs", rate, "runs/s", xargs(500), XARGS, ">= 250", rate >= 250));
-  }
-
-  /** Eight callers submit single runs; runs a second, until the last one has ended. */
-  private static double oneByOne(BenchServer server, int count) throws Exception {
-    RunRequest request = BenchServer.command("default", "true");
-    long beganNs = System.nanoTime();
-    Load.calls(8, count - 1, () -> server.async().run(request));
-    server.fetchAll(server.blocking().run(request).getToken());
-    return count / ((System.nanoTime() - beganNs) / 1e9);
   }
 
   private static Figure started(

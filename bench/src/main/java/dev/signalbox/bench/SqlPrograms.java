@@ -115,7 +115,7 @@ final class SqlPrograms {
             program,
             "--output",
             "csv");
-    command.redirectOutput(output.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
+    command.redirectOutput(output.toFile()).redirectError(BenchServer.log());
     long beganNs = System.nanoTime();
     if (command.start().waitFor() != 0) {
       throw new IllegalStateException("the client failed");

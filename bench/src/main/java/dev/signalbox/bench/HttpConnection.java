@@ -1,0 +1,96 @@
+package dev.signalbox.bench;
+
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * One HTTP/1.1 keep-alive connection. The JDK's client would take a large share of the cores from
+ * the measured servers until it is compiled.
+ */
+final class HttpConnection implements Closeable {
+  private static final int TIMEOUT_MS = 60_000;
+
+  private final String address;
+  private final Socket socket;
+  private final InputStream in;
+
+  /** The address is {@code host:port}. */
+  HttpConnection(String address) throws IOException {
+    this.address = address;
+    URI uri = URI.create("http://" + address);
+    socket = new Socket(uri.getHost(), uri.getPort());
+    socket.setTcpNoDelay(true);
+    socket.setSoTimeout(TIMEOUT_MS);
+    in = new BufferedInputStream(socket.getInputStream());
+  }
+
+  /** A POST of JSON in ASCII to a server's {@code host:port}. */
+  record Post(String address, String path, String body) {}
+
+  String post(String path, String json) throws IOException {
+    return call("POST", path, json);
+  }
+
+  String get(String path) throws IOException {
+    return call("GET", path, "");
+  }
+
+  /** Returns the response's body, or throws if the status is not 2xx. */
+  private String call(String method, String path, String json) throws IOException {
+    String request =
+        method
+            + (" " + path + " HTTP/1.1\r\nHost: " + address)
+            + ("\r\nContent-Type: application/json\r\nContent-Length: " + json.length())
+            + ("\r\n\r\n" + json);
+    socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    String status = line();
+    int length = -1;
+    for (String header = line(); !header.isEmpty(); header = line()) {
+      if (header.regionMatches(true, 0, "content-length:", 0, 15)) {
+        length = Integer.parseInt(header.substring(15).strip());
+      }
+    }
+    String body = length < 0 ? chunks() : text(length);
+    if (!status.startsWith("HTTP/1.1 2")) {
+      throw new IOException(method + " " + path + ": " + status + ": " + body);
+    }
+    return body;
+  }
+
+  private String chunks() throws IOException {
+    StringBuilder body = new StringBuilder();
+    int length;
+    do {
+      length = Integer.parseInt(line(), 16);
+      body.append(text(length));
+      line();
+    } while (length > 0);
+    return body.toString();
+  }
+
+  private String text(int length) throws IOException {
+    return new String(in.readNBytes(length), StandardCharsets.UTF_8);
+  }
+
+  private String line() throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int next = in.read(); next != '\n'; next = in.read()) {
+      if (next < 0) {
+        throw new EOFException(address + " closed the connection");
+      }
+      line.append((char) next);
+    }
+    return line.toString().strip();
+  }
+
+  @Override
+  public void close() throws IOException {
+    socket.close();
+  }
+}

@@ -1,0 +1,22 @@
+package dev.signalbox.bench;
+
+import java.io.IOException;
+import java.util.List;
+
+/** Fresh servers of Signalbox or its baseline, which run one command on request. */
+interface Scheduler extends AutoCloseable {
+  /** Starts the servers, and returns when they accept runs. */
+  @FunctionalInterface
+  interface Launcher {
+    Scheduler start(int servers, List<String> command) throws Exception;
+  }
+
+  /** The request for run number {@code index} of a load. That for run 0 goes to the leader. */
+  HttpConnection.Post submission(int index);
+
+  /** The servers and their long-lived helper processes, without the tasks. */
+  List<ProcessHandle> processes();
+
+  @Override
+  void close() throws IOException;
+}
