@@ -33,6 +33,13 @@ class RequestsTest {
   }
 
   @Test
+  void theRunOfAnIdIsFoundWithAnotherBody() {
+    assertThat(RequestLookup.run(story.state, one.withPriority(1))).isEmpty();
+    RunId id = story.submit(one);
+    assertThat(RequestLookup.run(story.state, one.withPriority(1))).contains(id);
+  }
+
+  @Test
   void anIdOutlivesItsRun() {
     RunId id = story.submit(one);
     story.attempt(id, 0, AttemptState.SUCCEEDED);

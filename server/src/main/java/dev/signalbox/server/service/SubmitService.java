@@ -13,6 +13,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.RequestLookup;
 import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
@@ -68,7 +69,7 @@ public final class SubmitService {
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
     Submission submission = submission(caller, request);
     refuseIfRefusing();
-    return replica.submit(submission).thenCompose(this::job);
+    return replica.submit(submission).thenCompose(decision -> job(submission, decision));
   }
 
   /** Each item succeeds or fails for itself; the call fails only as a whole batch. */
@@ -97,7 +98,11 @@ public final class SubmitService {
     List<CompletionStage<Decision>> decisions = replica.submitAll(sound);
     for (int i = 0; i < decisions.size(); i++) {
       CompletableFuture<RunManyResponse.Item> item = items.get(places.get(i));
-      decisions.get(i).thenCompose(this::job).whenComplete((job, e) -> complete(item, job, e));
+      Submission submission = sound.get(i);
+      decisions
+          .get(i)
+          .thenCompose(decision -> job(submission, decision))
+          .whenComplete((job, e) -> complete(item, job, e));
     }
     return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
         .thenApply(
@@ -167,15 +172,32 @@ public final class SubmitService {
     }
   }
 
-  private CompletionStage<Job> job(Decision decision) {
+  private CompletionStage<Job> job(Submission submission, Decision decision) {
     return switch (decision) {
       case Decision.Accepted accepted when accepted.run() != null ->
           CompletableFuture.completedStage(job(accepted.run(), false));
       case Decision.Accepted accepted ->
           CompletableFuture.failedStage(new IllegalStateException("accepted without a run"));
       case Decision.Existing existing -> existing(existing.run());
+      case Decision.Rejected rejected when rejected.reason() == Decision.Reason.REQUEST_CONFLICT ->
+          CompletableFuture.supplyAsync(
+              () -> {
+                throw conflict(submission, rejected);
+              },
+              blocking);
       case Decision.Rejected rejected -> CompletableFuture.failedStage(Refusals.rejected(rejected));
     };
+  }
+
+  /** Names the run that has the request id, so that a client that lost the response can find it. */
+  private ServiceException conflict(Submission submission, Decision.Rejected rejected) {
+    boolean current = replica.catchUp(RunLookup.CATCH_UP_MAX);
+    ServiceException refusal = Refusals.rejected(rejected);
+    return replica
+        .read(state -> RequestLookup.run(state, submission))
+        .map(run -> refusal.text() + " (it started run " + run + ")")
+        .map(text -> new ServiceException(refusal.kind(), refusal.code(), text))
+        .orElseGet(() -> current ? refusal : Refusals.notAppliedYet());
   }
 
   private CompletionStage<Job> existing(RunId id) {
