@@ -115,7 +115,8 @@ final class RepositoryRules {
     files.forEach(
         (file, text) -> {
           boolean isJava = file.contains("/src/main/") && file.endsWith(".java");
-          boolean speaks = isJava || file.startsWith("build/");
+          boolean isPython = file.startsWith("python/") && file.matches(".*/src/.*\\.py");
+          boolean speaks = isJava || isPython || file.startsWith("build/");
           Matcher code = ERROR_CODE.matcher(speaks ? text : "");
           while (code.find()) {
             inCode.putIfAbsent(code.group(), file);

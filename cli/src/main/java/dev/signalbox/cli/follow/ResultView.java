@@ -70,7 +70,7 @@ public final class ResultView implements FollowView {
             results.attempt(response);
           }
         }
-        case KIND_NOT_SET -> {}
+        case ARROW_ROWS, KIND_NOT_SET -> {}
       }
     }
     results.page();

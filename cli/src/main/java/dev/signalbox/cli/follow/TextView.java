@@ -92,7 +92,7 @@ public final class TextView implements FollowView {
       case ROW, PACKED_ROWS -> results.rows(response);
       case STATEMENT_END -> results.end(response);
       case NOTICE -> notice(response.getTask(), response.getNotice());
-      case KIND_NOT_SET -> {
+      case ARROW_ROWS, KIND_NOT_SET -> {
         // A newer server's news, which this client has no way to show.
       }
     }

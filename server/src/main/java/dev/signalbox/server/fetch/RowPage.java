@@ -3,7 +3,14 @@ package dev.signalbox.server.fetch;
 import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Response;
+import dev.signalbox.arrow.ArrowStream;
+import dev.signalbox.arrow.ArrowStream.Typing;
+import dev.signalbox.arrow.PackedBytes;
+import dev.signalbox.arrow.UnfitValueException;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +42,25 @@ public record RowPage(
    * @param rows each a row, or many that are packed
    */
   public record Result(String task, int attempt, String database, Head head, List<Response> rows) {
+    private static final Set<String> STATIC_DATABASES =
+        Set.of("duckdb", "postgres", "postgresql", "mysql", "mariadb");
+
     public Result {
       rows = List.copyOf(rows);
+    }
+
+    /** Writes the rows as one Arrow stream, and closes the output. */
+    public void writeArrow(OutputStream out) throws IOException, UnfitValueException {
+      Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
+      try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {
+        for (Response each : rows) {
+          if (each.hasRow()) {
+            stream.row(each.getRow());
+          } else {
+            stream.packed(PackedBytes.of(each.getPackedRows()), Long.MAX_VALUE);
+          }
+        }
+      }
     }
   }
 }

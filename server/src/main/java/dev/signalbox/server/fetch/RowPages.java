@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches pages that have rows of one result each, and that result's head with them. */
+/** Pages whose rows become Arrow, which needs each row's head even if an earlier page had it. */
 public final class RowPages {
   private final Fetching fetching;
   private final ReplicatedState replica;
@@ -43,6 +43,45 @@ public final class RowPages {
     this.dataSources = dataSources;
   }
 
+  /** The request for the page that {@link #encode} takes. */
+  public static FetchRequest source(FetchRequest request) {
+    return request.getArrowRows() ? request.toBuilder().setPackedRows(true).build() : request;
+  }
+
+  /** The page with its rows as Arrow, if the request allows that. */
+  public FetchResponse encode(FetchRequest request, FetchResponse page) {
+    if (!request.getArrowRows()
+        || page.getResponsesList().stream().noneMatch(OneResult::belongsToResult)) {
+      return page;
+    }
+    Token from = tokens.decode(request.getToken()).orElseThrow(Refusals::badToken);
+    Run run = run(from);
+    ArrowResponses arrow =
+        new ArrowResponses(
+            task -> database(run.taskSpec(run.spec().indexOf(task))),
+            rows -> certainHeadBefore(run, rows, from));
+    return page.toBuilder()
+        .clearResponses()
+        .addAllResponses(arrow.encode(page.getResponsesList()))
+        .build();
+  }
+
+  /** Empty after an adoption, where a page may skip past the head at the token's position. */
+  private Optional<Head> certainHeadBefore(Run run, Response rows, Token from) {
+    int task = run.spec().indexOf(rows.getTask());
+    AdoptedOutput adopted = new AdoptedOutput(run, List.of(), from.holdsDelivered());
+    boolean adoptions =
+        run.task(task).attempts().stream()
+            .anyMatch(each -> adopted.number(task, each.number()) != each.number());
+    return adoptions ? Optional.empty() : Optional.of(headBefore(run, task, rows, from));
+  }
+
+  private Run run(Token from) {
+    return RunLookup.find(replica, from)
+        .orElseThrow(() -> Refusals.noSuchRun(from.run().toString()));
+  }
+
+  /** A page that has the rows of at most one result, with that result's head. */
   public RowPage fetch(FetchRequest request, Presence client) throws InterruptedException {
     FetchRequest packed = request.toBuilder().setPackedRows(true).clearRepeatHeads().build();
     FetchResponse page =
@@ -67,8 +106,7 @@ public final class RowPages {
     }
     Response first = found.get();
     Token from = tokens.decode(token).orElseThrow(Refusals::badToken);
-    Run run =
-        RunLookup.find(replica, from).orElseThrow(() -> Refusals.noSuchRun(from.run().toString()));
+    Run run = run(from);
     int task = run.spec().indexOf(first.getTask());
     Head head = first.hasHead() ? first.getHead() : headBefore(run, task, first, from);
     List<Response> rows = responses.stream().filter(OneResult::hasRows).toList();

@@ -1,15 +1,11 @@
 package dev.signalbox.server.http;
 
 import dev.signalbox.api.v1.Error;
-import dev.signalbox.api.v1.Response;
 import dev.signalbox.arrow.ArrowStream;
-import dev.signalbox.arrow.ArrowStream.Typing;
-import dev.signalbox.arrow.PackedBytes;
 import dev.signalbox.arrow.UnfitValueException;
 import dev.signalbox.server.fetch.RowPage;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Set;
 
 /** Pages of a fetch as Arrow streams: the rows in the body, all else in headers. */
 final class ArrowPages {
@@ -41,8 +37,6 @@ final class ArrowPages {
           ATTEMPT, "With Arrow: the attempt that returned the rows.",
           STATEMENT, "With Arrow: the number of the statement.");
 
-  private static final Set<String> STATIC_DATABASES =
-      Set.of("duckdb", "postgres", "postgresql", "mysql", "mariadb");
   private static final int UNPROCESSABLE = 422;
   private static final int NOTICE_CHARS_MAX = 2_000;
 
@@ -72,7 +66,7 @@ final class ArrowPages {
               return response.stream();
             });
     try {
-      write(result, body);
+      result.writeArrow(body);
     } catch (UnfitValueException e) {
       if (response.committed()) {
         throw new Exchange.Aborted(e.text());
@@ -105,20 +99,6 @@ final class ArrowPages {
     response.setHeader(ATTEMPT, String.valueOf(result.attempt()));
     response.setHeader(STATEMENT, String.valueOf(result.head().getStatement()));
     response.setHeader("Content-Type", MEDIA_TYPE);
-  }
-
-  private static void write(RowPage.Result result, BufferedBody body)
-      throws IOException, UnfitValueException {
-    Typing typing = STATIC_DATABASES.contains(result.database()) ? Typing.STATIC : Typing.DYNAMIC;
-    try (ArrowStream stream = new ArrowStream(body, result.head().getColumnsList(), typing)) {
-      for (Response rows : result.rows()) {
-        if (rows.hasRow()) {
-          stream.row(rows.getRow());
-        } else {
-          stream.packed(PackedBytes.of(rows.getPackedRows()), Long.MAX_VALUE);
-        }
-      }
-    }
   }
 
   /** What a header can carry. */

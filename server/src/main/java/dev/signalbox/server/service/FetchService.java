@@ -107,7 +107,8 @@ public final class FetchService {
   /** What is new since the token. Waits as long as the request says; reads a disk. */
   public FetchResponse fetch(Caller caller, FetchRequest request, Presence client, Sizing sizing)
       throws InterruptedException {
-    return fetching.fetch(started(caller, request), client, sizing);
+    FetchRequest started = started(caller, request);
+    return rowPages.encode(started, fetching.fetch(RowPages.source(started), client, sizing));
   }
 
   /** The same for the rows of at most one result, with its head. */
@@ -139,7 +140,7 @@ public final class FetchService {
 
   /** From a token to the end of the run, step by step. Its steps wait and read a disk. */
   public Following follow(Caller caller, FetchRequest request, Sizing sizing) {
-    return new Following(fetching, started(caller, request), sizing);
+    return new Following(fetching, rowPages, started(caller, request), sizing);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
 import dev.signalbox.server.fetch.Fetching;
 import dev.signalbox.server.fetch.Presence;
+import dev.signalbox.server.fetch.RowPages;
 import dev.signalbox.server.fetch.Sizing;
 
 /**
@@ -19,14 +20,16 @@ public final class Following implements AutoCloseable {
   private static final long STEP_SECONDS = 15;
 
   private final Fetching fetching;
+  private final RowPages rowPages;
   private final Sizing sizing;
   private FetchRequest request;
 
   /** Who was given the last page. */
   private Presence served = new Presence();
 
-  Following(Fetching fetching, FetchRequest request, Sizing sizing) {
+  Following(Fetching fetching, RowPages rowPages, FetchRequest request, Sizing sizing) {
     this.fetching = fetching;
+    this.rowPages = rowPages;
     this.sizing = sizing;
     this.request = request.toBuilder().setWait(Durations.fromSeconds(STEP_SECONDS)).build();
   }
@@ -34,8 +37,7 @@ public final class Following implements AutoCloseable {
   /** The page that is there just now, which may be empty. Does not wait for news. */
   public FetchResponse first(Presence client) throws InterruptedException {
     served = client;
-    FetchResponse response =
-        fetching.stream(request.toBuilder().clearWait().build(), client, sizing);
+    FetchResponse response = page(request.toBuilder().clearWait().build(), client);
     request = request.toBuilder().setToken(response.getToken()).clearRepeatHeads().build();
     return response;
   }
@@ -47,7 +49,7 @@ public final class Following implements AutoCloseable {
   public FetchResponse next(Presence client) throws InterruptedException {
     served.served();
     served = client;
-    FetchResponse response = fetching.stream(request, client, sizing);
+    FetchResponse response = page(request, client);
     boolean news = response.getEnd() || response.getResponsesCount() > 0;
     if (!news && fetching.closing()) {
       throw new ServiceException(
@@ -58,6 +60,10 @@ public final class Following implements AutoCloseable {
     }
     request = request.toBuilder().setToken(response.getToken()).clearRepeatHeads().build();
     return response;
+  }
+
+  private FetchResponse page(FetchRequest asked, Presence client) throws InterruptedException {
+    return rowPages.encode(asked, fetching.stream(RowPages.source(asked), client, sizing));
   }
 
   @Override

@@ -146,7 +146,7 @@ final class Answer implements PageRule, AutoCloseable {
           case NOTICE -> notice(response.getNotice().getText());
           case STATUS -> status(response);
           // Rows that are packed come to who asks for them.
-          case PACKED_ROWS, KIND_NOT_SET -> true;
+          case PACKED_ROWS, ARROW_ROWS, KIND_NOT_SET -> true;
         };
     full |= !taken;
 

@@ -1,0 +1,186 @@
+"""The asyncio client. `_client` has the same methods."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Mapping, Sequence
+
+from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
+from signalbox._requests import Assets, Document, RunOptions, Seconds
+from signalbox._results import Result
+from signalbox._steps import AsyncStream
+from signalbox.events import Event, LogLine, Page
+from signalbox.models import Artifact, Changes, Identity, RunInfo, ServerInfo, Status
+
+if TYPE_CHECKING:
+    import pandas
+    import polars
+    import pyarrow
+    from typing_extensions import Unpack
+
+
+class AsyncClient(_operations.ClientBase):
+    """A client of one cluster. It fails over between the servers, and tasks may share it."""
+
+    async def submit_sql(
+        self, text: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+    ) -> AsyncRun:
+        """Submits a SQL program. Returns when the submission is durable."""
+        return await self._submit(_requests.sql(self.namespace, text, data_source, options))
+
+    async def submit_command(
+        self,
+        argv: Sequence[str | os.PathLike[str]],
+        *,
+        env: Mapping[str, object] | None = None,
+        image: str | None = None,
+        **options: Unpack[RunOptions],
+    ) -> AsyncRun:
+        """Submits a program with its arguments. With `image`, it runs in a container."""
+        return await self._submit(_requests.command(self.namespace, argv, env, image, options))
+
+    async def submit_job(
+        self, document: Document, *, assets: Assets | None = None, **options: Unpack[RunOptions]
+    ) -> AsyncRun:
+        """Submits a job: YAML or JSON text, a mapping, or the `Path` of a job file.
+
+        A file is sent with the assets that it names. Otherwise `assets` maps their names to their
+        content or their `Path`.
+        """
+        request = await asyncio.to_thread(_requests.job, self.namespace, document, assets, options)
+        return await self._submit(request)
+
+    async def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> AsyncRun:
+        """Starts a run of a registered job."""
+        return await self._submit(_requests.registered(self.namespace, job, options))
+
+    async def attach(self, run: str) -> AsyncRun:
+        """Finds a run by its token or id, or a job's latest run by the job's name.
+
+        The run's streams begin at the token's position.
+        """
+        return AsyncRun(await _steps.run_async(_operations.attach(self._link, self.namespace, run)))
+
+    def execute(
+        self, sql: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+    ) -> AsyncExecution:
+        """Streams the events of a SQL program, which is submitted when the iteration begins."""
+        request = _requests.sql(self.namespace, sql, data_source, options)
+        return AsyncExecution(_operations.submit(self._link, request))
+
+    def changes(self, after: int = 0) -> AsyncStream[Changes]:
+        """Streams what changes in the cluster, without end. The first message comes at once."""
+        return AsyncStream(self._link.watch_changes(after, _convert.changes))
+
+    async def server_info(self) -> ServerInfo:
+        """Describes the server that answers."""
+        return await _steps.run_async(_operations.server_info(self._link))
+
+    async def whoami(self) -> Identity:
+        """Returns the caller's name and roles."""
+        return await _steps.run_async(_operations.whoami(self._link))
+
+    async def close(self) -> None:
+        """Closes the connection. Runs continue."""
+        self._link.close()
+
+    async def __aenter__(self) -> AsyncClient:
+        return self
+
+    async def __aexit__(self, *exception: object) -> None:
+        await self.close()
+
+    async def _submit(self, request: Any) -> AsyncRun:
+        return AsyncRun(await _steps.run_async(_operations.submit(self._link, request)))
+
+
+class AsyncRun(_operations.RunBase):
+    """A submitted run. Its output can be read any number of times."""
+
+    async def status(self) -> Status:
+        """Returns the current state."""
+        return await _steps.run_async(_operations.status(self._handle))
+
+    async def info(self) -> RunInfo:
+        """Returns the run with its tasks and attempts."""
+        return await _steps.run_async(_operations.info(self._handle))
+
+    async def outputs(self) -> dict[str, dict[str, str]]:
+        """Returns the outputs that tasks have set so far, by task and name."""
+        return await _steps.run_async(_operations.outputs(self._handle))
+
+    async def wait(self, timeout: Seconds | None = None, check: bool = True) -> Status:
+        """Waits for the end. Raises `WaitTimeout`, and with `check` `RunFailed` or `RunCancelled`."""
+        return await _steps.run_async(_operations.wait(self._handle, timeout, check))
+
+    async def cancel(self, reason: str = "") -> None:
+        """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
+        await _steps.run_async(_operations.cancel(self._handle, reason))
+
+    def events(self, follow: bool = True) -> AsyncStream[Event]:
+        """Streams the events of all attempts: to the run's end, or else those that exist now."""
+        return AsyncStream(_operations.read_events(self._handle, follow), self.token)
+
+    def pages(self, follow: bool = True) -> AsyncStream[Page]:
+        """Streams the same events in pages, each with the exact position after it."""
+        return AsyncStream(_operations.read_pages(self._handle, follow), self.token)
+
+    def logs(self, follow: bool = True, *, task: str | None = None) -> AsyncStream[LogLine]:
+        """Streams the log lines of all attempts."""
+        return AsyncStream(_operations.logs(self._handle, task, follow), self.token)
+
+    def rows(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> AsyncStream[tuple[Any, ...]]:
+        """Streams the rows of one result. The stream raises unless they are complete."""
+        return AsyncStream(_results.rows(self._handle, task, statement), self.token)
+
+    async def results(self, *, task: str | None = None) -> list[Result]:
+        """Waits for the run's success, and returns all results."""
+        return await _steps.run_async(_results.results(self._handle, task))
+
+    async def to_arrow(self, *, task: str | None = None, statement: int | None = None) -> pyarrow.Table:
+        """Waits for the run's success, and returns one whole result."""
+        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_arrow))
+
+    async def to_pandas(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> pandas.DataFrame:
+        """Waits for the run's success, and returns one whole result."""
+        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_pandas))
+
+    async def to_polars(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> polars.DataFrame:
+        """Waits for the run's success, and returns one whole result."""
+        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_polars))
+
+    async def artifacts(self, *, task: str | None = None) -> list[Artifact]:
+        """Lists the artifacts of the tasks that have ended."""
+        return await _steps.run_async(_artifacts.artifacts(self._handle, task))
+
+    async def read_artifact(self, path: str, *, task: str | None = None) -> bytes:
+        """Returns the content of one artifact."""
+        return await _steps.run_async(_artifacts.read(self._handle, path, task))
+
+    async def download_artifacts(
+        self, directory: str | os.PathLike[str], *, task: str | None = None
+    ) -> list[Path]:
+        """Writes the artifacts to DIRECTORY/TASK/PATH, replacing files. Returns their paths."""
+        return await _steps.run_async(_artifacts.download(self._handle, directory, task))
+
+
+class AsyncExecution(AsyncStream[Event]):
+    """The events of `AsyncClient.execute`. `run` is None until the run is submitted."""
+
+    def __init__(self, submission: _steps.Steps[_operations.Handle]) -> None:
+        super().__init__(self._execute(submission))
+        self.run: AsyncRun | None = None
+
+    def _execute(self, submission: _steps.Steps[_operations.Handle]) -> _steps.Steps[None]:
+        handle = yield from submission
+        self.run = AsyncRun(handle)
+        yield _steps.Emit((), handle.token)
+        yield from _operations.execute(handle)

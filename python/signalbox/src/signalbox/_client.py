@@ -1,0 +1,177 @@
+"""The blocking client. `_async_client` has the same methods."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Mapping, Sequence
+
+from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
+from signalbox._requests import Assets, Document, RunOptions, Seconds
+from signalbox._results import Result
+from signalbox._steps import Stream
+from signalbox.events import Event, LogLine, Page
+from signalbox.models import Artifact, Changes, Identity, RunInfo, ServerInfo, Status
+
+if TYPE_CHECKING:
+    import pandas
+    import polars
+    import pyarrow
+    from typing_extensions import Unpack
+
+
+class Client(_operations.ClientBase):
+    """A client of one cluster. It fails over between the servers, and threads may share it."""
+
+    def submit_sql(
+        self, text: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+    ) -> Run:
+        """Submits a SQL program. Returns when the submission is durable."""
+        return self._submit(_requests.sql(self.namespace, text, data_source, options))
+
+    def submit_command(
+        self,
+        argv: Sequence[str | os.PathLike[str]],
+        *,
+        env: Mapping[str, object] | None = None,
+        image: str | None = None,
+        **options: Unpack[RunOptions],
+    ) -> Run:
+        """Submits a program with its arguments. With `image`, it runs in a container."""
+        return self._submit(_requests.command(self.namespace, argv, env, image, options))
+
+    def submit_job(
+        self, document: Document, *, assets: Assets | None = None, **options: Unpack[RunOptions]
+    ) -> Run:
+        """Submits a job: YAML or JSON text, a mapping, or the `Path` of a job file.
+
+        A file is sent with the assets that it names. Otherwise `assets` maps their names to their
+        content or their `Path`.
+        """
+        return self._submit(_requests.job(self.namespace, document, assets, options))
+
+    def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> Run:
+        """Starts a run of a registered job."""
+        return self._submit(_requests.registered(self.namespace, job, options))
+
+    def attach(self, run: str) -> Run:
+        """Finds a run by its token or id, or a job's latest run by the job's name.
+
+        The run's streams begin at the token's position.
+        """
+        return Run(_steps.run(_operations.attach(self._link, self.namespace, run)))
+
+    def execute(
+        self, sql: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+    ) -> Execution:
+        """Submits a SQL program and streams its events. The stream raises unless it succeeds."""
+        return Execution(self.submit_sql(sql, data_source=data_source, **options))
+
+    def changes(self, after: int = 0) -> Stream[Changes]:
+        """Streams what changes in the cluster, without end. The first message comes at once."""
+        return Stream(self._link.watch_changes(after, _convert.changes))
+
+    def server_info(self) -> ServerInfo:
+        """Describes the server that answers."""
+        return _steps.run(_operations.server_info(self._link))
+
+    def whoami(self) -> Identity:
+        """Returns the caller's name and roles."""
+        return _steps.run(_operations.whoami(self._link))
+
+    def close(self) -> None:
+        """Closes the connection. Runs continue."""
+        self._link.close()
+
+    def __enter__(self) -> Client:
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        self.close()
+
+    def _submit(self, request: Any) -> Run:
+        return Run(_steps.run(_operations.submit(self._link, request)))
+
+
+class Run(_operations.RunBase):
+    """A submitted run. Its output can be read any number of times."""
+
+    def status(self) -> Status:
+        """Returns the current state."""
+        return _steps.run(_operations.status(self._handle))
+
+    def info(self) -> RunInfo:
+        """Returns the run with its tasks and attempts."""
+        return _steps.run(_operations.info(self._handle))
+
+    def outputs(self) -> dict[str, dict[str, str]]:
+        """Returns the outputs that tasks have set so far, by task and name."""
+        return _steps.run(_operations.outputs(self._handle))
+
+    def wait(self, timeout: Seconds | None = None, check: bool = True) -> Status:
+        """Waits for the end. Raises `WaitTimeout`, and with `check` `RunFailed` or `RunCancelled`."""
+        return _steps.run(_operations.wait(self._handle, timeout, check))
+
+    def cancel(self, reason: str = "") -> None:
+        """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
+        _steps.run(_operations.cancel(self._handle, reason))
+
+    def events(self, follow: bool = True) -> Stream[Event]:
+        """Streams the events of all attempts: to the run's end, or else those that exist now."""
+        return Stream(_operations.read_events(self._handle, follow), self.token)
+
+    def pages(self, follow: bool = True) -> Stream[Page]:
+        """Streams the same events in pages, each with the exact position after it."""
+        return Stream(_operations.read_pages(self._handle, follow), self.token)
+
+    def logs(self, follow: bool = True, *, task: str | None = None) -> Stream[LogLine]:
+        """Streams the log lines of all attempts."""
+        return Stream(_operations.logs(self._handle, task, follow), self.token)
+
+    def rows(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> Stream[tuple[Any, ...]]:
+        """Streams the rows of one result. The stream raises unless they are complete."""
+        return Stream(_results.rows(self._handle, task, statement), self.token)
+
+    def results(self, *, task: str | None = None) -> list[Result]:
+        """Waits for the run's success, and returns all results."""
+        return _steps.run(_results.results(self._handle, task))
+
+    def to_arrow(self, *, task: str | None = None, statement: int | None = None) -> pyarrow.Table:
+        """Waits for the run's success, and returns one whole result."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_arrow))
+
+    def to_pandas(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> pandas.DataFrame:
+        """Waits for the run's success, and returns one whole result."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_pandas))
+
+    def to_polars(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> polars.DataFrame:
+        """Waits for the run's success, and returns one whole result."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_polars))
+
+    def artifacts(self, *, task: str | None = None) -> list[Artifact]:
+        """Lists the artifacts of the tasks that have ended."""
+        return _steps.run(_artifacts.artifacts(self._handle, task))
+
+    def read_artifact(self, path: str, *, task: str | None = None) -> bytes:
+        """Returns the content of one artifact."""
+        return _steps.run(_artifacts.read(self._handle, path, task))
+
+    def download_artifacts(
+        self, directory: str | os.PathLike[str], *, task: str | None = None
+    ) -> list[Path]:
+        """Writes the artifacts to DIRECTORY/TASK/PATH, replacing files. Returns their paths."""
+        return _steps.run(_artifacts.download(self._handle, directory, task))
+
+
+class Execution(Stream[Event]):
+    """The events of `Client.execute`."""
+
+    def __init__(self, run: Run) -> None:
+        super().__init__(_operations.execute(run._handle), run.token)
+        self.run = run

@@ -1,0 +1,131 @@
+"""Converts the API's messages to the public types."""
+
+from datetime import datetime, timedelta, timezone
+from typing import Any, Iterable
+
+from signalbox import _values, events, models
+
+_EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
+_STATES = {1: "QUEUED", 2: "RUNNING", 3: "SUCCEEDED", 4: "FAILED", 5: "CANCELLED"}
+_STDERR = 2
+
+
+def _duration(message: Any) -> timedelta:
+    return timedelta(seconds=message.seconds, microseconds=message.nanos // 1000)
+
+
+def _time(message: Any, field: str) -> datetime | None:
+    return _EPOCH + _duration(getattr(message, field)) if message.HasField(field) else None
+
+
+def _exit_code(message: Any) -> int | None:
+    return message.exit_code if message.HasField("exit_code") else None
+
+
+def _copy(message: Any, names: str) -> dict[str, Any]:
+    return {name: getattr(message, name) for name in names.split()}
+
+
+def status(message: Any) -> models.Status:
+    return models.Status(_STATES.get(message.code, "UNKNOWN"), message.message)
+
+
+def run_info(run: Any) -> models.RunInfo:
+    return models.RunInfo(
+        **_copy(run, "id name state message queue priority cause started_by"),
+        params=dict(run.params),
+        tasks=tuple(map(_task_info, run.tasks)),
+        create_time=_time(run, "create_time"),
+        start_time=_time(run, "start_time"),
+        end_time=_time(run, "end_time"),
+        scheduled_time=_time(run, "scheduled_time"),
+    )
+
+
+def _task_info(task: Any) -> models.TaskInfo:
+    return models.TaskInfo(
+        **_copy(task, "name kind state message"),
+        needs=tuple(task.needs),
+        attempts=tuple(map(_attempt_info, task.attempts)),
+        outputs=dict(task.values),
+    )
+
+
+def _attempt_info(attempt: Any) -> models.AttemptInfo:
+    return models.AttemptInfo(
+        **_copy(attempt, "number state message worker"),
+        exit_code=_exit_code(attempt),
+        start_time=_time(attempt, "start_time"),
+        end_time=_time(attempt, "end_time"),
+    )
+
+
+def changes(message: Any) -> models.Changes:
+    return models.Changes(
+        **_copy(message, "index reset more_runs"),
+        runs=tuple(models.RunChange(run.id, run.name, run.state) for run in message.runs),
+        topics=tuple(message.topics),
+    )
+
+
+def server_info(info: Any, ui_url: str) -> models.ServerInfo:
+    fields = _copy(info, "version node cluster leader accepting refusal")
+    return models.ServerInfo(**fields, ui_url=ui_url)
+
+
+def identity(token: Any) -> models.Identity:
+    grants = tuple((grant.role, grant.namespace) for grant in token.grants)
+    return models.Identity(token.name, token.kind, grants, _time(token, "expire_time"))
+
+
+def columns(head: Any) -> tuple[events.Column, ...]:
+    return tuple(events.Column(column.name, column.type) for column in head.columns)
+
+
+def page_events(responses: Iterable[Any]) -> list[events.Event]:
+    """Adjacent rows of an attempt become one event."""
+    found: list[events.Event] = []
+    for response in responses:
+        event = _event(response)
+        last = found[-1] if found else None
+        if (
+            isinstance(event, events.Rows)
+            and isinstance(last, events.Rows)
+            and (last.task, last.attempt) == (event.task, event.attempt)
+        ):
+            last.rows.extend(event.rows)
+        elif event:
+            found.append(event)
+    return found
+
+
+def log_line(response: Any) -> events.LogLine:
+    log = response.log
+    stream = "stderr" if log.stream == _STDERR else "stdout"
+    return events.LogLine(response.task, response.attempt, stream, log.text, log.partial, log.raw)
+
+
+def _event(response: Any) -> events.Event | None:
+    """None for a kind of event that a later release has added."""
+    source = response.task, response.attempt
+    match response.WhichOneof("kind"):
+        case "row" | "packed_rows":
+            return events.Rows(*source, _values.rows(response))
+        case "log":
+            return log_line(response)
+        case "status":
+            change = response.status
+            return events.StatusChange(
+                *source, change.state, change.message, _time(change, "time"), _exit_code(change)
+            )
+        case "head":
+            return events.Head(*source, response.head.statement, columns(response.head))
+        case "statement_end":
+            end = response.statement_end
+            count = end.rows if end.rows >= 0 else None
+            return events.StatementEnd(
+                *source, end.statement, count, _duration(end.duration), end.error, end.sql_state
+            )
+        case "notice":
+            return events.Notice(*source, response.notice.text, response.notice.dropped_bytes)
+    return None

@@ -1,0 +1,116 @@
+"""What the client's calls return. Times are in UTC."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+_FINAL_STATES = ("SUCCEEDED", "FAILED", "CANCELLED")
+
+
+@dataclass(frozen=True)
+class Status:
+    state: str
+    """QUEUED, RUNNING, SUCCEEDED, FAILED or CANCELLED."""
+    message: str
+
+    @property
+    def done(self) -> bool:
+        return self.state in _FINAL_STATES
+
+
+@dataclass(frozen=True)
+class AttemptInfo:
+    number: int
+    state: str
+    message: str
+    exit_code: int | None
+    worker: str
+    start_time: datetime | None
+    end_time: datetime | None
+
+
+@dataclass(frozen=True)
+class TaskInfo:
+    name: str
+    kind: str
+    """command, script, sql, job or wait-for."""
+    state: str
+    message: str
+    needs: tuple[str, ...]
+    attempts: tuple[AttemptInfo, ...]
+    outputs: dict[str, str]
+
+
+@dataclass(frozen=True)
+class RunInfo:
+    id: str
+    name: str
+    state: str
+    message: str
+    queue: str
+    priority: int
+    cause: str
+    started_by: str
+    params: dict[str, str]
+    tasks: tuple[TaskInfo, ...]
+    create_time: datetime | None
+    start_time: datetime | None
+    end_time: datetime | None
+    scheduled_time: datetime | None
+
+    @property
+    def done(self) -> bool:
+        return self.state in _FINAL_STATES
+
+
+@dataclass(frozen=True)
+class Artifact:
+    task: str
+    path: str
+    """Relative to the task's working directory."""
+    size: int
+
+
+@dataclass(frozen=True)
+class RunChange:
+    id: str
+    name: str
+    state: str
+
+    @property
+    def done(self) -> bool:
+        return self.state in _FINAL_STATES
+
+
+@dataclass(frozen=True)
+class Changes:
+    """What has changed since the previous message. It may be nothing."""
+
+    index: int
+    """Pass it as `after` to resume."""
+    runs: tuple[RunChange, ...]
+    topics: tuple[str, ...]
+    reset: bool
+    """Changes were missed: read everything again."""
+    more_runs: bool
+    """More runs have changed than `runs` lists."""
+
+
+@dataclass(frozen=True)
+class ServerInfo:
+    version: str
+    node: str
+    cluster: str
+    leader: bool
+    accepting: bool
+    refusal: str
+    """Why the server rejects submissions, if it does."""
+    ui_url: str
+
+
+@dataclass(frozen=True)
+class Identity:
+    name: str
+    kind: str
+    grants: tuple[tuple[str, str], ...]
+    """Pairs of a role and its namespace, which is "*" for all."""
+    expire_time: datetime | None
