@@ -1,0 +1,235 @@
+"""Parameters, the data window and outputs, for a program that runs as a Signalbox task.
+
+These functions use the task's environment variables and never call a server. The module needs only
+the standard library.
+"""
+
+import datetime as dt
+import json
+import os
+import re
+import uuid
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from pathlib import Path
+from typing import Any, TypeVar, overload
+
+__all__ = [
+    "TaskError",
+    "TaskInfo",
+    "Window",
+    "assets_dir",
+    "in_task",
+    "info",
+    "param",
+    "params",
+    "set_output",
+    "set_outputs",
+    "tick",
+    "window",
+]
+
+_T = TypeVar("_T")
+_D = TypeVar("_D")
+
+_PARAM_PREFIX = "SIGNALBOX_PARAM_"
+_OUTPUT_NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]{0,127}")
+_REQUIRED: Any = object()
+
+
+class TaskError(Exception):
+    """A parameter is missing or invalid, an output is invalid, or the program is not a task."""
+
+
+@dataclass(frozen=True)
+class TaskInfo:
+    """The attempt that this program runs as."""
+
+    run_id: str
+    job: str
+    task: str
+    attempt: int
+    """Starts at 1."""
+    item: str | None
+    """The task's item in a `for-each` loop."""
+
+
+@dataclass(frozen=True)
+class Window:
+    """The interval of data that a run covers. Both times have the schedule's UTC offset."""
+
+    start: dt.datetime
+    end: dt.datetime
+    date: dt.date
+    """The date on which the window starts."""
+
+
+def in_task() -> bool:
+    """Returns whether this program runs as a task."""
+    return "SIGNALBOX_RUN" in os.environ
+
+
+def info() -> TaskInfo:
+    """Returns the run, task and attempt."""
+    return TaskInfo(
+        run_id=_variable("SIGNALBOX_RUN"),
+        job=_variable("SIGNALBOX_JOB"),
+        task=_variable("SIGNALBOX_TASK"),
+        attempt=int(_variable("SIGNALBOX_ATTEMPT_NUMBER")),
+        item=os.environ.get("SIGNALBOX_EACH"),
+    )
+
+
+def assets_dir() -> Path:
+    """Returns the read-only directory with the job's assets."""
+    if in_task() and not os.environ.get("SIGNALBOX_ASSETS"):
+        raise TaskError('the job has no assets; list its files under "assets"')
+    return Path(_variable("SIGNALBOX_ASSETS"))
+
+
+def params() -> dict[str, str]:
+    """Returns all parameters of the run as text."""
+    return {
+        name.removeprefix(_PARAM_PREFIX): value
+        for name, value in os.environ.items()
+        if name.startswith(_PARAM_PREFIX)
+    }
+
+
+@overload
+def param(name: str) -> str: ...
+@overload
+def param(name: str, *, default: _D) -> str | _D: ...
+@overload
+def param(name: str, type: type[_T] | Callable[[str], _T]) -> _T: ...
+@overload
+def param(name: str, type: type[_T] | Callable[[str], _T], *, default: _D) -> _T | _D: ...
+def param(name: str, type: Callable[..., Any] = str, *, default: Any = _REQUIRED) -> Any:
+    """Returns a parameter of the run.
+
+    `type` is `str`, `int`, `float`, `bool`, `date`, `datetime`, or any function of the text, such
+    as `json.loads`. `default` is returned if the parameter is missing or empty.
+    """
+    text = os.environ.get(_PARAM_PREFIX + name)
+    if not text and default is not _REQUIRED:
+        return default
+    if text is None:
+        if not in_task():
+            raise _not_in_task(_PARAM_PREFIX + name)
+        known = ", ".join(sorted(params())) or "none"
+        raise TaskError(f'the run has no parameter "{name}"; it has {known}')
+    try:
+        return _PARSERS.get(type, type)(text)
+    except (ValueError, ArithmeticError) as error:
+        raise TaskError(f'the parameter "{name}" has the invalid value {text!r}: {error}') from None
+
+
+def tick() -> dt.datetime:
+    """Returns the run's scheduled time."""
+    return _scheduled("tick")
+
+
+def window() -> Window:
+    """Returns the run's data window."""
+    start = _scheduled("window_start")
+    date = param("window_date", dt.date, default=start.date())
+    return Window(start, _scheduled("window_end"), date)
+
+
+def set_output(name: str, value: object) -> None:
+    """Sets an output, which later tasks can read if this task succeeds.
+
+    Lists and dicts are written as JSON, dates and times in ISO format, and None as the empty value.
+    """
+    set_outputs({name: value})
+
+
+def set_outputs(outputs: Mapping[str, object] | None = None, /, **more: object) -> None:
+    """Sets several outputs. If one of them is invalid, none is set."""
+    lines = b"".join(_line(name, value) for name, value in {**(outputs or {}), **more}.items())
+    with open(_variable("SIGNALBOX_VALUES"), "ab") as file:
+        file.write(lines)
+
+
+def _variable(name: str) -> str:
+    if name not in os.environ:
+        raise _not_in_task(name)
+    return os.environ[name]
+
+
+def _not_in_task(variable: str) -> TaskError:
+    return TaskError(f"this program is not running as a Signalbox task: {variable} is not set")
+
+
+def _scheduled(name: str) -> dt.datetime:
+    if in_task() and name not in params():
+        raise TaskError(
+            f'the run has no parameter "{name}"; give the job a schedule, or pass -p {name}=TIME'
+        )
+    return param(name, dt.datetime)
+
+
+def _parse_bool(text: str) -> bool:
+    if text not in ("true", "false"):
+        raise ValueError('expected "true" or "false"')
+    return text == "true"
+
+
+def _parse_datetime(text: str) -> dt.datetime:
+    # Python 3.10 accepts neither "Z" nor a fraction with other than three or six digits.
+    text = re.sub(r"Z$", "+00:00", text)
+    text = re.sub(r"\.(\d+)", lambda digits: f".{digits[1]:0<6.6}", text)
+    time = dt.datetime.fromisoformat(text)
+    return time if time.tzinfo else time.replace(tzinfo=dt.timezone.utc)
+
+
+_PARSERS: dict[object, Callable[[str], object]] = {
+    bool: _parse_bool,
+    dt.date: dt.date.fromisoformat,
+    dt.datetime: _parse_datetime,
+}
+
+
+def _line(name: str, value: object) -> bytes:
+    if name == "state":
+        raise TaskError('the output name "state" is reserved for the state of the task')
+    if not _OUTPUT_NAME.fullmatch(name):
+        raise TaskError(
+            f"{name!r} is not a valid output name; use at most 128 letters, digits and "
+            "underscores, and do not start with a digit"
+        )
+    try:
+        text = _format(value)
+        if re.search("[\n\r\0]", text):
+            raise ValueError("it has a line break or NUL; encode it, for example with json.dumps")
+        return f"{name}={text}\n".encode()
+    except (TypeError, ValueError) as error:
+        raise TaskError(f'cannot set the output "{name}": {error}') from None
+
+
+def _format(value: object) -> str:
+    if value is None:
+        return ""
+    if isinstance(value, str):
+        return value
+    if isinstance(value, (float, Decimal)):
+        # Without an exponent, like the outputs of SQL tasks.
+        return format(Decimal(str(value)), "f")
+    if isinstance(value, (int, list, tuple, dict)):
+        return json.dumps(
+            value, default=_to_json, ensure_ascii=False, allow_nan=False, separators=(",", ":")
+        )
+    return _format(_to_json(value))
+
+
+def _to_json(value: object) -> object:
+    if isinstance(value, (dt.date, dt.time)):
+        return value.isoformat()
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
+    if hasattr(value, "tolist"):  # The scalars and arrays of NumPy and pandas.
+        return value.tolist()
+    if isinstance(value, (Decimal, uuid.UUID)):
+        return str(value)
+    raise TypeError(f"the type {type(value).__name__} is not supported; convert it to text")
