@@ -1,0 +1,199 @@
+"""The magics %%signalbox and %signalbox."""
+
+import argparse
+import keyword
+import re
+import shlex
+from pathlib import Path
+from typing import Any, NoReturn
+
+from IPython.core.error import UsageError
+
+from signalbox import _operations, _requests, _tables
+from signalbox._client import Client, Run
+from signalbox._requests import RunOptions
+from signalbox.errors import NotFound, SignalboxError
+from signalbox.models import Status
+
+from ._follow import Follower
+from ._progress import ROWS_DEFAULT, Progress, is_picture, printable
+
+FETCH_TIMEOUT_S = 60
+
+_UNIT_S = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
+_READ_FILE = re.compile(r"(?:\bfrom|\bjoin|\bread_\w+\s*\()\s*'([^'\n]{1,200})'", re.IGNORECASE)
+
+
+class _Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise UsageError(f"{self.prog}: {message}. Run {self.prog}? for help.")
+
+    def parse_line(self, line: str) -> argparse.Namespace:
+        try:
+            return self.parse_args(shlex.split(line))
+        except ValueError as error:
+            self.error(str(error))
+
+
+def _variable(text: str) -> str:
+    if not text.isidentifier() or keyword.iskeyword(text):
+        raise argparse.ArgumentTypeError(f"{text!r} is not a name for a Python variable")
+    return text
+
+
+def _count(text: str) -> int:
+    if not text.isdecimal():
+        raise argparse.ArgumentTypeError(f"expected 0 or a positive integer, not {text!r}")
+    return int(text)
+
+
+def _seconds(text: str) -> int | None:
+    if text == "never":
+        return None
+    match = re.fullmatch(r"([1-9][0-9]*)([smhd]?)", text)
+    if not match:
+        raise argparse.ArgumentTypeError(f"expected a duration such as 90s or 5m, not {text!r}")
+    return int(match[1]) * _UNIT_S[match[2]]
+
+
+def _parser(name: str, description: str) -> _Parser:
+    parser = _Parser(name, description=description, add_help=False, allow_abbrev=False)
+    add = parser.add_argument
+    add("-o", "--out", type=_variable, metavar="VAR", help="store the last table as a data frame")
+    add("--polars", action="store_true", help="with --out, use Polars instead of pandas")
+    add("--run", type=_variable, metavar="VAR", help="store the signalbox.Run")
+    add("--rows", type=_count, default=ROWS_DEFAULT, metavar="N", help="rows to show of a table")
+    add("--client", type=_variable, metavar="VAR", help="use this signalbox.Client")
+    return parser
+
+
+def line_parser() -> _Parser:
+    parser = _parser("%signalbox", "Shows an existing run. An interrupt does not cancel it.")
+    parser.add_argument("reference", metavar="RUN", help="a run id, a token or a job name")
+    return parser
+
+
+def cell_parser() -> _Parser:
+    parser = _parser("%%signalbox", "Runs the cell as a SQL program. An interrupt cancels the run.")
+    add = parser.add_argument
+    add(
+        "-p",
+        "--param",
+        action="append",
+        default=[],
+        metavar="NAME[=VALUE]",
+        help="set a parameter; without a value, to the Python variable NAME",
+    )
+    kind = parser.add_mutually_exclusive_group()
+    kind.add_argument("--datasource", metavar="NAME", help="the database, by name or URL")
+    kind.add_argument("--job", action="store_true", help="the cell is a job file instead of SQL")
+    add("--asset", action="append", default=[], metavar="PATH", help="send a file or directory")
+    add("--name", help="the run's name")
+    add("--queue", help="the run's queue")
+    add("--timeout", type=_seconds, metavar="DURATION", help="limit the run's duration")
+    add(
+        "--fetch-timeout",
+        type=_seconds,
+        default=FETCH_TIMEOUT_S,
+        metavar="DURATION",
+        help='cancel the run this long after the kernel dies: 60s by default, or "never"',
+    )
+    return parser
+
+
+def execute(line: str, cell: str | None, variables: dict[str, Any]) -> None:
+    """Raises unless the run succeeds, so that the notebook's later cells do not run."""
+    arguments = (line_parser() if cell is None else cell_parser()).parse_line(line)
+    if arguments.out:
+        library = "polars" if arguments.polars else "pandas"
+        _tables.require(library, library)
+    try:
+        client = _client(arguments.client, variables)
+        sent: list[str] = []
+        if cell is None:
+            run = client.attach(arguments.reference)
+        else:
+            run, sent = _submit(client, arguments, cell, variables)
+        if arguments.run:
+            variables[arguments.run] = run
+        progress = Progress(run.id, run.url, arguments.rows)
+        if sent:
+            progress.note(f"signalbox: sent {', '.join(sent)}")
+        Follower(run, progress).follow(cancel_on_interrupt=cell is not None)
+        _operations.check(run._handle, Status(progress.state, progress.message))
+        if arguments.out:
+            variables[arguments.out] = _last_table(run, arguments.polars)
+    except (SignalboxError, KeyboardInterrupt) as error:
+        # IPython shows these lines instead of a traceback through the client.
+        text = printable(f"{type(error).__name__}: {error}".removesuffix(": "))
+        error.__dict__["_render_traceback_"] = _Lines(text)
+        raise
+
+
+class _Lines:
+    """Unlike a lambda, it leaves the exception picklable."""
+
+    def __init__(self, text: str) -> None:
+        self._text = text
+
+    def __call__(self) -> list[str]:
+        return [self._text]
+
+
+def _client(name: str | None, variables: dict[str, Any]) -> Client:
+    # A new client for each cell sees a later login or %env.
+    client = Client() if name is None else variables.get(name)
+    if not isinstance(client, Client):
+        raise UsageError(f"--client: the variable {name} is not a signalbox.Client")
+    return client
+
+
+def _submit(
+    client: Client, arguments: argparse.Namespace, cell: str, variables: dict[str, Any]
+) -> tuple[Run, list[str]]:
+    """Returns the run and the names of the files that were sent with it."""
+    options: RunOptions = {
+        "params": dict(_param(text, variables) for text in arguments.param),
+        "name": arguments.name or (None if arguments.job else "notebook"),
+        "queue": arguments.queue,
+        "timeout": arguments.timeout,
+        "fetch_timeout": arguments.fetch_timeout,
+    }
+    if arguments.job:
+        if arguments.asset:
+            raise UsageError('--asset is for SQL; list the files of a job under "assets"')
+        declared = _requests._declared_assets(cell, Path())
+        return client.submit_job(cell, assets=declared, **options), list(declared)
+    assets = {Path(name).as_posix(): Path(name) for name in arguments.asset}
+    for name, path in assets.items():
+        if not _is_below_notebook(path):
+            raise UsageError(f"--asset: {name} is not a relative path below the current directory")
+    for path in map(Path, _READ_FILE.findall(cell)):
+        if _is_below_notebook(path) and path.is_file():
+            assets[path.as_posix()] = path
+    if not assets:
+        return client.submit_sql(cell, data_source=arguments.datasource, **options), []
+    job = {"sql": cell, "assets": list(assets)}
+    if arguments.datasource:
+        job["datasource"] = arguments.datasource
+    return client.submit_job(job, assets=assets, **options), list(assets)
+
+
+def _is_below_notebook(path: Path) -> bool:
+    return not path.is_absolute() and ".." not in path.parts
+
+
+def _param(text: str, variables: dict[str, Any]) -> tuple[str, object]:
+    name, equals, value = text.partition("=")
+    if equals:
+        return name, value
+    if name not in variables:
+        raise UsageError(f"-p {name}: there is no Python variable {name}; use -p {name}=VALUE")
+    return name, variables[name]
+
+
+def _last_table(run: Run, polars: bool) -> object:
+    tables = [result for result in run.results() if not is_picture(result.columns)]
+    if not tables:
+        raise NotFound("SB-PYTHON-404", f"run {run.id} has no result for --out")
+    return tables[-1].to_polars() if polars else tables[-1].to_pandas()
