@@ -76,7 +76,7 @@ class Server:
         self.log = data_dir.with_name(data_dir.name + ".out")
         self._process: subprocess.Popen[bytes] | None = None
 
-    def __enter__(self) -> "Server":  # noqa: PYI034 (Python 3.10 has no Self)
+    def __enter__(self) -> "Server":
         try:
             self.start()
         except BaseException:
@@ -136,7 +136,7 @@ class SecuredCluster:
         self.ca_cert = self._bootstrap / "ca.crt"
         self.token = ""  # A cluster admin's.
 
-    def __enter__(self) -> "SecuredCluster":  # noqa: PYI034 (Python 3.10 has no Self)
+    def __enter__(self) -> "SecuredCluster":
         try:
             self._start()
         except BaseException:
