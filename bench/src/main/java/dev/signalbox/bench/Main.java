@@ -1,5 +1,6 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.server.logging.Logging;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ public final class Main {
       System.err.println("no figure " + unknown + "; there are " + all().keySet());
       System.exit(2);
     }
+    // Some benchmarks run parts of the server in this process.
+    Logging.level("WARN");
+    Logging.quietJdk();
     // A measurement that fails or is interrupted must not leave servers behind.
     Runtime.getRuntime().addShutdownHook(new Thread(Main::killChildren));
     List<Figure> figures = measure(only);
@@ -85,6 +89,7 @@ public final class Main {
     all.put("cluster_failover", Clusters::failover);
     all.put("cluster_runs", Clusters::runs);
     all.put("cluster_live_runs", Clusters::liveRuns);
+    all.put("workers", ManyWorkers::all);
     all.put("firing_lag", Schedules::lag);
     all.put("schedule_burst", Schedules::burst);
     all.put("schedules", Schedules::many);
