@@ -35,6 +35,8 @@ public enum Feature {
   COMMITTED_SQL(FeatureLevel.L3, "SQL that has committed but lost its rows"),
   AUTH(FeatureLevel.L3, "authentication and security settings"),
   JOB_RESULTS(FeatureLevel.L3, "the last success of each job"),
+  /** Entries that name the workers to skip, and longer intervals between lease renewals. */
+  LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
   /** See {@link FeatureLevel#wording}. */
   REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks");
 

@@ -25,6 +25,8 @@ public final class Lines {
   private final ConcurrentSkipListMap<String, QueueLine> queues = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
 
+  private final WorkerRanking ranking = new WorkerRanking();
+
   /** What waits, by what it asks for. */
   private final TreeMap<Requirements, Demand> demands = new TreeMap<>();
 
@@ -99,6 +101,10 @@ public final class Lines {
     policy = other;
   }
 
+  WorkerRanking ranking() {
+    return ranking;
+  }
+
   /** Whether the worker may get new tasks when it has a free slot. */
   boolean takesTasks(WorkerSlots worker) {
     return worker.slots() > 0 && !policy.isDrained(worker.id());
@@ -144,12 +150,13 @@ public final class Lines {
   }
 
   public void register(WorkerId worker, int slots, List<String> labels) {
-    workers.computeIfAbsent(worker.value(), id -> new WorkerSlots(worker)).offer(slots, labels);
+    WorkerSlots known = workers.computeIfAbsent(worker.value(), id -> new WorkerSlots(worker));
+    ranking.update(known, () -> known.offer(slots, labels));
     reopen();
   }
 
   public void remove(WorkerId worker) {
-    workers.remove(worker.value());
+    Optional.ofNullable(workers.remove(worker.value())).ifPresent(ranking::remove);
     reopen();
   }
 
@@ -264,7 +271,7 @@ public final class Lines {
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
     holder(run, task)
-        .ifPresent(worker -> worker.hold(ref, Requirements.of(run.taskSpec(task)).slot()));
+        .ifPresent(worker -> ranking.update(worker, () -> worker.hold(ref, takesSlot(run, task))));
   }
 
   public void delist(Run run, int task) {
@@ -276,7 +283,12 @@ public final class Lines {
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
     holder(run, task)
-        .ifPresent(worker -> worker.release(ref, Requirements.of(run.taskSpec(task)).slot()));
+        .ifPresent(
+            worker -> ranking.update(worker, () -> worker.release(ref, takesSlot(run, task))));
+  }
+
+  private static boolean takesSlot(Run run, int task) {
+    return Requirements.of(run.taskSpec(task)).slot();
   }
 
   /** The run has ended, and is no longer in its queue. */

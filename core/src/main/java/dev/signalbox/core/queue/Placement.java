@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,11 @@ public final class Placement {
     }
   }
 
+  /** Finds the worker for a demand, or null if none can take it now. */
+  private interface Workers {
+    @Nullable WorkerSlots best(Demand demand);
+  }
+
   private Placement() {}
 
   /** What one of these workers takes next, if anything. */
@@ -45,6 +52,26 @@ public final class Placement {
     for (WorkerId id : workers) {
       lines.worker(id).filter(lines::takesTasks).ifPresent(able::add);
     }
+    boolean anyFree = able.stream().anyMatch(worker -> worker.free() > 0);
+    return choose(lines, demand -> demand.takesSlots() && !anyFree ? null : best(able, demand));
+  }
+
+  /**
+   * The same as {@link #next} with all other workers, sorted by id. For a task that takes a slot it
+   * reads only the workers that rank above the chosen one.
+   */
+  public static Optional<Choice> nextExcept(Lines lines, Set<WorkerId> excluded) {
+    Predicate<WorkerSlots> able =
+        worker -> !excluded.contains(worker.id()) && lines.takesTasks(worker);
+    return choose(
+        lines,
+        demand ->
+            demand.takesSlots()
+                ? lines.ranking().first(worker -> demand.metBy(worker) && able.test(worker))
+                : best(lines.workers().stream().filter(able).toList(), demand));
+  }
+
+  private static Optional<Choice> choose(Lines lines, Workers able) {
     Namespaces namespaces = lines.namespaces();
     Candidate first = null;
     for (Candidate each : candidates(lines, able)) {
@@ -57,12 +84,10 @@ public final class Placement {
   }
 
   /** Of each queue that has room the next run, and the next task of each namespace. */
-  private static Collection<Candidate> candidates(Lines lines, List<WorkerSlots> able) {
-    boolean anyFree = able.stream().anyMatch(worker -> worker.free() > 0);
+  private static Collection<Candidate> candidates(Lines lines, Workers able) {
     TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
     for (Demand demand : lines.demands()) {
-      WorkerSlots worker =
-          demand.isEmpty() || (demand.takesSlots() && !anyFree) ? null : best(able, demand);
+      WorkerSlots worker = demand.isEmpty() ? null : able.best(demand);
       if (worker == null) {
         continue;
       }
@@ -81,10 +106,10 @@ public final class Placement {
   }
 
   /** The next task that takes no slot. */
-  private static Optional<Choice> waits(Lines lines, List<WorkerSlots> able) {
+  private static Optional<Choice> waits(Lines lines, Workers able) {
     Choice next = null;
     for (Demand demand : lines.demands()) {
-      WorkerSlots worker = demand.takesSlots() ? null : best(able, demand);
+      WorkerSlots worker = demand.takesSlots() ? null : able.best(demand);
       if (worker == null) {
         continue;
       }

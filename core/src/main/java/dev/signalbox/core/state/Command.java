@@ -71,6 +71,13 @@ public sealed interface Command {
     }
   }
 
+  /** The same as {@link FillSlots} with all other registered workers, sorted by id. */
+  record FillSlotsExcept(List<WorkerId> excluded) implements Command {
+    public FillSlotsExcept {
+      excluded = List.copyOf(excluded);
+    }
+  }
+
   /** A worker reports why an attempt does not run yet. */
   record ReportWaiting(AttemptKey key, String why) implements Command {
     public ReportWaiting {

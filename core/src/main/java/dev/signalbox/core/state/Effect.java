@@ -42,8 +42,17 @@ public sealed interface Effect {
   static List<Effect> due(State state) {
     List<Effect> effects = new ArrayList<>();
     for (WorkerSlots worker : state.workers()) {
-      worker.held().forEach(ref -> effects.addAll(due(state.run(ref), ref.task())));
+      effects.addAll(due(state, worker.id()));
     }
+    return effects;
+  }
+
+  /** The effects that are due for the live attempts of one worker. */
+  static List<Effect> due(State state, WorkerId id) {
+    List<Effect> effects = new ArrayList<>();
+    state.worker(id).stream()
+        .flatMap(worker -> worker.held().stream())
+        .forEach(ref -> effects.addAll(due(state.run(ref), ref.task())));
     return effects;
   }
 

@@ -69,6 +69,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int REPORT_SERVER = 36;
   private static final int CHANGE_AUTH = 37;
   private static final int REENCRYPT_VALUE = 38;
+  private static final int FILL_EXCEPT = 39;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -164,7 +165,9 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.CancelRun c ->
           out.u8(CANCEL).varint(c.run().value()).u8(c.cause().ordinal()).string(c.message());
       case Command.AssignAttempt c -> writeAssignment(c, out);
-      case Command.FillSlots c -> writeFill(c, out);
+      case Command.FillSlots c -> writeIds(c.workers(), out.u8(FILL));
+      case Command.FillSlotsExcept c ->
+          writeIds(c.excluded(), out.uses(Feature.LARGE_CLUSTERS).u8(FILL_EXCEPT));
       case Command.ReportWaiting c -> writeKey(c.key(), out.u8(WAITING)).string(c.why());
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
       case Command.ReportEnded c -> writeEnd(c, out);
@@ -231,9 +234,9 @@ public record Entry(long timeMs, List<Command> commands) {
     out.varint(c.attempt()).string(c.worker().value());
   }
 
-  private static void writeFill(Command.FillSlots c, ByteWriter out) {
-    out.u8(FILL).varint(c.workers().size());
-    c.workers().forEach(worker -> out.string(worker.value()));
+  private static void writeIds(List<WorkerId> workers, ByteWriter out) {
+    out.varint(workers.size());
+    workers.forEach(worker -> out.string(worker.value()));
   }
 
   private static void writeWorker(Command.RegisterWorker c, ByteWriter out) {
@@ -266,7 +269,8 @@ public record Entry(long timeMs, List<Command> commands) {
           new Command.MarkTask(
               new RunId(in.varint()), in.string(), in.oneOf(TaskState.values()), in.string());
       case ASSIGN -> readAssignment(in);
-      case FILL -> readFill(in);
+      case FILL -> new Command.FillSlots(readIds(in));
+      case FILL_EXCEPT -> new Command.FillSlotsExcept(readIds(in));
       case WAITING -> new Command.ReportWaiting(readKey(in), in.string());
       case STARTED -> new Command.ReportStarted(readKey(in), in.varint());
       case ENDED ->
@@ -337,13 +341,13 @@ public record Entry(long timeMs, List<Command> commands) {
     return new Command.ChangeJobs(JobCodec.readChanges(in), author);
   }
 
-  private static Command readFill(ByteReader in) {
+  private static List<WorkerId> readIds(ByteReader in) {
     int count = in.count(in.remaining());
     List<WorkerId> workers = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       workers.add(new WorkerId(in.string()));
     }
-    return new Command.FillSlots(workers);
+    return workers;
   }
 
   private static ByteWriter writeKey(AttemptKey key, ByteWriter out) {

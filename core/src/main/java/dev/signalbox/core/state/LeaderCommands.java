@@ -19,6 +19,8 @@ import dev.signalbox.core.state.Decision.Reason;
 import dev.signalbox.core.text.Spans;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** What a leader proposes by itself: placing tasks, passing time, settings. */
 final class LeaderCommands {
@@ -33,7 +35,16 @@ final class LeaderCommands {
   // ---- placing -------------------------------------------------------------------------------
 
   static Decision fillSlots(Step step, List<WorkerId> workers) {
-    Optional<Placement.Choice> next = step.state.place(workers);
+    return fill(step, () -> step.state.place(workers));
+  }
+
+  static Decision fillSlotsExcept(Step step, List<WorkerId> excluded) {
+    Set<WorkerId> skipped = Set.copyOf(excluded);
+    return fill(step, () -> Placement.nextExcept(step.state.lines(), skipped));
+  }
+
+  private static Decision fill(Step step, Supplier<Optional<Placement.Choice>> placement) {
+    Optional<Placement.Choice> next = placement.get();
     int waits = 0;
     while (next.isPresent() && waits < WAITS_MAX) {
       TaskRef ref = next.get().task();
@@ -45,7 +56,7 @@ final class LeaderCommands {
         // The first task of a run that was queued has a condition that does not hold: others begin.
         step.emit(new RunEvent.RunStarted(run.id(), step.state.clockMs()));
       }
-      next = step.state.place(workers);
+      next = placement.get();
     }
     return step.accepted();
   }

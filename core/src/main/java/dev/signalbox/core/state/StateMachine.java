@@ -20,6 +20,7 @@ final class StateMachine {
       case Command.ReportServer c -> AlertCommands.server(step, c);
       case Command.AssignAttempt c -> LeaderCommands.assign(step, c);
       case Command.FillSlots c -> LeaderCommands.fillSlots(step, c.workers());
+      case Command.FillSlotsExcept c -> LeaderCommands.fillSlotsExcept(step, c.excluded());
       case Command.PassTime c -> LeaderCommands.passTime(step);
       case Command.SetClock c -> LeaderCommands.setClock(step, c.aheadMs());
       case Command.RaiseLevel c -> LeaderCommands.raiseLevel(step, c.level());

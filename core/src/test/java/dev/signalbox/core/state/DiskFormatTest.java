@@ -471,6 +471,7 @@ class DiskFormatTest {
   private static void addWaitsAndLosses(Map<String, Command> all) {
     all.put("RaiseLevel", new Command.RaiseLevel(FeatureLevel.L3));
     all.put("DrainWorker", new Command.DrainWorker(WORKER, true));
+    all.put("FillSlotsExcept", new Command.FillSlotsExcept(List.of(WORKER)));
     all.put("SetLease", new Command.SetLease(30_000));
     all.put("ReportServer", new Command.ReportServer("n1", true, "why"));
     var holder =

@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.state.Command;
+import dev.signalbox.server.leader.RenewalInterval;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.replica.Node;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class Upgrades {
   private static final Logger LOG = LoggerFactory.getLogger(Upgrades.class);
 
-  /** Leases are renewed twice a second. */
+  /** With the shortest interval between lease renewals. */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
@@ -95,8 +96,12 @@ public final class Upgrades {
     return new UpgradePlan(node.level().number(), builds);
   }
 
-  private static long recentNs() {
-    return System.nanoTime() - REPORT_TIMEOUT.toNanos();
+  private Duration reportTimeout() {
+    return REPORT_TIMEOUT.plus(RenewalInterval.slack(RenewalInterval.of(node.state())));
+  }
+
+  private long recentNs() {
+    return System.nanoTime() - reportTimeout().toNanos();
   }
 
   /** Adds the level and the builds to the leader's description of the cluster. */
@@ -139,7 +144,7 @@ public final class Upgrades {
     try {
       String refusal =
           channels
-              .member(leader.get().address(), REPORT_TIMEOUT.plus(COMMIT_TIMEOUT).toMillis())
+              .member(leader.get().address(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis())
               .raiseLevel(RaiseLevelRequest.getDefaultInstance())
               .getRefusal();
       // The caller's next request to this server may need the new level.
@@ -183,7 +188,7 @@ public final class Upgrades {
   private UpgradePlan freshPlan() throws InterruptedException {
     long startNs = System.nanoTime();
     UpgradePlan plan = plan(startNs);
-    while (!plan.allReported() && System.nanoTime() - startNs < REPORT_TIMEOUT.toNanos()) {
+    while (!plan.allReported() && System.nanoTime() - startNs < reportTimeout().toNanos()) {
       Thread.sleep(POLL_MS);
       plan = plan(startNs);
     }

@@ -1,6 +1,7 @@
 package dev.signalbox.server.leader;
 
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
@@ -17,7 +18,6 @@ import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.log.Log.Origin;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -48,7 +48,7 @@ public final class Leader {
   private final FetchLeases fetchLeases = new FetchLeases();
   private final WorkerLeases workerLeases;
   private final LeaseLength leaseLength;
-  private volatile Command.FillSlots fillSlots;
+  private final FillCommands fillCommands;
   private boolean timePasses;
 
   /** What is due could not be done: there was no place for it, say. */
@@ -83,7 +83,7 @@ public final class Leader {
             state.workers().stream().map(WorkerSlots::id).toList(),
             clock.nanos());
     this.leaseLength = new LeaseLength(state, settings.lease(), clock.nanos());
-    this.fillSlots = new Command.FillSlots(List.of(settings.workerId()));
+    this.fillCommands = new FillCommands(state, settings.workerId());
   }
 
   public void begin(boolean raiseLevel) {
@@ -107,7 +107,8 @@ public final class Leader {
       }
       case Command.SetClock set -> settingClock = false;
       case Command.SetLease set -> settingLease = false;
-      case Command.FillSlots fill -> filling = false;
+      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
+      case Command.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case Command.PlanTicks plan -> finding.remove(plan.job());
       case Command.SubmitRun submitted -> {
         if (decision instanceof Decision.Accepted accepted) {
@@ -148,7 +149,7 @@ public final class Leader {
   /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */
   public void lost(Command command) {
     switch (command) {
-      case Command.FillSlots fill -> filling = false;
+      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
       case Command.PassTime passed -> timePasses = false;
       case Command.SetClock set -> settingClock = false;
       case Command.SetLease set -> settingLease = false;
@@ -202,10 +203,7 @@ public final class Leader {
   }
 
   private void chooseWorkers(long nowNs) {
-    List<WorkerId> working = workerLeases.working(nowNs);
-    if (!working.equals(fillSlots.workers())) {
-      fillSlots = new Command.FillSlots(working);
-    }
+    fillCommands.choose(workerLeases.working(nowNs));
   }
 
   /** For how long nothing will be due, but not longer than this; at least a moment. */
@@ -249,14 +247,14 @@ public final class Leader {
 
   /** What goes last into every entry of this term. May be called by any thread. */
   public Command closing() {
-    return fillSlots;
+    return fillCommands.current();
   }
 
   /** Entries close with it; this is for what none of them has: the disk was full, say. */
   private void fill() {
     if (!filling && proposer.accepting() && state.placeable()) {
       filling = true;
-      propose(fillSlots);
+      propose(fillCommands.current());
     }
   }
 
@@ -272,7 +270,12 @@ public final class Leader {
     if (!state.lines().engines().equals(settings.engines())) {
       propose(new Command.ConfigureEngines(settings.engines()));
     }
-    propose(settings.worker());
+    register(settings.worker());
+  }
+
+  private void register(Command.RegisterWorker worker) {
+    fillCommands.registering(worker.worker());
+    propose(worker);
   }
 
   // ---- leases --------------------------------------------------------------------------------
@@ -284,10 +287,14 @@ public final class Leader {
    */
   public boolean renew(Command.RegisterWorker worker, boolean takesNew) {
     if (!state.registered(worker)) {
-      propose(worker);
+      register(worker);
       return false;
     }
-    workerLeases.renew(worker.worker(), takesNew, clock.nanos());
+    Duration interval =
+        worker.labels().contains(Labels.SERVER)
+            ? RenewalInterval.SHORTEST
+            : RenewalInterval.of(state);
+    workerLeases.renew(worker.worker(), takesNew, clock.nanos(), interval);
     return true;
   }
 

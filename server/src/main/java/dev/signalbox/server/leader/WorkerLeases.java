@@ -1,14 +1,14 @@
 package dev.signalbox.server.leader;
 
 import dev.signalbox.core.run.WorkerId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -26,8 +26,8 @@ final class WorkerLeases {
   private final Map<WorkerId, Long> renewedNs =
       new TreeMap<>(Comparator.comparing(WorkerId::value));
 
-  /** Those that this leader has heard of, and that have room for what new tasks write. */
-  private final Set<WorkerId> ready = new HashSet<>();
+  /** Until when a worker gets new attempts, if this leader has heard that it takes them. */
+  private final Map<WorkerId, Long> readyUntilNs = new HashMap<>();
 
   /**
    * @param known every one of them may have been let go on by the leader before this one, just now
@@ -43,17 +43,22 @@ final class WorkerLeases {
    * @param takesNew whether it may get new attempts, too
    */
   void renew(WorkerId worker, boolean takesNew, long nowNs) {
+    renew(worker, takesNew, nowNs, RenewalInterval.SHORTEST);
+  }
+
+  /** The same for a worker whose next renewal is due after the interval. */
+  void renew(WorkerId worker, boolean takesNew, long nowNs, Duration interval) {
     renewedNs.put(worker, nowNs);
     if (takesNew) {
-      ready.add(worker);
+      readyUntilNs.put(worker, nowNs + SILENT_NS_MAX + RenewalInterval.slack(interval).toNanos());
     } else {
-      ready.remove(worker);
+      readyUntilNs.remove(worker);
     }
   }
 
   /** The worker gets nothing new until its next renewal. */
   void signOff(WorkerId worker) {
-    ready.remove(worker);
+    readyUntilNs.remove(worker);
   }
 
   /** For how long it has not been heard of; empty if it is not known. */
@@ -65,12 +70,12 @@ final class WorkerLeases {
   /** Who gets new attempts. */
   List<WorkerId> working(long nowNs) {
     List<WorkerId> working = new ArrayList<>();
-    renewedNs.forEach(
-        (worker, sinceNs) -> {
-          if (ready.contains(worker) && nowNs - sinceNs <= SILENT_NS_MAX) {
-            working.add(worker);
-          }
-        });
+    for (WorkerId worker : renewedNs.keySet()) {
+      Long untilNs = readyUntilNs.get(worker);
+      if (untilNs != null && nowNs - untilNs <= 0) {
+        working.add(worker);
+      }
+    }
     return working;
   }
 
@@ -84,6 +89,7 @@ final class WorkerLeases {
           }
         });
     over.forEach(renewedNs::remove);
+    over.forEach(readyUntilNs::remove);
     return over;
   }
 

@@ -67,11 +67,11 @@ public final class AttachedWorker {
     if (!begun) {
       begun = true;
       port.begin(held(state));
-      state.effectsDue().stream()
+      Effect.due(state, id).stream()
           .filter(Effect.StopAttempt.class::isInstance)
           .forEach(stop -> tell(stop, state));
     } else if (!worked) {
-      state.effectsDue().forEach(effect -> tell(effect, state));
+      Effect.due(state, id).forEach(effect -> tell(effect, state));
     }
   }
 

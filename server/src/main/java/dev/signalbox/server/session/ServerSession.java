@@ -32,12 +32,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
@@ -54,10 +56,6 @@ import org.slf4j.event.Level;
  */
 public final class ServerSession implements Reports, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSession.class);
-  private static final long ROUND_MS = 500;
-
-  /** Until the first lease: the server makes the worker known to the others first. */
-  private static final long FIRST_ROUND_MS = 50;
 
   private static final long CALL_MS_MAX = 2_000;
   private static final long BLOB_MS_MAX = 60_000;
@@ -65,9 +63,6 @@ public final class ServerSession implements Reports, AutoCloseable {
 
   /** The last piece of an output is answered when it has a copy on another server. */
   private static final long OUTPUT_MS_MAX = 600_000;
-
-  /** So long without a lease, or half of it, and another server may do better. */
-  private static final long PATIENCE_NS_MAX = 3_000_000_000L;
 
   /**
    * What a worker is in all its sessions.
@@ -83,8 +78,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   private final OutputUploads uploads;
   private final CompletableFuture<Void> open = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private volatile long letGoOnNs = System.nanoTime();
-  private volatile long patienceNs = PATIENCE_NS_MAX;
+  private final RenewalPace pace = new RenewalPace(System.nanoTime());
   private volatile String mismatch = "";
   private @Nullable WorkerPort worker;
 
@@ -121,21 +115,26 @@ public final class ServerSession implements Reports, AutoCloseable {
     CompletableFuture.anyOf(open, over)
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
-    while (!over.isDone() && System.nanoTime() - letGoOnNs < patienceNs) {
+    while (!over.isDone() && !pace.timedOut(System.nanoTime())) {
       if (askToGoOn()
           .filter(response -> certificate.test(channel, response.getEnroll()))
           .isPresent()) {
         return true;
       }
-      var _ =
-          over.copy()
-              .completeOnTimeout(null, begun() ? ROUND_MS : FIRST_ROUND_MS, TimeUnit.MILLISECONDS)
-              .get();
+      pause(pace.retry());
+      pause(pace.remaining(System.nanoTime(), ThreadLocalRandom.current().nextDouble()));
     }
     if (!mismatch.isEmpty()) {
       throw new IOException(mismatch);
     }
     return begun();
+  }
+
+  /** Waits for this long, or until the session is over. */
+  private void pause(Duration duration) throws InterruptedException, ExecutionException {
+    if (duration.isPositive()) {
+      var _ = over.copy().completeOnTimeout(null, duration.toNanos(), TimeUnit.NANOSECONDS).get();
+    }
   }
 
   private String id() {
@@ -149,11 +148,14 @@ public final class ServerSession implements Reports, AutoCloseable {
             .setAskedNs(System.nanoTime())
             .setIndex(self.seen().get())
             .build();
+    pace.asking(request.getAskedNs());
     try {
-      return Optional.of(
+      GoOnResponse response =
           WorkersGrpc.newBlockingStub(channel)
               .withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS)
-              .goOn(request));
+              .goOn(request);
+      pace.told(response.getIntervalMs());
+      return Optional.of(response);
     } catch (StatusRuntimeException e) {
       // One that is only slow may still let it go on.
       if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
@@ -207,8 +209,7 @@ public final class ServerSession implements Reports, AutoCloseable {
       self.seen().accumulateAndGet(message.getIndex(), Math::max);
       switch (message.getToldCase()) {
         case LEASE_END_NS -> {
-          letGoOnNs = System.nanoTime();
-          patienceNs = Math.min(PATIENCE_NS_MAX, (message.getLeaseEndNs() - letGoOnNs) / 2);
+          pace.leased(message.getLeaseEndNs(), System.nanoTime());
           worker().renew(message.getLeaseEndNs());
         }
         case HELD -> held.add(SessionMessages.held(message.getHeld()));
@@ -249,6 +250,7 @@ public final class ServerSession implements Reports, AutoCloseable {
         LOG.warn("event=old-outputs-not-deleted", e);
       }
       worker().begin(List.copyOf(held));
+      held.clear();
     }
 
     @Override

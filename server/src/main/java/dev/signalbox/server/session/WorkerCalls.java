@@ -27,6 +27,7 @@ import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.ClusterOutput;
+import dev.signalbox.server.leader.RenewalInterval;
 import dev.signalbox.server.operation.CallContext;
 import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
@@ -38,6 +39,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,6 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -58,14 +61,19 @@ public final class WorkerCalls implements AutoCloseable {
   public record Parts(
       Node node, Cluster cluster, ClusterOutput outputs, UnaryOperator<TaskSecrets> opening) {}
 
-  /** A worker asks twice a second. After so long it may have a session elsewhere. */
+  /** A worker that is silent for this long may have a session elsewhere. */
   private static final long SILENT_NS_MAX = 5_000_000_000L;
 
   /**
-   * @param askedNs when the worker was last heard of
+   * @param endNs when the session ends unless the worker asks for a lease
+   * @param renewing whether a request to the leader is in flight
    */
   private record Session(
-      ConnectedWorker worker, Build build, AttachedWorker attached, AtomicLong askedNs) {}
+      ConnectedWorker worker,
+      Build build,
+      AttachedWorker attached,
+      AtomicLong endNs,
+      AtomicBoolean renewing) {}
 
   private final Parts parts;
   private final Executor blocking;
@@ -145,7 +153,8 @@ public final class WorkerCalls implements AutoCloseable {
             worker,
             request.getBuild(),
             parts.node().attach(id, worker),
-            new AtomicLong(System.nanoTime()));
+            new AtomicLong(System.nanoTime() + SILENT_NS_MAX),
+            new AtomicBoolean());
     stream.setOnCancelHandler(
         () -> {
           if (session.equals(sessions.get(id.value()))) {
@@ -174,7 +183,7 @@ public final class WorkerCalls implements AutoCloseable {
   /** Called every second or so: a worker that is silent is not told anything here any more. */
   public void endSilent() {
     for (Session session : sessions.values()) {
-      if (System.nanoTime() - session.askedNs().get() > SILENT_NS_MAX) {
+      if (System.nanoTime() - session.endNs().get() > 0) {
         session.worker().leave();
         end(session);
       }
@@ -195,16 +204,30 @@ public final class WorkerCalls implements AutoCloseable {
     if (session == null) {
       throw Status.NOT_FOUND.withDescription("the worker has no session").asException();
     }
-    blocking.execute(() -> renew(session, request));
+    Duration interval = RenewalInterval.of(parts.node().state());
+    session
+        .endNs()
+        .set(System.nanoTime() + SILENT_NS_MAX + RenewalInterval.slack(interval).toNanos());
+    // Retries must not pile up at a leader that is slow.
+    if (session.renewing().compareAndSet(false, true)) {
+      blocking.execute(
+          () -> {
+            try {
+              renew(session, request);
+            } finally {
+              session.renewing().set(false);
+            }
+          });
+    }
     return CompletableFuture.completedStage(
         GoOnResponse.newBuilder()
+            .setIntervalMs(interval.toMillis())
             .setEnroll(parts.node().state().auth().authority().isPresent())
             .build());
   }
 
   private void renew(Session session, GoOnRequest request) {
     long askedNs = System.nanoTime();
-    session.askedNs().set(askedNs);
     var _ =
         parts
             .cluster()
