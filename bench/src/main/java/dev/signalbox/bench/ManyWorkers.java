@@ -2,15 +2,15 @@ package dev.signalbox.bench;
 
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.RunManyRequest;
-import dev.signalbox.api.v1.RunManyResponse;
 import dev.signalbox.api.v1.RunRequest;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * What many workers cost three servers. The baseline has the same running tasks and the same load
@@ -23,6 +23,7 @@ final class ManyWorkers {
   private static final int RUNS_PER_SECOND = Integer.getInteger("signalbox.runsPerSecond", 200);
   private static final int SECONDS = Integer.getInteger("signalbox.loadSeconds", 30);
   private static final int BATCH = 500;
+  private static final int TRIES_MAX = 30;
   private static final Duration LEASE = Duration.ofSeconds(30);
   private static final String BASELINE = FEW + " workers";
 
@@ -36,6 +37,7 @@ final class ManyWorkers {
 
   private final BenchCluster cluster;
   private final Fleet fleet;
+  private long requests;
 
   private ManyWorkers(BenchCluster cluster, Fleet fleet) {
     this.cluster = cluster;
@@ -65,7 +67,12 @@ final class ManyWorkers {
 
   private static Result measure(int workers) throws Exception {
     String[] settings = {
-      "--worker.slots", "0", "--queues.default.concurrency", "1000000", "--lease", LEASE.toSeconds() + "s"
+      "--worker.slots",
+      "0",
+      "--queues.default.concurrency",
+      "1000000",
+      "--lease",
+      LEASE.toSeconds() + "s"
     };
     // A tenth more slots than running tasks, for the load.
     int slots = Math.ceilDiv(RUNNING + RUNNING / 10, workers) + 1;
@@ -110,41 +117,54 @@ final class ManyWorkers {
   }
 
   private void startLongTasks() throws InterruptedException {
-    RunRequest request = BenchServer.command("default", "sleep", "infinity");
-    BenchServer leader = cluster.leader();
     for (int submitted = 0; submitted < RUNNING; submitted += BATCH) {
       int count = Math.min(BATCH, RUNNING - submitted);
-      var batch = RunManyRequest.newBuilder().addAllRequests(Collections.nCopies(count, request));
-      requireAccepted(leader.blocking().runMany(batch.build()));
+      submit(Stream.generate(() -> request("sleep", "infinity")).limit(count).toList());
       int previous = submitted;
       Fleet.await("the long tasks", () -> fleet.counts().started().sum() >= previous);
     }
     Fleet.await("the long tasks", () -> fleet.counts().started().sum() >= RUNNING);
   }
 
-  private static void requireAccepted(RunManyResponse response) {
-    for (var item : response.getItemsList()) {
-      if (!item.hasJob()) {
-        throw new IllegalStateException("a submission was rejected: " + item);
+  /** Each request has an id, so that it can be repeated after an election on a busy machine. */
+  private RunRequest request(String... argv) {
+    return BenchServer.command("default", argv).toBuilder().setRequestId("b" + requests++).build();
+  }
+
+  private void submit(List<RunRequest> batch) throws InterruptedException {
+    RunManyRequest request = RunManyRequest.newBuilder().addAllRequests(batch).build();
+    for (int tries = 1; ; tries++) {
+      var items = cluster.leader().blocking().runMany(request).getItemsList();
+      var rejected = items.stream().filter(item -> !item.hasJob()).findFirst();
+      if (rejected.isEmpty()) {
+        return;
       }
+      if (tries == TRIES_MAX) {
+        throw new IllegalStateException("a submission was rejected: " + rejected.get());
+      }
+      Thread.sleep(Duration.ofSeconds(1));
     }
   }
 
   /** Submits single short runs to all servers in turn, and waits until they have ended. */
-  private void load() throws InterruptedException, ExecutionException {
-    RunRequest request = BenchServer.command("default", "true");
+  private void load() throws InterruptedException {
     List<BenchServer> servers = cluster.servers();
     int runs = RUNS_PER_SECOND * SECONDS;
     long target = fleet.counts().ended().sum() + runs;
-    List<Future<?>> submissions = new ArrayList<>();
+    Map<RunRequest, Future<?>> submissions = new LinkedHashMap<>();
     long beganNs = System.nanoTime();
     for (int i = 0; i < runs; i++) {
-      TimeUnit.NANOSECONDS.sleep(
-          beganNs + i * 1_000_000_000L / RUNS_PER_SECOND - System.nanoTime());
-      submissions.add(servers.get(i % servers.size()).async().run(request));
+      long dueNs = beganNs + i * 1_000_000_000L / RUNS_PER_SECOND;
+      TimeUnit.NANOSECONDS.sleep(dueNs - System.nanoTime());
+      RunRequest request = request("true");
+      submissions.put(request, servers.get(i % servers.size()).async().run(request));
     }
-    for (Future<?> submission : submissions) {
-      submission.get();
+    for (var submission : submissions.entrySet()) {
+      try {
+        submission.getValue().get();
+      } catch (ExecutionException e) {
+        submit(List.of(submission.getKey()));
+      }
     }
     Fleet.await("the short runs", () -> fleet.counts().ended().sum() >= target);
   }

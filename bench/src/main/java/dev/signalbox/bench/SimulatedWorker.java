@@ -44,6 +44,10 @@ final class SimulatedWorker implements WorkerPort {
   private final ServerSession.Self self;
   private final Counts counts;
   private final Set<AttemptKey> running = ConcurrentHashMap.newKeySet();
+
+  /** The fences of short attempts. A new session repeats those whose end is not recorded yet. */
+  private final Set<Long> seen = ConcurrentHashMap.newKeySet();
+
   private volatile @Nullable ServerSession session;
   private volatile @Nullable Long leaseEndNs;
   private volatile boolean begun;
@@ -106,7 +110,9 @@ final class SimulatedWorker implements WorkerPort {
     long nowMs = System.currentTimeMillis();
     if (attempt.run().taskSpec(attempt.task()).action().equals(SHORT)) {
       Command end = new Command.ReportEnded(key, Outcome.exited(0).silently(), nowMs, 0.5);
-      report(new Command.ReportStarted(key, nowMs), () -> report(end, counts.ended()::increment));
+      if (seen.add(key.fence())) {
+        report(new Command.ReportStarted(key, nowMs), () -> report(end, counts.ended()::increment));
+      }
     } else if (running.add(key)) {
       report(new Command.ReportStarted(key, nowMs), counts.started()::increment);
     }
