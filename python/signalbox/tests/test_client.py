@@ -128,7 +128,7 @@ def test_registered_job_takes_namespace_and_parameters(server, tmp_path):
     file = tmp_path / "report.yaml"
     file.write_text(
         "namespace: etl\nparams: {day: x, full: x}\n"
-        'script: echo "seen=$SIGNALBOX_PARAM_DAY $SIGNALBOX_PARAM_FULL" >> "$SIGNALBOX_OUTPUT"'
+        'script: echo "seen=$SIGNALBOX_PARAM_day $SIGNALBOX_PARAM_full" >> "$SIGNALBOX_OUTPUT"'
     )
     cli("job", "apply", file, "--server", server.address)
 

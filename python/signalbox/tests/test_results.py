@@ -166,7 +166,7 @@ def test_results_of_concurrent_tasks_stay_apart(client):
 def test_retried_task_gives_the_rows_of_its_last_attempt(client):
     attempt = "getvariable('SIGNALBOX_ATTEMPT')::INT"
     sql = f"SELECT {attempt} AS n FROM range(3); SELECT if({attempt} = 1, error('once'), 0)"
-    run = client.submit_job({"sql": sql, "retries": 1, "retry-delay": "1s"})
+    run = client.submit_job({"sql": sql, "retries": {"count": 1, "delay": "1s"}})
 
     assert list(run.rows(statement=1)) == [(2,)] * 3
     assert run.to_pandas(statement=1).n.tolist() == [2] * 3
