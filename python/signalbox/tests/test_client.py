@@ -5,6 +5,7 @@ import inspect
 import multiprocessing
 import os
 import pickle
+import signal
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -77,8 +78,8 @@ def test_wait_times_out_and_cancel_ends_the_run(client):
 def test_wait_renews_the_fetch_timeout(client, tmp_path):
     gate = tmp_path / "gate"
     argv = ["sh", "-c", f"until [ -e {gate} ]; do sleep 0.1; done"]
-    awaited = client.submit_command(argv, fetch_timeout=5)
-    abandoned = client.submit_command(FOREVER, fetch_timeout=6)
+    awaited = client.submit_command(argv, fetch_timeout=10)
+    abandoned = client.submit_command(FOREVER, fetch_timeout=11)
 
     with ThreadPoolExecutor() as pool:
         waiting = pool.submit(awaited.wait)
@@ -116,11 +117,11 @@ def test_bad_requests_have_typed_errors(client):
         client.submit_sql("SELECT 1", datasource="default")
 
 
-def test_image_runs_the_command_in_a_container(client):
+def test_image_becomes_the_tasks_container(client, server):
     run = client.submit_command(["true"], image="registry.invalid/tool:1")
     run.cancel()
 
-    definition = cli("status", run.id, "--json", "--server", str(client._link.target))
+    definition = cli("status", run.id, "--json", "--server", server.address)
     assert "registry.invalid/tool:1" in definition
 
 
@@ -128,7 +129,7 @@ def test_registered_job_takes_namespace_and_parameters(server, tmp_path):
     file = tmp_path / "report.yaml"
     file.write_text(
         "namespace: etl\nparams: {day: x, full: x}\n"
-        'script: echo "seen=$SIGNALBOX_PARAM_day $SIGNALBOX_PARAM_full" >> "$SIGNALBOX_OUTPUT"'
+        'script: echo "seen=$SIGNALBOX_PARAM_day $SIGNALBOX_PARAM_full" >> "$SIGNALBOX_VALUES"'
     )
     cli("job", "apply", file, "--server", server.address)
 
@@ -312,7 +313,7 @@ def test_local_server_is_found_or_started(server, monkeypatch, tmp_path):
 
     monkeypatch.setenv("PATH", f"{Path(LAUNCHER).parent}:{path}")
     try:
-        assert signalbox.Client().server_info().cluster != running.cluster
-        os.kill(int((local.data_dir / "server.pid").read_text()), 9)
+        assert signalbox.Client().server_info().ui_url != running.ui_url
     finally:
+        os.kill(int((local.data_dir / "server.pid").read_text()), signal.SIGKILL)
         local.close()

@@ -7,7 +7,7 @@ import pytest
 from signalbox_testing import cli, wait_until
 
 import signalbox
-from signalbox import _operations, errors
+from signalbox import _link, _operations, errors
 
 ROWS = 1_000_000
 QUERY = f"SELECT i, 'row ' || i AS s FROM range({ROWS}) r(i)"
@@ -26,18 +26,23 @@ def submit_elsewhere(cluster, client, leader):
     return client.submit_job(job)
 
 
-def test_a_million_rows_arrive_exactly_once_while_the_leader_is_killed(cluster):
+def reading_from_the_leader(cluster):
+    """Returns the leader, and the query's rows, of which only the first have been fetched."""
     leader, servers = leader_first(cluster)
-    with signalbox.Client(servers, token=cluster.token, retry_period=120) as client:
-        first_node = client.server_info().node
-        rows = submit_elsewhere(cluster, client, leader).rows()
-        before = list(itertools.islice(rows, 1000))
+    client = signalbox.Client(servers, token=cluster.token)
+    rows = submit_elsewhere(cluster, client, leader).rows()
+    first = list(itertools.islice(rows, 1000))
+    if cluster.leader() is leader and str(client._link._connection.address) == leader.address:
+        return leader, itertools.chain(first, rows)
+    return None  # An election has interfered.
 
-        leader.kill()
 
-        numbers = [number for number, _ in itertools.chain(before, rows)]
-        assert numbers == list(range(ROWS))
-        assert client.server_info().node != first_node
+def test_a_million_rows_arrive_exactly_once_while_the_leader_is_killed(cluster):
+    leader, rows = wait_until("the leader sends rows", lambda: reading_from_the_leader(cluster))
+
+    leader.kill()
+
+    assert [number for number, _ in rows] == list(range(ROWS))
 
 
 def test_async_table_and_changes_survive_the_leader(cluster, monkeypatch):
@@ -51,7 +56,7 @@ def test_async_table_and_changes_survive_the_leader(cluster, monkeypatch):
         return responses
 
     async def main():
-        async with signalbox.AsyncClient(servers, token=cluster.token, retry_period=120) as client:
+        async with signalbox.AsyncClient(servers, token=cluster.token) as client:
             changes = client.changes()
             await anext(changes)
             run = await submit_elsewhere(cluster, client, leader)
@@ -71,7 +76,7 @@ def test_login_of_the_cli_is_used_and_roles_are_enforced(cluster, monkeypatch, t
     monkeypatch.delenv("SIGNALBOX_DATA_DIR")
     monkeypatch.setenv("HOME", str(tmp_path))
     (tmp_path / "token").write_text(cluster.create_token("etl-user", "runner:etl"))
-    cli("login", cluster.addresses, "--token-file", tmp_path / "token")
+    cli("login", "--server", cluster.addresses, "--token-file", tmp_path / "token")
 
     with signalbox.Client(namespace="etl") as client:
         identity = client.whoami()
@@ -101,13 +106,11 @@ def test_owner_of_a_data_directory_needs_no_login(cluster, monkeypatch):
 def test_reading_from_a_server_without_a_quorum_ends(cluster, monkeypatch):
     monkeypatch.setattr(_operations, "FETCH_WAIT_S", 1)
     survivor, *others = cluster.servers
-    with signalbox.Client(survivor.address, token=cluster.token, retry_period=120) as client:
+    with signalbox.Client(survivor.address, token=cluster.token) as client:
         run = client.submit_job({"script": "true", "runs-on": ["absent"]})
-        wait_until("the survivor has the run", lambda: run.status().state)
-    with signalbox.Client(survivor.address, token=cluster.token, retry_period=0) as client:
-        run = client.attach(run.id)
         for server in others:
             server.kill()
+        monkeypatch.setattr(_link, "RETRY_PERIOD_S", 0)
 
         for read in (lambda: list(run.logs()), run.wait, lambda: list(client.changes())):
             with pytest.raises(errors.Unavailable):

@@ -26,7 +26,7 @@ class TestSilentServer:
     def test_is_left_before_and_during_calls(self, server):
         with Relay(server.address) as dead, Relay(server.address) as dying:
             dead.silent = True
-            client = signalbox.Client([dead.address, dying.address, server.address], retry_period=120)
+            client = signalbox.Client([dead.address, dying.address, server.address])
             run = client.submit_command(["echo", "hello"])
             dying.silent = True
 
@@ -34,7 +34,7 @@ class TestSilentServer:
 
     def test_is_left_by_the_change_stream(self, server):
         with Relay(server.address) as dying:
-            changes = signalbox.Client([dying.address, server.address], retry_period=120).changes()
+            changes = signalbox.Client([dying.address, server.address]).changes()
             next(changes)
             dying.silent = True
             run = signalbox.Client(server.address).submit_command(["true"])
@@ -51,7 +51,7 @@ class TestSilentServer:
     def test_that_accepted_a_submission_causes_no_second_run(self, server, tmp_path):
         with Relay(server.address) as dying:
             dying.silent_after = b"echo once"
-            client = signalbox.Client([dying.address, server.address], retry_period=120)
+            client = signalbox.Client([dying.address, server.address])
 
             run = client.submit_command(["sh", "-c", f"echo once >> {tmp_path}/runs"])
             run.wait()

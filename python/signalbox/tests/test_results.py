@@ -164,8 +164,11 @@ def test_results_of_concurrent_tasks_stay_apart(client):
 
 
 def test_retried_task_gives_the_rows_of_its_last_attempt(client):
-    attempt = "getvariable('SIGNALBOX_ATTEMPT')::INT"
-    sql = f"SELECT {attempt} AS n FROM range(3); SELECT if({attempt} = 1, error('once'), 0)"
+    client.submit_sql("CREATE TABLE attempts (n INT)").wait()
+    sql = """
+        SELECT (SELECT count(*) + 1 FROM attempts) AS n FROM range(3);
+        INSERT INTO attempts VALUES (0);
+        SELECT if(count(*) = 1, error('once'), 0) FROM attempts"""
     run = client.submit_job({"sql": sql, "retries": {"count": 1, "delay": "1s"}})
 
     assert list(run.rows(statement=1)) == [(2,)] * 3

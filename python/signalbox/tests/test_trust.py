@@ -88,7 +88,7 @@ def test_proxy_needs_a_trusted_ca_and_the_right_name(server, ca, tmp_path, monke
 
 def test_token_is_never_sent_in_plaintext(server, ca):
     with Relay(server.address) as relay:
-        client = signalbox.Client(relay.address, token=token_of(ca), retry_period=0)
-        with pytest.raises(errors.SignalboxError, match="does not use TLS"):
+        client = signalbox.Client(relay.address, token=token_of(ca))
+        with pytest.raises(errors.UntrustedServer, match="does not use TLS"):
             client.server_info()
         assert SECRET.encode() not in relay.received

@@ -335,7 +335,7 @@ def _translate(failure: Any, address: Address) -> SignalboxError:
         unknown_outcome = ours[1] == "SB-NODE-504"
         kind = Unavailable if unknown_outcome else _ERROR_TYPES.get(status, SignalboxError)
         return kind(ours[1], ours[2])
-    if "CERTIFICATE_VERIFY_FAILED" in detail or "is not in peer certificate" in detail:
+    if re.search("CERTIFICATE_VERIFY_FAILED|Hostname Verification|not in peer certificate", detail):
         return _trust.untrusted(address, "its certificate is expired, or not from the trusted CA")
     if status == _Code.DEADLINE_EXCEEDED:
         return Unavailable("SB-CLI-504", f"the server at {address} did not respond in time")

@@ -19,6 +19,7 @@ from signalbox._config import Address, Credentials
 from signalbox.errors import InvalidRequest, Unavailable, UntrustedServer
 
 SERVER_NAME = "cluster.signalbox.internal"
+_SERVER_NAME_DER = bytes([0x82, len(SERVER_NAME)]) + SERVER_NAME.encode()
 _VERSION_TAG = 0xA0
 _OPTIONS: list[tuple[str, Any]] = [
     ("grpc.max_receive_message_length", 80 << 20),
@@ -44,7 +45,7 @@ def open_channel(address: Address, credentials: Credentials, timeout_s: float) -
     unverified.verify_mode = ssl.CERT_NONE
     name = SERVER_NAME if credentials.of_data_dir else address.host
     chain = _handshake(address, unverified, name, timeout_s)
-    of_server = bool(chain) and SERVER_NAME.encode() in chain[0]
+    of_server = bool(chain) and _SERVER_NAME_DER in chain[0]
     if of_server and len(chain) > 1 and cluster_of(chain[1]) == credentials.cluster:
         ca = grpc.ssl_channel_credentials(ssl.DER_cert_to_PEM_cert(chain[1]).encode())
         override = ("grpc.ssl_target_name_override", SERVER_NAME)

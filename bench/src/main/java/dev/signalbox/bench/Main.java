@@ -99,6 +99,7 @@ public final class Main {
     all.put("chain", Jobs::chain);
     all.put("sql_small", SqlPrograms::small);
     all.put("sql_rows", SqlPrograms::rows);
+    all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
     all.put("log-tail", LogTails::all);
     all.put("web", WebUi::all);

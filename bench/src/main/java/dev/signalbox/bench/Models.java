@@ -180,7 +180,8 @@ final class Models {
     return environment.resolve("bin/python").toString();
   }
 
-  private static String execute(String... command) throws Exception {
+  /** Runs a command, which must succeed, and returns its standard output. */
+  static String execute(String... command) throws Exception {
     Process process = new ProcessBuilder(command).redirectError(BenchServer.log()).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {
