@@ -13,10 +13,10 @@ from datetime import date
 from pathlib import Path
 
 import pytest
-from signalbox_testing import LAUNCHER, Server, cli, wait_until
 
 import signalbox
 from signalbox import errors, events
+from signalbox_testing import LAUNCHER, Server, cli, wait_until
 
 FOREVER = ["sleep", "600"]
 
@@ -192,8 +192,7 @@ def test_execute_streams_events_and_raises_at_the_end(client):
     execution = client.execute("SELECT 42 AS n; SELECT * FROM missing")
 
     with pytest.raises(errors.RunFailed) as raised:
-        for event in execution:
-            seen.append(event)
+        seen.extend(execution)
 
     assert raised.value.run_id == execution.run.id
     assert events.Head("sql", 1, 1, (events.Column("n", "INTEGER"),)) in seen

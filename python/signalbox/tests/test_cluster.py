@@ -4,10 +4,10 @@ import asyncio
 import itertools
 
 import pytest
-from signalbox_testing import cli, wait_until
 
 import signalbox
 from signalbox import _link, _operations, errors
+from signalbox_testing import cli, wait_until
 
 ROWS = 1_000_000
 QUERY = f"SELECT i, 'row ' || i AS s FROM range({ROWS}) r(i)"

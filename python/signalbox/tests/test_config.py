@@ -51,7 +51,9 @@ def test_precedence(monkeypatch, variables, arguments, servers, token):
     for name, value in variables.items():
         monkeypatch.setenv(f"SIGNALBOX_{name}", value)
 
-    target = _config.resolve(**dict.fromkeys(["servers", "token", "ca_cert", "context"]) | arguments)
+    target = _config.resolve(
+        **dict.fromkeys(["servers", "token", "ca_cert", "context"]) | arguments
+    )
 
     assert (str(target), target.credentials.token) == (servers, token)
     assert "sbt_" not in repr(target)
@@ -89,13 +91,14 @@ def test_damaged_logins_are_reported(logins, text):
     assert raised.value.__context__ is None
 
 
-def archive(path, kind=tarfile.REGTYPE):
+def extract(directory, task, path, kind=tarfile.REGTYPE):
     member = tarfile.TarInfo(path)
     member.type, member.linkname = kind, "elsewhere"
     data = io.BytesIO()
     with tarfile.open(fileobj=data, mode="w") as tar:
         tar.addfile(member, io.BytesIO())
-    return tarfile.open(fileobj=io.BytesIO(data.getvalue()))
+    with tarfile.open(fileobj=io.BytesIO(data.getvalue())) as tar:
+        return _artifacts._extract_all(directory, [signalbox.Artifact(task, path, 0)], tar)[0]
 
 
 @pytest.mark.parametrize(
@@ -115,8 +118,8 @@ def test_artifact_cannot_leave_its_directory(tmp_path, task, path, kind):
     (directory / "t").mkdir(parents=True)
     (directory / "t/link").symlink_to(outside)
 
-    with archive(path, kind) as tar, pytest.raises(errors.IncompleteResult):
-        _artifacts.extract(tar, directory, task, path)
+    with pytest.raises(errors.IncompleteResult):
+        extract(directory, task, path, kind)
 
     assert list(outside.iterdir()) == []
 
@@ -126,8 +129,7 @@ def test_artifact_replaces_a_link_instead_of_following_it(tmp_path):
     (tmp_path / "into/t").mkdir(parents=True)
     (tmp_path / "into/t/file").symlink_to(tmp_path / "precious")
 
-    with archive("file") as tar:
-        assert _artifacts.extract(tar, tmp_path / "into", "t", "file").read_text() == ""
+    assert extract(tmp_path / "into", "t", "file").read_text() == ""
 
     assert (tmp_path / "precious").read_text() == "unchanged"
 

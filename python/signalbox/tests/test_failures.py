@@ -45,7 +45,9 @@ class TestSilentServer:
         with Relay(server.address) as dead:
             dead.silent = True
             with pytest.raises(errors.Unavailable, match="SB-CLI-50[34]") as raised:
-                asyncio.run(signalbox.AsyncClient(dead.address, retry_period=0).submit_sql("FROM t"))
+                asyncio.run(
+                    signalbox.AsyncClient(dead.address, retry_period=0).submit_sql("FROM t")
+                )
             assert not isinstance(raised.value, errors.OutcomeUnknown)
 
     def test_that_accepted_a_submission_causes_no_second_run(self, server, tmp_path):
@@ -149,7 +151,12 @@ def run_with(*pages, end=SUCCEEDED, retries=0):
         index = 0 if request.token == "r1" else int(request.token)
         last = index == len(pages) - 1
         status = end if last else RUNNING
-        return {"responses": pages[index], "token": str(index + 1), "end": last, "job_status": status}
+        return {
+            "responses": pages[index],
+            "token": str(index + 1),
+            "end": last,
+            "job_status": status,
+        }
 
     described = {
         "id": "r1",
@@ -168,7 +175,10 @@ TRUNCATED = [response(notice={"text": "the output is truncated", "dropped_bytes"
     [
         pytest.param([result(1)[:2], []], {"code": 0}, errors.NotFound, id="expired"),
         pytest.param(
-            [result(1), TRUNCATED + ended("SUCCEEDED")], SUCCEEDED, errors.IncompleteResult, id="cut"
+            [result(1), TRUNCATED + ended("SUCCEEDED")],
+            SUCCEEDED,
+            errors.IncompleteResult,
+            id="cut",
         ),
         pytest.param(
             [result(1)[:2], ended("SUCCEEDED")], SUCCEEDED, errors.IncompleteResult, id="no end"

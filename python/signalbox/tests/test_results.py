@@ -9,7 +9,7 @@ import pyarrow as pa
 import pytest
 
 import signalbox
-from signalbox import errors, events
+from signalbox import _api, errors, events
 
 KEY = "01234567-89ab-cdef-0123-456789abcdef"
 # SQL, Python value, Arrow type
@@ -24,7 +24,11 @@ VALUES = [
     ("'\\x00\\xff'::BLOB", b"\x00\xff", pa.binary()),
     ("DATE '9999-12-31'", date(9999, 12, 31), pa.date32()),
     ("TIME '01:02:03.4'", time(1, 2, 3, 400000), pa.time64("us")),
-    ("TIMESTAMP '1500-01-31 12:00:00.25'", datetime(1500, 1, 31, 12, 0, 0, 250000), pa.timestamp("us")),
+    (
+        "TIMESTAMP '1500-01-31 12:00:00.25'",
+        datetime(1500, 1, 31, 12, 0, 0, 250000),
+        pa.timestamp("us"),
+    ),
     (
         "TIMESTAMPTZ '2026-01-31 12:00:00+05:30'",
         datetime(2026, 1, 31, 6, 30, tzinfo=timezone.utc),
@@ -66,7 +70,9 @@ def test_values_that_python_cannot_hold_stay_text(client):
         " TIMESTAMP_NS '2026-01-31 12:00:00.123456789'"
     )
 
-    assert list(run.rows()) == [(UUID(KEY), "infinity", "24:00:00", "2026-01-31T12:00:00.123456789")]
+    assert list(run.rows()) == [
+        (UUID(KEY), "infinity", "24:00:00", "2026-01-31T12:00:00.123456789")
+    ]
 
 
 def test_arrow_and_polars_have_exact_types(typed):
@@ -186,7 +192,9 @@ def test_statement_that_fails_halfway_gives_no_table(client):
 
 
 def test_cancelled_run_gives_no_table(client):
-    run = client.submit_sql("SELECT 1; SELECT count(*) FROM range(1000000000000) r(i) WHERE i % 7 = 9")
+    run = client.submit_sql(
+        "SELECT 1; SELECT count(*) FROM range(1000000000000) r(i) WHERE i % 7 = 9"
+    )
     rows = run.rows(statement=1)
     assert next(rows) == (1,)
 
@@ -215,3 +223,14 @@ def test_damaged_output_gives_no_table(client, server, damage):
         run.to_pandas()
     with pytest.raises(errors.IncompleteResult):
         list(run.rows())
+
+
+def test_watch_streams_arrow_too(client):
+    run = client.submit_sql("SELECT i, repeat('x', 50) FROM range(50000) r(i)")
+    watch = _api.method("Signalbox/Watch")
+
+    pages = client._link._connection.stream(watch, watch.request(token=run.token, arrow_rows=True))
+
+    streams = [each.arrow_rows.data for page in pages for each in page.responses]
+    table = pa.concat_tables(pa.ipc.open_stream(data).read_all() for data in streams if data)
+    assert table["i"].to_pylist() == list(range(50_000))

@@ -26,7 +26,10 @@ def ca(tmp_path):
 
 
 def assert_trusted(server, tls, **credentials):
-    with Relay(server.address, tls) as relay, signalbox.Client(relay.address, **credentials) as client:
+    with (
+        Relay(server.address, tls) as relay,
+        signalbox.Client(relay.address, **credentials) as client,
+    ):
         # The server is not secured, so its only possible objection is to the token.
         with contextlib.suppress(errors.Unauthenticated):
             client.server_info()
@@ -34,7 +37,10 @@ def assert_trusted(server, tls, **credentials):
 
 
 def assert_untrusted(server, tls, reason, **credentials):
-    with Relay(server.address, tls) as relay, signalbox.Client(relay.address, **credentials) as client:
+    with (
+        Relay(server.address, tls) as relay,
+        signalbox.Client(relay.address, **credentials) as client,
+    ):
         with pytest.raises(errors.UntrustedServer, match=reason):
             client.server_info()
         assert relay.received == b""

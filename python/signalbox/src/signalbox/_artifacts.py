@@ -5,8 +5,10 @@ import os
 import shutil
 import tarfile
 import tempfile
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
-from typing import IO, Any, Callable, TypeVar
+from typing import IO, Any, TypeVar
 
 from signalbox._operations import Handle
 from signalbox._steps import Blocking, Steps
@@ -38,7 +40,7 @@ def read(run: Handle, path: str, task: str | None) -> Steps[bytes]:
     if len(found) > 1:
         tasks = ", ".join(each.task for each in found[:10])
         raise InvalidRequest("SB-PYTHON-300", f"several tasks have {path!r}; select one of {tasks}")
-    return (yield from _with_archive(run, found[0].archive, lambda tar: _member(tar, path).read()))
+    return (yield from _with_archive(run, found[0].archive, partial(_read_one, path)))
 
 
 def download(run: Handle, directory: str | os.PathLike[str], task: str | None) -> Steps[list[Path]]:
@@ -47,12 +49,19 @@ def download(run: Handle, directory: str | os.PathLike[str], task: str | None) -
         by_task.setdefault(each.task, []).append(each)
     written: list[Path] = []
     for files in by_task.values():
-        written += yield from _with_archive(
-            run,
-            files[0].archive,
-            lambda tar: [extract(tar, Path(directory), each.task, each.path) for each in files],
-        )
+        use = partial(_extract_all, Path(directory), files)
+        written += yield from _with_archive(run, files[0].archive, use)
     return written
+
+
+def _extract_all(directory: Path, files: list[Any], tar: tarfile.TarFile) -> list[Path]:
+    # TarFile.getmember searches the list of members, which is slow for many files.
+    members = {member.name: member for member in tar}
+    return [_extract(tar, _regular(members, each.path), directory, each.task) for each in files]
+
+
+def _read_one(path: str, tar: tarfile.TarFile) -> bytes:
+    return _content(tar, _regular({member.name: member for member in tar}, path)).read()
 
 
 def _with_archive(run: Handle, blob: Any, use: Callable[[tarfile.TarFile], T]) -> Steps[T]:
@@ -84,29 +93,29 @@ def _damaged(reason: str) -> IncompleteResult:
     return IncompleteResult("SB-PYTHON-206", f"an archive of artifacts is not usable: {reason}")
 
 
-def _member(tar: tarfile.TarFile, path: str) -> IO[bytes]:
-    try:
-        member = tar.getmember(path)
-    except KeyError:
-        raise _damaged(f"it lacks {path!r}") from None
-    content = tar.extractfile(member) if member.isreg() else None
-    if content is None:
-        raise _damaged(f"{path!r} is not a regular file")
+def _regular(members: dict[str, tarfile.TarInfo], path: str) -> tarfile.TarInfo:
+    if path not in members or not members[path].isreg():
+        raise _damaged(f"it has no regular file {path!r}")
+    return members[path]
+
+
+def _content(tar: tarfile.TarFile, member: tarfile.TarInfo) -> IO[bytes]:
+    content = tar.extractfile(member)
+    assert content is not None  # It is a regular file.
     return content
 
 
-def extract(tar: tarfile.TarFile, directory: Path, task: str, path: str) -> Path:
-    """Writes one regular file to DIRECTORY/TASK/PATH, and never outside the directory."""
-    content = _member(tar, path)
-    parts = f"{task}/{path}".split("/")
+def _extract(tar: tarfile.TarFile, member: tarfile.TarInfo, directory: Path, task: str) -> Path:
+    """Writes a regular file to DIRECTORY/TASK/PATH, and never outside the directory."""
+    parts = f"{task}/{member.name}".split("/")
     target = directory.joinpath(*parts)
     inside = target.parent.resolve().is_relative_to(directory.resolve())
     if not inside or any(part in ("", ".", "..") or Path(part).name != part for part in parts):
-        raise _damaged(f"{task}/{path} would be written outside {directory}")
+        raise _damaged(f"{task}/{member.name} would be written outside {directory}")
     target.parent.mkdir(parents=True, exist_ok=True)
     # A new file replaces a link instead of writing through it.
     target.unlink(missing_ok=True)
-    mode = 0o777 if tar.getmember(path).mode & 0o100 else 0o666
+    mode = 0o777 if member.mode & 0o100 else 0o666
     with open(target, "xb", opener=lambda name, flags: os.open(name, flags, mode)) as file:
-        shutil.copyfileobj(content, file)
+        shutil.copyfileobj(_content(tar, member), file)
     return target

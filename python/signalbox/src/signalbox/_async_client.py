@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import asyncio
 import os
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
 from signalbox._requests import Assets, Document, RunOptions, Seconds
@@ -141,21 +142,29 @@ class AsyncRun(_operations.RunBase):
         """Waits for the run's success, and returns all results."""
         return await _steps.run_async(_results.results(self._handle, task))
 
-    async def to_arrow(self, *, task: str | None = None, statement: int | None = None) -> pyarrow.Table:
+    async def to_arrow(
+        self, *, task: str | None = None, statement: int | None = None
+    ) -> pyarrow.Table:
         """Waits for the run's success, and returns one whole result."""
-        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_arrow))
+        return await _steps.run_async(
+            _results.table(self._handle, task, statement, Result.to_arrow)
+        )
 
     async def to_pandas(
         self, *, task: str | None = None, statement: int | None = None
     ) -> pandas.DataFrame:
         """Waits for the run's success, and returns one whole result."""
-        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_pandas))
+        return await _steps.run_async(
+            _results.table(self._handle, task, statement, Result.to_pandas)
+        )
 
     async def to_polars(
         self, *, task: str | None = None, statement: int | None = None
     ) -> polars.DataFrame:
         """Waits for the run's success, and returns one whole result."""
-        return await _steps.run_async(_results.table(self._handle, task, statement, Result.to_polars))
+        return await _steps.run_async(
+            _results.table(self._handle, task, statement, Result.to_polars)
+        )
 
     async def artifacts(self, *, task: str | None = None) -> list[Artifact]:
         """Lists the artifacts of the tasks that have ended."""

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import os
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
 
 from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
 from signalbox._requests import Assets, Document, RunOptions, Seconds

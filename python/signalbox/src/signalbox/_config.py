@@ -5,9 +5,10 @@ import os
 import re
 import shutil
 import subprocess
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import NamedTuple, Sequence
+from typing import NamedTuple
 
 from signalbox.errors import InvalidRequest, Unavailable
 
@@ -202,6 +203,7 @@ def start_local_server(data_dir: Path) -> None:
             stdin=subprocess.DEVNULL,
             capture_output=True,
             errors="replace",
+            check=False,
             timeout=_START_TIMEOUT_S,
         )
         problem = ended.stderr.strip() if ended.returncode else None

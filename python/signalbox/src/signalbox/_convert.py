@@ -1,7 +1,8 @@
 """Converts the API's messages to the public types."""
 
+from collections.abc import Iterable
 from datetime import datetime, timedelta, timezone
-from typing import Any, Iterable
+from typing import Any
 
 from signalbox import _values, events, models
 

@@ -8,8 +8,10 @@ import re
 import threading
 import time
 import weakref
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any, Callable
+from functools import partial
+from typing import Any
 
 import grpc
 
@@ -172,7 +174,7 @@ class Link:
             call = None
             try:
                 call = connection.stream(method, method.request(after=after))
-                while (message := (yield Blocking(lambda: _receive(call)))) and not message.stale:
+                while (message := (yield Blocking(partial(_receive, call)))) and not message.stale:
                     retries.reset()
                     after = message.index
                     yield Emit([convert(message)])
@@ -215,9 +217,8 @@ class Link:
                 raise RuntimeError("the client is closed")
             if connection := self._connection:
                 return connection
-            seen = self._connects
             try:
-                yield Blocking(lambda: self._connect(seen))
+                yield Blocking(partial(self._connect, self._connects))
             except SignalboxError as error:
                 busy = error.code in _BUSY
                 if not (busy or isinstance(error, (Unavailable, UntrustedServer))):

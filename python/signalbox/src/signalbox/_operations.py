@@ -5,8 +5,10 @@ import math
 import os
 import time
 import uuid
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import Any, Callable, Sequence
+from functools import partial
+from typing import Any
 
 from signalbox import _config, _convert, _requests, errors, events
 from signalbox._link import Link, Retries
@@ -245,7 +247,7 @@ def pages(run: Handle, follow: bool, items: Callable[[events.Page], Any]) -> Ste
     while cursor.more:
         responses = yield from cursor.next()
         if any(each.HasField("packed_rows") for each in responses):
-            found = yield Blocking(lambda: _convert.page_events(responses))
+            found = yield Blocking(partial(_convert.page_events, responses))
         else:
             found = _convert.page_events(responses)
         yield Emit(items(events.Page(found, cursor.token)) if found else (), cursor.token)

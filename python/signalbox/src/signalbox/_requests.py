@@ -4,9 +4,10 @@ import json
 import math
 import os
 import re
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import timedelta
 from pathlib import Path
-from typing import Any, Iterator, Mapping, Sequence, TypedDict
+from typing import Any, TypedDict
 
 from signalbox import _api
 from signalbox.errors import InvalidRequest, LimitExceeded
@@ -85,7 +86,9 @@ def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
 def _single_task(namespace: str, task: dict[str, Any], options: RunOptions) -> Any:
     fields = _fields(namespace, options)
     # The first release ignores these three outside the spec.
-    spec = {key: fields.pop(key) for key in ("name", "queue", "timeout") if key in fields}
+    spec: dict[str, Any] = {
+        key: fields.pop(key) for key in ("name", "queue", "timeout") if key in fields
+    }
     spec["name"] = spec.get("name") or full_name(namespace, task["name"])
     return _api.message("RunRequest")(spec={**spec, "tasks": [task]}, **fields)
 
@@ -112,7 +115,9 @@ def command(
     if image is None:
         task = {"name": name, "command": {"argv": words}, "env": _texts(env)}
         return _single_task(namespace, task, options)
-    text = json.dumps({"command": words, "env": _texts(env), "container": image}, ensure_ascii=False)
+    text = json.dumps(
+        {"command": words, "env": _texts(env), "container": image}, ensure_ascii=False
+    )
     return _document(namespace, {"text": text, "name": name}, options)
 
 

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
-from itertools import chain
-from typing import TYPE_CHECKING, Any, Callable, TypeVar
+from functools import partial
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from signalbox import _convert, _operations, _tables, _values
 from signalbox._operations import Cursor, Handle
@@ -36,10 +37,12 @@ class Result:
         return _tables.to_arrow(self.columns, self._responses)
 
     def to_pandas(self) -> pandas.DataFrame:
-        return _tables.to_pandas(self.to_arrow())
+        frame: pandas.DataFrame = _tables.to_pandas(self.to_arrow())
+        return frame
 
     def to_polars(self) -> polars.DataFrame:
-        return _tables.to_polars(self.to_arrow())
+        frame: polars.DataFrame = _tables.to_polars(self.to_arrow())
+        return frame
 
 
 @dataclass
@@ -182,7 +185,7 @@ def rows(run: Handle, task: str | None, statement: int | None) -> Steps[None]:
         responses, emitted._responses = emitted._responses, []
         for start in range(0, len(responses), _RESPONSES_PER_BATCH):
             batch = responses[start : start + _RESPONSES_PER_BATCH]
-            decoded = yield Blocking(lambda: list(chain.from_iterable(map(_values.rows, batch))))
+            decoded = yield Blocking(partial(_values.all_rows, batch))
             last = start + _RESPONSES_PER_BATCH >= len(responses)
             yield Emit(decoded, token if last else None)
     yield from collector.verify(cursor)

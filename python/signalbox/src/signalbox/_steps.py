@@ -8,8 +8,9 @@ import asyncio
 import contextlib
 import time
 from collections import deque
+from collections.abc import Callable, Generator, Iterable
 from dataclasses import dataclass
-from typing import Any, Callable, Generator, Generic, Iterable, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 import grpc
 
@@ -101,7 +102,7 @@ def _advance(steps: Steps[Any]) -> Any:
             return step
         try:
             resume, value = steps.send, step.block()
-        except BaseException as error:
+        except BaseException as error:  # noqa: BLE001 (the generator gets it)
             resume, value = steps.throw, error
 
 
@@ -117,7 +118,7 @@ async def _advance_async(steps: Steps[Any]) -> Any:
             return step
         try:
             resume, value = steps.send, await step.wait()
-        except BaseException as error:
+        except BaseException as error:  # noqa: BLE001 (the generator gets it)
             resume, value = steps.throw, error
 
 

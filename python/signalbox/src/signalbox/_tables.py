@@ -3,8 +3,9 @@
 import importlib
 import json
 import warnings
+from collections.abc import Sequence
 from itertools import groupby
-from typing import Any, Sequence
+from typing import Any
 
 from signalbox import _values
 from signalbox.events import Column
@@ -46,8 +47,8 @@ def to_arrow(columns: Sequence[Column], responses: Sequence[Any]) -> Any:
 
 class _PlainRows:
     def __init__(self, responses: list[Any]) -> None:
-        self.typed = [row for each in responses for row in _values.rows(each, _PARSERS)]
-        self.untyped = [row for each in responses for row in _values.rows(each, {})]
+        self.typed = _values.all_rows(responses, _PARSERS)
+        self.untyped = _values.all_rows(responses, {})
 
 
 def _column(pa: Any, parts: list[Any], index: int, column: Column, arrow_type: Any) -> Any:

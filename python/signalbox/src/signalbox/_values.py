@@ -2,9 +2,10 @@
 
 import re
 import struct
+from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, time
 from decimal import Decimal
-from typing import Any, Callable, Mapping
+from typing import Any
 from uuid import UUID
 
 Row = tuple[Any, ...]
@@ -12,7 +13,17 @@ Parsers = Mapping[str, Callable[[str], Any]]
 
 _NULL, _FALSE, _TRUE, _INTEGER, _DOUBLE, _BYTES, _ARRAY = range(7)
 _FIRST_TEXT = 16
-_TEXT_KINDS = "string decimal date time timestamp timestamp_tz interval uuid json".split()
+_TEXT_KINDS = [
+    "string",
+    "decimal",
+    "date",
+    "time",
+    "timestamp",
+    "timestamp_tz",
+    "interval",
+    "uuid",
+    "json",
+]
 _FRACTION = re.compile(r"\.([0-9]+)")
 _unpack_double = struct.Struct(">d").unpack_from
 
@@ -55,6 +66,10 @@ def rows(response: Any, parsers: Parsers = PARSERS) -> list[Row]:
         values, at = _packed_values(data, at, parsers)
         decoded.append(tuple(values))
     return decoded
+
+
+def all_rows(responses: Iterable[Any], parsers: Parsers = PARSERS) -> list[Row]:
+    return [row for response in responses for row in rows(response, parsers)]
 
 
 def _parse(text: str, kind: str, parsers: Parsers) -> Any:
