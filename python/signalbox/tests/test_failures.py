@@ -175,6 +175,9 @@ TRUNCATED = [response(notice={"text": "the output is truncated", "dropped_bytes"
     [
         pytest.param([result(1)[:2], []], {"code": 0}, errors.NotFound, id="expired"),
         pytest.param(
+            [result(1)[1:], ended("SUCCEEDED")], SUCCEEDED, errors.IncompleteResult, id="no head"
+        ),
+        pytest.param(
             [result(1), TRUNCATED + ended("SUCCEEDED")],
             SUCCEEDED,
             errors.IncompleteResult,

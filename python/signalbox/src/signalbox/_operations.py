@@ -204,8 +204,8 @@ def _poll(run: Handle, deadline: float) -> Steps[Status]:
     retries = Retries(run.link, deadline)
     answer = yield from run.link.call("Signalbox/Status", {"run": run.start}, done, retries)
     if run.may_expire and not done(answer):
-        # Only a fetch renews the fetch timeout. This one returns a single event.
-        request = {"token": run.start, "page_bytes": 1}
+        # Only a fetch renews the fetch timeout. This one returns at most one event.
+        request = {"token": run.token, "page_bytes": 1}
         yield from run.link.call("Signalbox/Fetch", request, _has_news, retries)
     return _known(run, answer)
 

@@ -50,6 +50,7 @@ class _Attempt:
     number: int
     state: str = ""
     loss: str = ""
+    has_head: bool = False
     results: list[Result] = field(default_factory=list)
     current: Result | None = None
 
@@ -78,7 +79,10 @@ class _Collector:
         match response.WhichOneof("kind"):
             case "row" | "packed_rows" | "arrow_rows" if attempt.current:
                 attempt.current._responses.append(response)
+            case "row" | "packed_rows" | "arrow_rows" if not attempt.has_head:
+                attempt.loss = "rows came without their head; read the run from its beginning"
             case "head":
+                attempt.has_head = True
                 self._begin(attempt, response.task, response.head)
             case "statement_end":
                 attempt.current = None
