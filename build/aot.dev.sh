@@ -111,7 +111,7 @@ aot_launcher() { # WORK
 }
 
 aot_train() { # WORK
-  local work=$1 data=$1/data address='' http='' limit=(env)
+  local work=$1 data=$1/data address='' http='' limit=(env) warm_up=${SIGNALBOX_WARM_UP:-on}
   set +e
   export SIGNALBOX_REBUILD=off
   aot_launcher "$work"
@@ -119,9 +119,10 @@ aot_train() { # WORK
   # The timeout ends the server if this script is killed. Its supervisor then exits by itself.
   ! command -v timeout >/dev/null || limit=(timeout --foreground --signal KILL 900)
   # With --local it rejects the machine's other users, who could otherwise run commands as this user.
-  "${limit[@]}" "$work/signalbox" server --local --local.idle-timeout 15m --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
+  SIGNALBOX_WARM_UP=$warm_up "${limit[@]}" "$work/signalbox" server --local --local.idle-timeout 15m --data-dir "$data" --listen 127.0.0.1:0 --http 127.0.0.1:0 </dev/null &
   for _ in $(seq 1200); do
-    [[ -s $data/server.address ]] && break
+    # The warm-up loads the classes of a cluster.
+    [[ -s $data/server.address ]] && { [[ $warm_up != on ]] || grep -qs event=warm-up-ended "$work/log"; } && break
     kill -0 $! 2>/dev/null || break
     sleep 0.1
   done

@@ -27,6 +27,18 @@ launch_command() { # ARGS...
   esac
 }
 
+# Methods are compiled after 64 calls instead of 256, so that a short warm-up suffices. By default, a compiler with a backlog
+# would also raise its thresholds, and drop the methods that it has not reached within 50 ms.
+compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5
+  -XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=10000)
+
+# With at most two cores, the optimizing compiler takes more CPU from the first ten thousand runs than it saves.
+has_few_cores() {
+  local quota='' period
+  { read -r quota period </sys/fs/cgroup/cpu.max; } 2>/dev/null || true
+  [[ $quota == [0-9]* && $quota -le $((2 * period)) ]] || [[ $(nproc 2>/dev/null) == [12] ]]
+}
+
 # An AOT cache is good for the JVM flags, the jars and the JDK it was made with. The JVM does not reject one whose jars have
 # changed, so all three are in its name: the stamp is a hash of the jars and of this file.
 launch() { # PROGRAM ARGS...
@@ -57,15 +69,20 @@ launch() { # PROGRAM ARGS...
       flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
       # Without this, Jetty starts JMX only to choose the padding of a queue.
       flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
-      # A node of one user's commands is here for seconds, and its start is felt.
-      [[ " $* " != *" --local "* ]] || flags+=(-XX:TieredStopAtLevel=1)
+      if [[ " $* " == *" --local "* ]]; then
+        # A node of one user's commands is here for seconds, and its start is felt.
+        flags+=(-XX:TieredStopAtLevel=1)
+      else
+        flags+=("${compile_early[@]}")
+        ! has_few_cores || flags+=(-XX:TieredStopAtLevel=1)
+      fi
       # Only the service itself reports to systemd: neither its children, nor a local server that another service's command starts.
       [[ -z ${NOTIFY_SOCKET-} || " $* " == *" --local "* ]] || flags+=("-Dsignalbox.notify.socket=$NOTIFY_SOCKET")
       unset NOTIFY_SOCKET
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
-      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
+      flags+=("${compile_early[@]}" -XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
       ;;
     sql-program)
       class=dev.signalbox.sql.child.SqlProgram more=${SIGNALBOX_SQL_OPTS-}

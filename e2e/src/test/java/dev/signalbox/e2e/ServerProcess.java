@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -19,29 +20,35 @@ final class ServerProcess implements AutoCloseable {
 
   private final Path dataDir;
   private final List<String> arguments;
-  private final String jvmOptions;
+  private final Map<String, String> variables;
   private Path launcher;
   private int openFiles;
   private Process process;
   private ManagedChannel channel;
 
-  private ServerProcess(Path launcher, Path dataDir, String jvmOptions, List<String> arguments)
+  private ServerProcess(
+      Path launcher, Path dataDir, Map<String, String> variables, List<String> arguments)
       throws Exception {
     this.launcher = launcher;
     this.dataDir = dataDir;
-    this.jvmOptions = jvmOptions;
+    this.variables = variables;
     this.arguments = arguments;
     this.process = spawn();
     this.channel = connect();
   }
 
   static ServerProcess start(Path dataDir, String... arguments) throws Exception {
-    return new ServerProcess(Launcher.path(), dataDir, "", List.of(arguments));
+    return new ServerProcess(Launcher.path(), dataDir, Map.of(), List.of(arguments));
+  }
+
+  /** With the warm-up, which the test runner turns off. */
+  static ServerProcess startWithWarmUp(Path dataDir) throws Exception {
+    return new ServerProcess(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", ""), List.of());
   }
 
   static ServerProcess startRelease(Path launcher, Path dataDir, String... arguments)
       throws Exception {
-    return new ServerProcess(launcher, dataDir, "", List.of(arguments));
+    return new ServerProcess(launcher, dataDir, Map.of(), List.of(arguments));
   }
 
   /** Stops the server cleanly, and starts another release on its data directory. */
@@ -53,7 +60,11 @@ final class ServerProcess implements AutoCloseable {
 
   /** With more options for its JVM, which win. */
   static ServerProcess startOn(String jvmOptions, Path dataDir) throws Exception {
-    return new ServerProcess(Launcher.path(), dataDir, jvmOptions, List.of());
+    return new ServerProcess(
+        Launcher.path(),
+        dataDir,
+        Map.of("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + jvmOptions),
+        List.of());
   }
 
   /** For a server that comes back where it was. */
@@ -139,7 +150,8 @@ final class ServerProcess implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + jvmOptions);
+    builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER);
+    builder.environment().putAll(variables);
     Process started = builder.start();
     try {
       Await.until(

@@ -36,9 +36,31 @@ record BackgroundWork(
     ServerConfig config, DataDir dataDir, FileParts files, Ticker ticker, Closing closing) {
   static final long MEMBER_ROUND_MS = 1_000;
   private static final long LEASE_ROUND_MS = 500;
+  private static final long ALERT_ROUND_MS = 400;
   private static final long OUTPUT_ROUND_MS = 150;
-  private static final long INDEX_ROUND_MS = 500;
+  private static final long INDEX_ROUND_MS = 1_000;
   private static final long TICK_MS = 50;
+  private static final long IDLE_TICK_MS = 200;
+
+  /** Ticks less often while the log stands still. Timers that are due are on time all the same. */
+  private static final class Ticks {
+    private static final int UNTIL_IDLE = 20;
+
+    private final Node node;
+    private long index;
+    private long unchanged;
+
+    Ticks(Node node) {
+      this.node = node;
+    }
+
+    long next() {
+      node.tick();
+      unchanged = node.index() == index ? unchanged + 1 : 0;
+      index = node.index();
+      return node.idleMs(unchanged < UNTIL_IDLE ? TICK_MS : Ticker.aligned(IDLE_TICK_MS));
+    }
+  }
 
   void watch(Cluster cluster, Node node, StateApplier loop, Group group, Metrics metrics) {
     ClusterWatch watch = new ClusterWatch(cluster, node, config.cluster().lease());
@@ -66,16 +88,13 @@ record BackgroundWork(
     MembershipCheck check = new MembershipCheck(cluster, dataDir, System.currentTimeMillis());
     membership.every(MEMBER_ROUND_MS, () -> check.problem().ifPresent(stop));
     lease.every(LEASE_ROUND_MS, cluster::keepWorking);
-    ticker.every(OUTPUT_ROUND_MS, outputs::lookAgain);
+    ticker.again(
+        () -> outputs.lookAgain() ? OUTPUT_ROUND_MS : Ticker.aligned(IDLE_TICK_MS),
+        OUTPUT_ROUND_MS);
   }
 
   void timers(Node node, HistoryArchive archive, ClusterOutput outputs) throws IOException {
-    ticker.again(
-        () -> {
-          node.tick();
-          return node.idleMs(TICK_MS);
-        },
-        TICK_MS);
+    ticker.again(new Ticks(node)::next, TICK_MS);
     History.Dropping dropping = runs -> outputs.delete(runs, node.oldestLive());
     Path seen = dataDir.root().resolve("clock");
     Retention retention =
@@ -94,7 +113,7 @@ record BackgroundWork(
   void sendAlerts(Receivers receivers, Node node, Listeners listeners, Executor blocking) {
     AlertSender alerts =
         new AlertSender(receivers, new AlertReplica(node), blocking, System::nanoTime);
-    ticker.every(LEASE_ROUND_MS, alerts::round);
+    ticker.every(ALERT_ROUND_MS, alerts::round);
     listeners.metrics().add(scrape -> AlertMetrics.collect(alerts.counts(), scrape));
   }
 

@@ -10,6 +10,7 @@ import dev.signalbox.server.logging.EscapingOutput;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
 import dev.signalbox.server.runtime.SystemdService;
+import dev.signalbox.server.worker.LocalWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -78,7 +79,7 @@ public final class Main {
   private static int serve(ConfigResult.Loaded loaded) throws Exception {
     SystemdService service = SystemdService.start();
     CountDownLatch ended = new CountDownLatch(1);
-    try (Server server = Server.start(loaded.config(), loaded.local(), service)) {
+    try (Server server = Server.start(loaded.config(), loaded.local(), service, LocalWorker::new)) {
       Runtime.getRuntime()
           .addShutdownHook(Thread.ofPlatform().unstarted(() -> close(server, ended)));
       System.out.println(

@@ -102,7 +102,8 @@ final class Server implements AutoCloseable {
   }
 
   /** Comes back when it is ready; nothing is left behind if it cannot start. */
-  static Server start(ServerConfig config, boolean local, SystemdService service)
+  static Server start(
+      ServerConfig config, boolean local, SystemdService service, LocalWorker.Factory workers)
       throws IOException, DataDir.TakenException, StartException {
     DataDir dataDir = DataDir.take(config.dataDir());
     Server server = new Server(config, dataDir, service);
@@ -110,7 +111,7 @@ final class Server implements AutoCloseable {
     try {
       service.status(StatusLine.opening(config, dataDir.isNew()));
       dataDir.writePid();
-      server.open(local);
+      server.open(local, workers);
       return server;
     } catch (IOException | RuntimeException e) {
       boolean full = dataDir.isFull();
@@ -127,7 +128,7 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private void open(boolean local) throws IOException {
+  private void open(boolean local, LocalWorker.Factory workers) throws IOException {
     enterCluster();
     Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
     SecurityParts ownSecurity = new SecurityParts(config, dataDir, local);
@@ -137,7 +138,7 @@ final class Server implements AutoCloseable {
     OpeningHistory history = openHistory();
     LocalWorker.Stores stores = stores(output, new SecretSeal(ownSecurity.secretKeys()));
     HistoryArchive archive = history.await();
-    LocalWorker worker = worker(local, stores);
+    LocalWorker worker = worker(local, workers.create(config, dataDir, stores, ticker));
     StateApplier.Ports ports =
         new StateApplier.Ports(
             archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
@@ -173,7 +174,7 @@ final class Server implements AutoCloseable {
     background.timers(node, archive, outputs);
     background.sendAlerts(rules.alerts(), node, listeners, blocking);
     background.fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
-    ready(local, worker);
+    ready(local, worker, node);
     closing.add("sign-off", new SignOff(cluster, node));
     endWhenIdle(local, gate, loop);
   }
@@ -269,7 +270,7 @@ final class Server implements AutoCloseable {
         apis.armada(),
         apis.backups(),
         new ApiParts.Internal(
-            new MembersCalls(parts.cluster(), parts.outputs(), states),
+            new MembersCalls(parts.cluster(), parts.outputs(), states, blocking),
             new MemberBlobCalls(files.blobs()),
             workers),
         apis.security(),
@@ -280,6 +281,7 @@ final class Server implements AutoCloseable {
   private Services serve(Listeners listeners, ApiParts api) {
     listeners.serve(api);
     closing.add("listeners", listeners);
+    closing.add("streams of other servers", api.internal().members());
     closing.add("sessions of workers", api.internal().workers());
     return api.services();
   }
@@ -331,17 +333,18 @@ final class Server implements AutoCloseable {
     return log;
   }
 
-  private void ready(boolean local, LocalWorker worker) throws IOException {
-    ticker.later(Server::lowerCompiler, 0);
+  private void ready(boolean local, LocalWorker worker, Node node) throws IOException {
     announce();
     if (!local) {
       // A keeper's start is a JVM's, which would take its part of the processor from ours.
       worker.begin();
+      ticker.later(CompilerPriority::lowerOrWarn, 0);
     }
+    closing.add(
+        "warm-up", new WarmUp(dataDir.root(), worker.forWarmUp(), node::index).start(local));
   }
 
-  private LocalWorker worker(boolean local, LocalWorker.Stores stores) throws IOException {
-    LocalWorker worker = new LocalWorker(config, dataDir, stores, ticker);
+  private LocalWorker worker(boolean local, LocalWorker worker) {
     closing.add("worker", worker);
     if (local) {
       // Somebody waits for the first run.
@@ -411,14 +414,6 @@ final class Server implements AutoCloseable {
     }
     if (!config.cluster().join().isEmpty() && config.listen().tls().bootstrap().isEmpty()) {
       MembershipCheck.refuseFounder(cluster, dataDir);
-    }
-  }
-
-  private static void lowerCompiler() {
-    try {
-      LOG.debug("event=compiler-lowered threads={}", CompilerPriority.lower());
-    } catch (IOException e) {
-      LOG.warn("event=compiler-not-lowered", e);
     }
   }
 

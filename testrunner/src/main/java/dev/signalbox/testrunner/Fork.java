@@ -24,6 +24,8 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     ProcessBuilder builder = new ProcessBuilder(command(temp, results));
     // The developer's own logins must not redirect a test's commands.
     builder.environment().put("XDG_CONFIG_HOME", temp.resolve("config").toString());
+    // Hundreds of servers would each spend seconds of CPU on it. WarmUpTest turns it on.
+    builder.environment().put("SIGNALBOX_WARM_UP", "off");
     Process process =
         builder
             .directory(module.directory().toFile())

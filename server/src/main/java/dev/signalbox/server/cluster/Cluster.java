@@ -213,7 +213,7 @@ public final class Cluster implements OtherMembers {
     } else if (leader.isPresent()) {
       node.takeFetched().forEach(run -> request.addFetched(run.value()));
       try {
-        answer = channels.member(leader.get().address(), CALL_MS_MAX).renew(request.build());
+        answer = channels.renew(leader.get().address(), request.build(), CALL_MS_MAX);
       } catch (StatusRuntimeException e) {
         LOG.debug("event=lease-not-renewed reason=\"{}\"", e.getMessage());
       }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.KeepOutputRequest;
 import dev.signalbox.api.members.v1.QueryOutputRequest;
@@ -48,6 +49,7 @@ public final class ClusterOutput implements OutputSource {
 
   private static final long COPY_RETRY_MS = 500;
 
+  private static final int INLINE_BYTES_MAX = 16 * 1024;
   private static final long KEEP_BYTES = 8 * 1024 * 1024;
 
   private final String self;
@@ -274,12 +276,15 @@ public final class ClusterOutput implements OutputSource {
   /**
    * Called a few times a second: whoever waits for news of a run looks again if it runs elsewhere,
    * for its output grows there without a word.
+   *
+   * @return whether anybody may be waiting for that
    */
-  public void lookAgain() {
-    if (group.members().all().count() < 2) {
-      return;
+  public boolean lookAgain() {
+    var awaited = node.wakeups().awaited();
+    if (awaited.isEmpty() || group.members().all().count() < 2) {
+      return false;
     }
-    for (RunId run : node.wakeups().awaited()) {
+    for (RunId run : awaited) {
       boolean elsewhere =
           node.live(run).stream()
               .flatMap(found -> found.tasks().stream())
@@ -289,6 +294,7 @@ public final class ClusterOutput implements OutputSource {
         node.wakeups().wake(run);
       }
     }
+    return true;
   }
 
   /** Deletes all that is here of the runs, see {@link OutputStore#delete}. */
@@ -365,6 +371,9 @@ public final class ClusterOutput implements OutputSource {
             output,
             Math.max(0, here) + KEEP_BYTES,
             (offset, bytesMax) -> {
+              if (request.getData().size() == request.getSize() && offset <= request.getSize()) {
+                return new Piece(request.getData().substring((int) offset).toByteArray(), true);
+              }
               byte[] data =
                   channels
                       .member(request.getAddress(), READ_MS_MAX)
@@ -426,6 +435,16 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
+  /** Empty if it cannot be read. The other server then asks for it, and gets the error. */
+  private ByteString inline(AttemptKey key, int task) {
+    try {
+      return UnsafeByteOperations.unsafeWrap(
+          own.bytes(key.run(), task, key.number(), 0, INLINE_BYTES_MAX));
+    } catch (IOException e) {
+      return ByteString.EMPTY;
+    }
+  }
+
   /** Returns false if a copy is needed, and no other server took it. */
   private boolean tryToCopy(AttemptKey key, long size) {
     Optional<Run> run = node.live(key.run());
@@ -433,13 +452,15 @@ public final class ClusterOutput implements OutputSource {
     if (run.isEmpty() || me.isEmpty()) {
       return true;
     }
+    int task = run.get().spec().indexOf(key.task());
     KeepOutputRequest request =
         KeepOutputRequest.newBuilder()
             .setRun(key.run().value())
-            .setTask(run.get().spec().indexOf(key.task()))
+            .setTask(task)
             .setAttempt(key.number())
             .setAddress(me.get().address())
             .setSize(size)
+            .setData(size <= INLINE_BYTES_MAX ? inline(key, task) : ByteString.EMPTY)
             .build();
     Stream<Member> others = group.members().except(self);
     for (Member member : channels.answeringFirst(others)) {

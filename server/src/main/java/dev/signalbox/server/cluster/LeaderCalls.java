@@ -1,6 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.members.v1.LinkRequest;
 import dev.signalbox.api.members.v1.ProposeRequest;
 import dev.signalbox.api.members.v1.ProposeResponse;
 import dev.signalbox.core.state.Command;
@@ -71,9 +72,42 @@ final class LeaderCalls {
             .toList();
     long deadlineNs = System.nanoTime() + PATIENCE_NS;
     for (List<Sent> part : parts(all)) {
-      blocking.execute(() -> send(part, origin, deadlineNs));
+      if (!sendOnLink(part, origin, deadlineNs)) {
+        blocking.execute(() -> send(part, origin, deadlineNs));
+      }
     }
     return all.stream().map(Sent::outcome).toList();
+  }
+
+  /** The first try. Returns false if nothing was sent. */
+  private boolean sendOnLink(List<Sent> commands, Origin origin, long deadlineNs) {
+    Member to = leader.get().orElse(null);
+    if (to == null || to.id().equals(self)) {
+      return false;
+    }
+    var call = LinkRequest.newBuilder().setPropose(request(commands, origin));
+    var sent = channels.send(to.address(), call, CALL_MS_MAX);
+    if (sent.isEmpty()) {
+      return false;
+    }
+    var _ =
+        sent.get()
+            // Not on the event loop, because callers' continuations may call the leader again.
+            .handleAsync(
+                (response, failure) ->
+                    failure == null
+                        ? answered(commands, response.getPropose(), false)
+                        : unanswered(commands, to, failure, false),
+                blocking)
+            .whenComplete(
+                (again, bug) -> {
+                  if (bug != null) {
+                    commands.forEach(each -> fail(each, Kind.OUTCOME_UNKNOWN, bug.toString()));
+                  } else if (!again.isEmpty()) {
+                    blocking.execute(() -> send(again, origin, deadlineNs));
+                  }
+                });
+    return true;
   }
 
   private static List<List<Sent>> parts(List<Sent> all) {
@@ -122,23 +156,35 @@ final class LeaderCalls {
     if (leads.get().id().equals(self)) {
       return here(commands, origin, last);
     }
-    byte[] entry = Entry.join(0, commands.stream().map(Sent::bytes).toList());
-    ProposeRequest request =
-        ProposeRequest.newBuilder()
-            .setCommands(UnsafeByteOperations.unsafeWrap(entry))
-            .setInternal(origin == Origin.INTERNAL)
-            .build();
+    ProposeRequest request = request(commands, origin);
     try {
       ProposeResponse answer = channels.member(leads.get().address(), CALL_MS_MAX).propose(request);
-      List<Sent> again = new ArrayList<>();
-      for (int i = 0; i < commands.size(); i++) {
-        again.addAll(answered(commands.get(i), answer.getOutcomes(i), last));
-      }
-      return again;
+      return answered(commands, answer, last);
     } catch (StatusRuntimeException e) {
-      String why = "the leader " + leads.get().id() + " did not respond: " + e.getMessage();
-      return failed(commands, Kind.OUTCOME_UNKNOWN, why, last);
+      return unanswered(commands, leads.get(), e, last);
     }
+  }
+
+  private static ProposeRequest request(List<Sent> commands, Origin origin) {
+    byte[] entry = Entry.join(0, commands.stream().map(Sent::bytes).toList());
+    return ProposeRequest.newBuilder()
+        .setCommands(UnsafeByteOperations.unsafeWrap(entry))
+        .setInternal(origin == Origin.INTERNAL)
+        .build();
+  }
+
+  private static List<Sent> unanswered(
+      List<Sent> commands, Member to, Throwable cause, boolean last) {
+    String why = "the leader " + to.id() + " did not respond: " + cause.getMessage();
+    return failed(commands, Kind.OUTCOME_UNKNOWN, why, last);
+  }
+
+  private static List<Sent> answered(List<Sent> commands, ProposeResponse answer, boolean last) {
+    List<Sent> again = new ArrayList<>();
+    for (int i = 0; i < commands.size(); i++) {
+      again.addAll(answered(commands.get(i), answer.getOutcomes(i), last));
+    }
+    return again;
   }
 
   private List<Sent> here(List<Sent> commands, Origin origin, boolean last) {

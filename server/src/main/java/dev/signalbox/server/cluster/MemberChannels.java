@@ -1,9 +1,13 @@
 package dev.signalbox.server.cluster;
 
 import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.members.v1.LinkRequest;
+import dev.signalbox.api.members.v1.LinkResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
 import dev.signalbox.api.members.v1.RaftMessage;
+import dev.signalbox.api.members.v1.RenewRequest;
+import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.MemberCalls;
@@ -61,6 +65,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   private final ConcurrentHashMap<String, ManagedChannel> raftChannels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
+  private final Map<ManagedChannel, MemberLink> links = new ConcurrentHashMap<>();
+
   /** Addresses whose last call ran out of time. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
@@ -86,8 +92,16 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         if (old != null) {
           // A caller may have just got the channel.
           CompletableFuture.delayedExecutor(RETIRE_S, TimeUnit.SECONDS).execute(old::shutdown);
+          retireLink(old);
         }
       }
+    }
+  }
+
+  private void retireLink(ManagedChannel channel) {
+    MemberLink link = links.remove(channel);
+    if (link != null) {
+      link.retire();
     }
   }
 
@@ -148,7 +162,29 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     if (identity.isEmpty()) {
       builder.intercept(proving(new MemberKey(clusterKey).proof()));
     }
-    return builder.intercept(new Listening(address)).build();
+    ManagedChannel channel = builder.intercept(new Listening(address)).build();
+    links.put(channel, new MemberLink(channel, status -> ended(address, status)));
+    return channel;
+  }
+
+  /** See {@link MemberLink#send}. */
+  Optional<CompletableFuture<LinkResponse>> send(
+      String address, LinkRequest.Builder call, long msMax) {
+    return link(address).flatMap(link -> link.send(call, msMax));
+  }
+
+  private Optional<MemberLink> link(String address) {
+    return address.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(links.get(open(channels, address)));
+  }
+
+  /** Throws {@link StatusRuntimeException} if there is no answer in time. */
+  RenewResponse renew(String address, RenewRequest request, long msMax) {
+    return link(address)
+        .flatMap(link -> link.call(LinkRequest.newBuilder().setRenew(request), msMax))
+        .map(LinkResponse::getRenew)
+        .orElseGet(() -> member(address, msMax).renew(request));
   }
 
   /** A connection of its own, whose calls prove that they come from the cluster. */
@@ -180,7 +216,9 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
               new SimpleForwardingClientCallListener<>(listener) {
                 @Override
                 public void onClose(Status status, Metadata trailers) {
-                  ended(status);
+                  if (method.getType() != MethodDescriptor.MethodType.BIDI_STREAMING) {
+                    ended(address, status);
+                  }
                   super.onClose(status, trailers);
                 }
               },
@@ -188,13 +226,13 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         }
       };
     }
+  }
 
-    private void ended(Status status) {
-      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        silent.add(address);
-      } else {
-        silent.remove(address);
-      }
+  private void ended(String address, Status status) {
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      silent.add(address);
+    } else {
+      silent.remove(address);
     }
   }
 
@@ -210,6 +248,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
         .executor(blocking)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MS_MAX)
         .maxInboundMessageSize(MESSAGE_BYTES_MAX)
+        // A fixed window, because its automatic tuning sends a ping after every response.
+        .flowControlWindow(MESSAGE_BYTES_MAX)
         .keepAliveTime(KEEP_ALIVE_S, TimeUnit.SECONDS);
   }
 
@@ -222,13 +262,19 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
     }
     ManagedChannel channel = open(raftChannels, address);
     try {
-      return stub(channel, RAFT_MS_MAX).raft(message).getData().toByteArray();
+      return Optional.ofNullable(links.get(channel))
+          .flatMap(link -> link.call(LinkRequest.newBuilder().setRaft(message), RAFT_MS_MAX))
+          .map(LinkResponse::getRaft)
+          .orElseGet(() -> stub(channel, RAFT_MS_MAX).raft(message))
+          .getData()
+          .toByteArray();
     } catch (StatusRuntimeException e) {
       if (request.length > SENT_AT_ONCE_BYTES
           && channel.getState(false) == ConnectivityState.READY) {
         // If a server rejects a message before reading all of it, gRPC keeps the unsent part in
         // direct memory until the connection closes.
         raftChannels.remove(address, channel);
+        links.remove(channel);
         channel.shutdownNow();
       }
       // Without its causes: the log's own threads print what they get, for each try.

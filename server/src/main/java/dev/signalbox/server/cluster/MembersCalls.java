@@ -4,6 +4,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.AdmitResponse;
 import dev.signalbox.api.members.v1.KeepOutputResponse;
+import dev.signalbox.api.members.v1.LinkRequest;
+import dev.signalbox.api.members.v1.LinkResponse;
 import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.PositionResponse;
@@ -22,16 +24,23 @@ import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
-/** Handles the calls of other servers. Each may wait for a disk, so none runs on an event loop. */
-public final class MembersCalls {
+/**
+ * Handles the calls of other servers. Those that may wait for a disk or a lock leave the event
+ * loop.
+ */
+public final class MembersCalls implements AutoCloseable {
   private interface Work<A, B> {
     B apply(A request) throws Exception;
   }
@@ -39,8 +48,12 @@ public final class MembersCalls {
   private final Cluster cluster;
   private final ClusterOutput outputs;
   private final StateCheck states;
+  private final Executor blocking;
+  private final InboundLinks links = new InboundLinks(this::linked);
 
-  public MembersCalls(Cluster cluster, ClusterOutput outputs, StateCheck states) {
+  public MembersCalls(
+      Cluster cluster, ClusterOutput outputs, StateCheck states, Executor blocking) {
+    this.blocking = blocking;
     this.cluster = cluster;
     this.outputs = outputs;
     this.states = states;
@@ -53,7 +66,8 @@ public final class MembersCalls {
     add(table, MembersGrpc.getTransferLeaderMethod(), this::transferLeader);
     add(table, MembersGrpc.getIdentifyMethod(), request -> cluster.membership().identify(request));
     add(table, MembersGrpc.getRaftMethod(), this::raft);
-    add(table, MembersGrpc.getProposeMethod(), this::propose);
+    add(table, MembersGrpc.getProposeMethod(), request -> propose(request).join());
+    table.add(MembersGrpc.getLinkMethod(), new Handler.Raw<>(caller -> links::start));
     add(
         table,
         MembersGrpc.getPositionMethod(),
@@ -116,19 +130,59 @@ public final class MembersCalls {
     return TransferLeaderResponse.newBuilder().setRefusal(refusal).build();
   }
 
-  private RaftMessage raft(RaftMessage request) throws Exception {
-    byte[] response = cluster.group().receive(request.getData().toByteArray());
+  /** Ends the streams of other servers. */
+  @Override
+  public void close() {
+    links.close();
+  }
+
+  private CompletionStage<LinkResponse.Builder> linked(LinkRequest request) {
+    LinkResponse.Builder response = LinkResponse.newBuilder();
+    return switch (request.getCallCase()) {
+      case RAFT ->
+          cluster
+              .group()
+              .receiveWithoutBlocking(request.getRaft().getData().toByteArray())
+              .map(reply -> reply.thenApply(MembersCalls::message))
+              .orElseGet(() -> offload(this::raft, request.getRaft()))
+              .thenApply(response::setRaft);
+      case PROPOSE -> propose(request.getPropose()).thenApply(response::setPropose);
+      case RENEW -> offload(cluster::renew, request.getRenew()).thenApply(response::setRenew);
+      case CALL_NOT_SET -> CompletableFuture.completedStage(response.setError("unknown call"));
+    };
+  }
+
+  private <A, B> CompletionStage<B> offload(Work<A, B> work, A request) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return work.apply(request);
+          } catch (Exception e) {
+            throw new CompletionException(e);
+          }
+        },
+        blocking);
+  }
+
+  private RaftMessage raft(RaftMessage request) throws IOException {
+    return message(cluster.group().receive(request.getData().toByteArray()));
+  }
+
+  private static RaftMessage message(byte[] response) {
     return RaftMessage.newBuilder().setData(UnsafeByteOperations.unsafeWrap(response)).build();
   }
 
-  private ProposeResponse propose(ProposeRequest request) throws Exception {
+  private CompletableFuture<ProposeResponse> propose(ProposeRequest request) {
     List<Command> commands = Entry.decode(request.getCommands().toByteArray()).commands();
     Origin origin = request.getInternal() ? Origin.INTERNAL : Origin.CLIENT;
-    ProposeResponse.Builder response = ProposeResponse.newBuilder();
-    cluster.decide(commands, origin).stream()
-        .map(MembersCalls::outcome)
-        .forEach(response::addOutcomes);
-    return response.build();
+    List<CompletableFuture<Decision>> decisions = cluster.decide(commands, origin);
+    return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
+        .handle(
+            (all, failure) -> {
+              ProposeResponse.Builder response = ProposeResponse.newBuilder();
+              decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
+              return response.build();
+            });
   }
 
   private static ProposeResponse.Outcome outcome(CompletableFuture<Decision> decided) {

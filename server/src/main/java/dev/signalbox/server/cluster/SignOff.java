@@ -42,8 +42,9 @@ public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
       var _ =
           node.report(new Command.FillSlots(List.of()))
               .toCompletableFuture()
-              .handle((decision, failure) -> node.catchUp(TASKS_TIMEOUT))
+              .handle((decision, failure) -> true)
               .join();
+      node.catchUp(TASKS_TIMEOUT);
       long startNs = System.nanoTime();
       while (hasTasks() && System.nanoTime() - startNs < TASKS_TIMEOUT.toNanos()) {
         TimeUnit.MILLISECONDS.sleep(POLL_MS);

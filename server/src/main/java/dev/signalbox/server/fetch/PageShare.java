@@ -19,7 +19,7 @@ public final class PageShare {
     this.bytes = bytes;
   }
 
-  static PageShare ofHeap() {
+  public static PageShare ofHeap() {
     return new PageShare(Runtime.getRuntime().maxMemory() / PART_OF_HEAP);
   }
 

@@ -12,11 +12,13 @@ import io.grpc.Status;
  * it is whole.
  */
 final class CallTracer extends ServerStreamTracer {
-  private final InboundBytes.Request request;
+  private final InboundBytes inbound;
+  private volatile InboundBytes.Request request;
   private final PageShare.Call call;
 
-  private CallTracer(InboundBytes.Request request, PageShare.Call call) {
-    this.request = request;
+  private CallTracer(InboundBytes inbound, PageShare.Call call) {
+    this.inbound = inbound;
+    this.request = inbound.begin();
     this.call = call;
   }
 
@@ -24,9 +26,18 @@ final class CallTracer extends ServerStreamTracer {
     return new ServerStreamTracer.Factory() {
       @Override
       public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-        return new CallTracer(inbound.begin(), pages.open());
+        return new CallTracer(inbound, pages.open());
       }
     };
+  }
+
+  /** In a stream, only the message that is arriving counts. */
+  @Override
+  public void inboundMessage(int number) {
+    if (number > 0) {
+      request.close();
+      request = inbound.begin();
+    }
   }
 
   /** What it throws ends the call, as a message that is larger than allowed does. */

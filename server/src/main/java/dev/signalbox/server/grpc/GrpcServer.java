@@ -39,6 +39,7 @@ public final class GrpcServer implements AutoCloseable {
   private static final int RESETS_PER_WINDOW_MAX = 2_000;
 
   private static final int RESET_WINDOW_SECONDS = 10;
+  private static final int FLOW_CONTROL_BYTES = 1024 * 1024;
   private static final long DRAIN_SECONDS = 3;
 
   private final Server server;
@@ -92,6 +93,8 @@ public final class GrpcServer implements AutoCloseable {
             .workerEventLoopGroup(loops.workers())
             .directExecutor()
             .maxInboundMessageSize(gate.limits().requestBytesMax() + MEMBER_BYTES_MORE)
+            // A fixed window, because its automatic tuning sends a ping after every request.
+            .flowControlWindow(FLOW_CONTROL_BYTES)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             .maxRstFramesPerWindow(RESETS_PER_WINDOW_MAX, RESET_WINDOW_SECONDS)

@@ -24,6 +24,7 @@ public final class Proposer {
   public static final int ENTRY_BYTES_MAX = 3 * 1024 * 1024;
 
   private static final int ENTRY_COMMANDS_MAX = 2_000;
+  private static final int PIPELINED_COMMANDS_MIN = 64;
 
   private final Log log;
   private final LeaderClock clock;
@@ -112,7 +113,7 @@ public final class Proposer {
       CompletionStage<Void> appended;
       // One lock around taking and appending: entries go in the order in which they were taken.
       synchronized (this) {
-        if (underWay >= limits.entriesUnderWay()) {
+        if (underWay >= limits.entriesUnderWay() || (underWay > 0 && shouldWaitForMore())) {
           return;
         }
         // What finishes running work goes first: it makes room.
@@ -129,6 +130,12 @@ public final class Proposer {
       }
       appended.whenComplete((done, failure) -> completed(taken, failure));
     }
+  }
+
+  /** In a cluster, an entry costs far more than a command, and followers take one at a time. */
+  private boolean shouldWaitForMore() {
+    return clients.size() + internals.size() < PIPELINED_COMMANDS_MIN
+        && log.group().members().voters().size() > 1;
   }
 
   private CompletionStage<Void> append(List<Proposal> batch, Origin origin) {

@@ -97,6 +97,11 @@ public interface Group {
   /** Answers a call that another member made by its {@link MemberCalls}. May wait for the disk. */
   byte[] receive(byte[] request) throws IOException;
 
+  /** The same for an event loop. Empty, and without effect, if this call needs {@link #receive}. */
+  default Optional<CompletionStage<byte[]>> receiveWithoutBlocking(byte[] request) {
+    return Optional.empty();
+  }
+
   /** The only member of its group. */
   final class Alone implements Group {
     private static final Member SELF = new Member("n1", "");

@@ -6,7 +6,10 @@ import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +77,30 @@ public final class Logging extends ContextAwareBase implements Configurator {
     return LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)
             instanceof ch.qos.logback.classic.Logger root
         && root.getAppender(StructuredLog.APPENDER) != null;
+  }
+
+  /** Drops the lines that are logged while the condition holds. */
+  public static void mute(BooleanSupplier condition) {
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+      Filter<ILoggingEvent> filter =
+          new Filter<>() {
+            @Override
+            public FilterReply decide(ILoggingEvent event) {
+              return condition.getAsBoolean() ? FilterReply.DENY : FilterReply.NEUTRAL;
+            }
+          };
+      context
+          .getLogger(Logger.ROOT_LOGGER_NAME)
+          .iteratorForAppenders()
+          .forEachRemaining(
+              appender -> {
+                // First, so that a dropped line does not count as a repeat of a later one.
+                var others = appender.getCopyOfAttachedFiltersList();
+                appender.clearAllFilters();
+                appender.addFilter(filter);
+                others.forEach(appender::addFilter);
+              });
+    }
   }
 
   /** Sets how much our own code says; libraries only warn. */

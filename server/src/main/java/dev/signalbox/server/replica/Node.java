@@ -116,6 +116,10 @@ public final class Node implements ReplicatedState {
   public void tick() {
     loop.tick();
     ledNs = others.led() ? clock.nanos() : ledNs;
+    confirmLeadership();
+  }
+
+  private void confirmLeadership() {
     if (loop.leadingNow() && log.group().confirmed()) {
       currentUntilNs = clock.nanos() + Group.CONFIRMED_NS;
     }
@@ -411,6 +415,9 @@ public final class Node implements ReplicatedState {
 
   @Override
   public boolean catchUp(Duration max) {
+    if (!current()) {
+      confirmLeadership();
+    }
     boolean caughtUp = current() || others.catchUp(max);
     behindUntilNs = clock.nanos() + (caughtUp ? 0 : BEHIND_NS);
     return caughtUp;

@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets the JVM's optimizing compiler work only with what processor time is left. It takes a second
@@ -18,6 +20,7 @@ import java.util.List;
  * runs themselves need, while code that is optimized a little later costs next to nothing.
  */
 public final class CompilerPriority {
+  private static final Logger LOG = LoggerFactory.getLogger(CompilerPriority.class);
   private static final Path THREADS = Path.of("/proc/self/task");
 
   /** The kernel cuts names after 15 bytes. */
@@ -27,6 +30,14 @@ public final class CompilerPriority {
   private static final int NICE = 10;
 
   private CompilerPriority() {}
+
+  public static void lowerOrWarn() {
+    try {
+      LOG.debug("event=compiler-lowered threads={}", lower());
+    } catch (IOException e) {
+      LOG.warn("event=compiler-not-lowered", e);
+    }
+  }
 
   /**
    * Lowers it, where threads have priorities of their own (Linux); elsewhere nothing changes.

@@ -63,6 +63,11 @@ public final class SystemdService {
     return !System.getProperty(SOCKET_PROPERTY, "").isEmpty();
   }
 
+  /** Reports to nobody. */
+  public static SystemdService none() {
+    return new SystemdService(false, message -> {});
+  }
+
   /** Begins to report, until the process ends. */
   public static SystemdService start() {
     SystemdService service = new SystemdService(isActive(), SystemdService::send);

@@ -39,9 +39,21 @@ public final class Ticker implements AutoCloseable {
   }
 
   private void every(long firstMs, long periodMs, Round round) {
-    var _ =
-        thread.scheduleWithFixedDelay(
-            () -> safely(round), firstMs, periodMs, TimeUnit.MILLISECONDS);
+    later(
+        () -> {
+          safely(round);
+          every(aligned(periodMs), periodMs, round);
+        },
+        firstMs);
+  }
+
+  /**
+   * A delay of about one period that ends at a multiple of it. Rounds then fall together, and an
+   * idle server wakes up less often.
+   */
+  public static long aligned(long periodMs) {
+    long pastMs = Math.floorMod(System.nanoTime() / 1_000_000, periodMs);
+    return (pastMs <= periodMs / 2 ? periodMs : 2 * periodMs) - pastMs;
   }
 
   /** Each round says after how many milliseconds the next one is; after a failure it is this. */

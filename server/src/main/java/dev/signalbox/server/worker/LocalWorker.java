@@ -24,6 +24,7 @@ import dev.signalbox.worker.engine.probe.ProbeEngine;
 import dev.signalbox.worker.engine.process.ProcessEngine;
 import dev.signalbox.worker.engine.process.SupervisedEngine;
 import dev.signalbox.worker.engine.process.Supervisors;
+import dev.signalbox.worker.engine.process.WarmUpEngine;
 import dev.signalbox.worker.engine.sql.SqlEngine;
 import dev.signalbox.worker.engine.staging.StagingEngine;
 import dev.signalbox.worker.session.Reports;
@@ -53,6 +54,7 @@ public final class LocalWorker implements AutoCloseable {
   private final CompletableFuture<SubmitService> service = new CompletableFuture<>();
   private final Suspensions suspensions;
   private final Supervisors keepers;
+  private final boolean ownsKeepers;
   private final ExecutorService orders =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform()
@@ -66,8 +68,36 @@ public final class LocalWorker implements AutoCloseable {
   public record Stores(
       OutputStore output, BlobPort blobs, DataSources sources, NamespaceSecrets secrets) {}
 
+  /** Makes the worker of a server. */
+  @FunctionalInterface
+  public interface Factory {
+    LocalWorker create(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
+        throws IOException;
+  }
+
+  /**
+   * For throwaway servers: a worker that borrows this one's supervisor, see {@link WarmUpEngine}.
+   */
+  public Factory forWarmUp() {
+    return (config, dataDir, stores, ticker) -> new LocalWorker(keepers, dataDir, stores, ticker);
+  }
+
+  private LocalWorker(Supervisors borrowed, DataDir dataDir, Stores stores, Ticker ticker)
+      throws IOException {
+    keepers = borrowed;
+    ownsKeepers = false;
+    suspensions = Suspensions.NONE;
+    var staging = new StagingEngine.Factory(dataDir.dir("worker"), stores.blobs());
+    worker =
+        new Worker(context(stores, ticker), new NodeReports(node, copies))
+            .with(
+                List.of("command"),
+                staging.around("process", listener -> new WarmUpEngine(borrowed, listener)));
+  }
+
   public LocalWorker(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
       throws IOException {
+    ownsKeepers = true;
     DataSources sources = stores.sources();
     Path directory = dataDir.dir("worker");
     keepers = supervisors(directory);
@@ -165,7 +195,9 @@ public final class LocalWorker implements AutoCloseable {
 
   /** Finds or starts what runs processes: until then orders wait. */
   public void begin() {
-    keepers.begin();
+    if (ownsKeepers) {
+      keepers.begin();
+    }
   }
 
   /** Reports wait for the node, which is wired after the worker. */
@@ -195,6 +227,8 @@ public final class LocalWorker implements AutoCloseable {
   public void close() {
     orders.shutdownNow();
     worker.close();
-    keepers.close();
+    if (ownsKeepers) {
+      keepers.close();
+    }
   }
 }

@@ -7,10 +7,12 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.leader.LeaderClock;
 import dev.signalbox.server.leader.Proposer;
+import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.Log.Origin;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,11 +64,30 @@ final class ProposerTest {
     assertThat(log.entries).hasSizeLessThan(9).allMatch(bytes -> bytes <= Log.ENTRY_BYTES_MAX);
   }
 
+  @Test
+  void clusterPipelinesASecondEntryOnlyForManyCommands() {
+    log.group = new StateApplierTest.ThreeMembers();
+    for (int i = 0; i < 10; i++) {
+      proposer.propose(SMALL, Origin.CLIENT);
+    }
+    assertThat(log.entries).hasSize(1);
+    log.underWay.removeFirst().complete(null);
+    assertThat(log.entries).hasSize(2);
+    var _ = proposer.propose(Collections.nCopies(100, SMALL), Origin.CLIENT);
+    assertThat(log.entries).hasSize(3);
+  }
+
   /** Takes entries and applies none. */
   private static final class FakeLog implements Log {
     private final List<Integer> entries = new ArrayList<>();
     private final List<CompletableFuture<Void>> underWay = new ArrayList<>();
     private boolean broken;
+    private Group group = Group.ALONE;
+
+    @Override
+    public Group group() {
+      return group;
+    }
 
     @Override
     public CompletionStage<Void> append(byte[] entry, Origin origin, @Nullable Object local) {

@@ -159,7 +159,7 @@ final class StateApplierTest {
     public void close() {}
   }
 
-  private static final class ThreeMembers implements Group {
+  static final class ThreeMembers implements Group {
     private boolean confirmed;
 
     @Override

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -23,8 +25,16 @@ final class Followers {
   private final Map<RaftPeerId, Transfer> transfers = new ConcurrentHashMap<>();
   private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
 
+  /** What a follower has acknowledged: its last entry, and the commit index that it was sent. */
+  private record Position(long last, long commit) {}
+
+  private final Map<RaftPeerId, Position> positions = new ConcurrentHashMap<>();
+
+  private volatile long applied = -1;
+
   /** Each new leadership has new ones; those of an older one are idle. */
   LogAppender add(LogAppender appender) {
+    positions.remove(appender.getFollowerId());
     appenders.put(appender.getFollowerId(), appender);
     return appender;
   }
@@ -69,11 +79,40 @@ final class Followers {
     }
   }
 
+  /** Whether this server is replicating to the follower, and had a response within the time. */
+  boolean answeredWithin(RaftPeerId follower, long ms) {
+    LogAppender appender = appenders.get(follower);
+    return appender != null
+        && appender.isRunning()
+        && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < ms;
+  }
+
   void applied(long index) {
+    applied = index;
     for (LogAppender appender : appenders.values()) {
-      if (index == appender.getRaftLog().getLastCommittedIndex() && !appender.hasAppendEntries()) {
-        appender.triggerHeartbeat();
+      if (index == appender.getRaftLog().getLastCommittedIndex()) {
+        notifyCommit(appender);
       }
+    }
+  }
+
+  /** A follower whose append was still in flight at the commit needs its notice now. */
+  void appended(
+      RaftPeerId follower, AppendEntriesRequestProto sent, AppendEntriesReplyProto reply) {
+    LogAppender appender = appenders.get(follower);
+    if (appender != null && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      long has = sent.getPreviousLog().getIndex() + sent.getEntriesCount();
+      positions.put(follower, new Position(has, Math.min(has, sent.getLeaderCommit())));
+      notifyCommit(appender);
+    }
+  }
+
+  private void notifyCommit(LogAppender appender) {
+    Position known = positions.get(appender.getFollowerId());
+    if (known != null
+        && known.commit < applied
+        && known.last + 1 >= appender.getRaftLog().getNextIndex()) {
+      appender.triggerHeartbeat();
     }
   }
 }

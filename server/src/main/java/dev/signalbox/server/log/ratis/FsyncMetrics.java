@@ -1,6 +1,7 @@
 package dev.signalbox.server.log.ratis;
 
 import dev.signalbox.server.runtime.DurationHistogram;
+import dev.signalbox.server.runtime.WarmUpThreads;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +86,7 @@ public final class FsyncMetrics extends MetricRegistries {
 
   @Override
   public RatisMetricRegistry create(MetricRegistryInfo info) {
-    return new Registry(info, fsyncs);
+    return new Registry(info, WarmUpThreads.includeCurrent() ? new DurationHistogram(1) : fsyncs);
   }
 
   @Override

@@ -7,6 +7,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -22,6 +25,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
@@ -88,6 +92,30 @@ public final class MemberRpc implements RpcType {
           }
         };
     return answer.toByteArray();
+  }
+
+  /**
+   * Answers the usual message: an append in the current term. Ratis handles it in memory, and
+   * writes the entries on its own threads. Empty for any other message.
+   */
+  static Optional<CompletionStage<byte[]>> appendWithoutBlocking(
+      RaftServer server, RaftServer.Division division, byte[] request) {
+    if (request.length == 0 || request[0] != Kind.APPEND.ordinal()) {
+      return Optional.empty();
+    }
+    try {
+      var entries = read(AppendEntriesRequestProto.parser(), request);
+      DivisionInfo info = division.getInfo();
+      if (!info.isFollower() || info.getCurrentTerm() != entries.getLeaderTerm()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          addressed(server, entries.getServerRequest())
+              .appendEntriesAsync(entries)
+              .thenApply(Message::toByteArray));
+    } catch (IOException e) {
+      return Optional.of(CompletableFuture.failedStage(e));
+    }
   }
 
   /**
@@ -189,8 +217,10 @@ public final class MemberRpc implements RpcType {
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
         throws IOException {
-      return call(
-          Kind.APPEND, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
+      RaftRpcRequestProto to = request.getServerRequest();
+      var reply = call(Kind.APPEND, to, request, AppendEntriesReplyProto.parser());
+      followers.appended(RaftPeerId.valueOf(to.getReplyId()), request, reply);
+      return reply;
     }
 
     @Override

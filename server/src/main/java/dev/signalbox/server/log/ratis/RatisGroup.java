@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -35,8 +36,16 @@ final class RatisGroup implements Group {
   private static final Members NOBODY = new Members(List.of(), List.of());
 
   private final Relocations relocations = new Relocations();
+
+  /** A vote or a snapshot in progress holds Ratis's lock while it writes to the disk. */
+  private final AtomicInteger blockingCalls = new AtomicInteger();
+
   private final String self;
   private final Supplier<@Nullable RatisNode> node;
+  private volatile @Nullable Converted converted;
+
+  /** Nearly every call asks for the members, and Ratis's configurations are immutable. */
+  private record Converted(RaftConfiguration group, Members members) {}
 
   /**
    * @param node the open server, null while there is none
@@ -66,7 +75,9 @@ final class RatisGroup implements Group {
   @Override
   public Members members() {
     Members stored = stored();
-    return new Members(relocated(stored.voters()), relocated(stored.learners()));
+    return relocations.isEmpty()
+        ? stored
+        : new Members(relocated(stored.voters()), relocated(stored.learners()));
   }
 
   private List<Member> relocated(List<Member> stored) {
@@ -87,14 +98,24 @@ final class RatisGroup implements Group {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // Ratis's equals ignores the addresses.
   public Members stored() {
     RatisNode open = node.get();
     if (open == null) {
       return NOBODY;
     }
     RaftConfiguration group = open.division().getRaftConf();
-    return new Members(
-        members(group.getCurrentPeers()), members(group.getCurrentPeers(RaftPeerRole.LISTENER)));
+    Converted last = converted;
+    if (last == null || last.group() != group) {
+      last =
+          new Converted(
+              group,
+              new Members(
+                  members(group.getCurrentPeers()),
+                  members(group.getCurrentPeers(RaftPeerRole.LISTENER))));
+      converted = last;
+    }
+    return last.members();
   }
 
   /** Whether this member needs nobody to lead. */
@@ -159,15 +180,17 @@ final class RatisGroup implements Group {
     if (open == null || !open.division().getInfo().isLeader()) {
       return false;
     }
-    List<Member> voters = members().voters();
+    Collection<RaftPeer> voters = open.division().getRaftConf().getCurrentPeers();
     if (voters.size() <= 1) {
       return true;
     }
-    long heard =
-        progress().stream()
-            .filter(each -> each.silentMs() < CONFIRMED_MS)
-            .filter(each -> voters.stream().anyMatch(v -> v.id().equals(each.member())))
-            .count();
+    int heard = 0;
+    for (RaftPeer voter : voters) {
+      if (voter.getId().equals(open.division().getId())
+          || open.bridge().followers().answeredWithin(voter.getId(), CONFIRMED_MS)) {
+        heard++;
+      }
+    }
     return 2 * heard > voters.size();
   }
 
@@ -213,6 +236,19 @@ final class RatisGroup implements Group {
     if (open == null) {
       throw new IOException("the log is not open");
     }
-    return MemberRpc.answer(open.server(), open.bridge().receiver(), request);
+    blockingCalls.incrementAndGet();
+    try {
+      return MemberRpc.answer(open.server(), open.bridge().receiver(), request);
+    } finally {
+      blockingCalls.decrementAndGet();
+    }
+  }
+
+  @Override
+  public Optional<CompletionStage<byte[]>> receiveWithoutBlocking(byte[] request) {
+    RatisNode open = node.get();
+    return open == null || blockingCalls.get() > 0
+        ? Optional.empty()
+        : MemberRpc.appendWithoutBlocking(open.server(), open.division(), request);
   }
 }

@@ -16,6 +16,10 @@ final class Relocations {
     moves.put(member, new Move(stored, address));
   }
 
+  boolean isEmpty() {
+    return moves.isEmpty();
+  }
+
   /** A move ends when the configuration gets another address for its member. */
   String resolve(String member, String stored) {
     Move move = moves.get(member);

@@ -182,8 +182,12 @@ final class StateMachineBridge extends BaseStateMachine {
         proposal != null
             ? proposal.entry()
             : Proposal.entryOf(entry.getStateMachineLogEntry().getLogData());
-    if (apply(TermIndex.valueOf(entry), bytes, proposal) && proposal != null) {
-      proposal.applied();
+    if (apply(TermIndex.valueOf(entry), bytes, proposal)) {
+      if (proposal != null) {
+        proposal.applied();
+      }
+      // Last, because the proposer may have appended the next entry, which carries the notice.
+      followers.applied(entry.getIndex());
     }
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
@@ -210,7 +214,6 @@ final class StateMachineBridge extends BaseStateMachine {
     lastCommandIndex = index;
     updateLastAppliedTermIndex(at);
     events.applied(index);
-    followers.applied(index);
     if (trigger.applied(bytes.length)) {
       copyState().ifPresent(events::snapshotDue);
     }

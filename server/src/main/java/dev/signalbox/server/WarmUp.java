@@ -1,0 +1,163 @@
+package dev.signalbox.server;
+
+import dev.signalbox.server.config.ConfigLoader;
+import dev.signalbox.server.config.ConfigResult;
+import dev.signalbox.server.disk.Disk;
+import dev.signalbox.server.logging.Logging;
+import dev.signalbox.server.runtime.Closing;
+import dev.signalbox.server.runtime.SystemdService;
+import dev.signalbox.server.runtime.WarmUpThreads;
+import dev.signalbox.server.worker.LocalWorker;
+import java.io.IOException;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the code of a run compiled before the first real run needs it. It starts a throwaway leader
+ * and follower in this JVM, submits runs to them, and deletes them. They share only the compiled
+ * code and the task supervisor with the real server.
+ */
+final class WarmUp implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+  private static final String DIRECTORY = "warm-up";
+
+  /** The other servers of a cluster, or the first client, may be starting too. */
+  private static final long DELAY_MS = 500;
+
+  private static final long COMPILER_POLL_MS = 10;
+  private static final int COMPILER_POLLS_MAX = 50;
+
+  /** Each path must pass the compile threshold of the launcher, which is 64 calls. */
+  private static final int ROUNDS = 72;
+
+  /** After this many log entries, real runs are warming the server up and need its CPU. */
+  private static final long REAL_ENTRIES_MAX = 30;
+
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+
+  private final Path directory;
+  private final LocalWorker.Factory workers;
+  private final LongSupplier realIndex;
+  private final long firstIndex;
+  private final CountDownLatch stop = new CountDownLatch(1);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("signalbox-warm-up").unstarted(this::run);
+  private String outcome = "stopped";
+
+  /**
+   * @param realIndex the real server's position in its log
+   */
+  WarmUp(Path dataDir, LocalWorker.Factory workers, LongSupplier realIndex) {
+    this.directory = dataDir.resolve(DIRECTORY);
+    this.workers = workers;
+    this.realIndex = realIndex;
+    this.firstIndex = realIndex.getAsLong();
+  }
+
+  /** A local server is too short-lived for it, unless it is recording the AOT cache. */
+  WarmUp start(boolean local) {
+    String setting = System.getenv().getOrDefault("SIGNALBOX_WARM_UP", "");
+    if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
+      thread.start();
+    }
+    return this;
+  }
+
+  private void run() {
+    long startNs = System.nanoTime();
+    Logging.mute(WarmUpThreads::includeCurrent);
+    WarmUpThreads.during(this::warmUp);
+    LOG.info(
+        "event=warm-up-ended outcome=\"{}\" duration_ms={}",
+        outcome,
+        (System.nanoTime() - startNs) / 1_000_000);
+  }
+
+  private void warmUp() {
+    try (Closing closing = new Closing()) {
+      closing.add("directory", () -> Disk.deleteTree(directory));
+      Disk.deleteTree(directory);
+      if (stop.await(DELAY_MS, TimeUnit.MILLISECONDS) || !isWanted()) {
+        return;
+      }
+      Server leader = startServer("leader", List.of());
+      closing.add("leader", leader);
+      if (isWanted()) {
+        Server follower = startServer("follower", List.of("--join", leader.grpcAddress()));
+        closing.add("follower", follower);
+        exercise(leader, follower);
+      }
+    } catch (Exception e) {
+      outcome = "failed: " + e;
+    }
+  }
+
+  private boolean isWanted() {
+    return stop.getCount() > 0 && realIndex.getAsLong() - firstIndex <= REAL_ENTRIES_MAX;
+  }
+
+  /** With {@code --local}, it rejects the other users of this machine. */
+  private Server startServer(String name, List<String> more) throws Exception {
+    List<String> arguments = new ArrayList<>(more);
+    arguments.addAll(List.of("--local", "--data-dir", directory.resolve(name).toString()));
+    arguments.addAll(
+        List.of("--listen", "127.0.0.1:0", "--http", "127.0.0.1:0", "--docker.host", "none"));
+    ConfigResult config = ConfigLoader.load(arguments, notice -> {});
+    if (!(config instanceof ConfigResult.Loaded loaded)) {
+      throw new IllegalStateException(config.toString());
+    }
+    return Server.start(loaded.config(), true, SystemdService.none(), workers);
+  }
+
+  private void exercise(Server leader, Server follower) throws IOException, InterruptedException {
+    try (var toLeader = new WarmUpClient(leader.grpcAddress(), leader.httpAddress());
+        var toFollower = new WarmUpClient(follower.grpcAddress(), follower.httpAddress())) {
+      for (int round = 0; round < ROUNDS; round++) {
+        awaitCompiler();
+        if (!isWanted()) {
+          return;
+        }
+        toFollower.submitOverRest();
+        (round % 2 == 0 ? toLeader : toFollower).runOverGrpc();
+      }
+      outcome = "complete";
+    }
+  }
+
+  /** The JVM scans its whole compile queue for each method, so a backlog doubles the cost. */
+  private void awaitCompiler() throws InterruptedException {
+    CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
+    if (compiler == null || !compiler.isCompilationTimeMonitoringSupported()) {
+      return;
+    }
+    for (int i = 0; i < COMPILER_POLLS_MAX && isWanted(); i++) {
+      long beforeMs = compiler.getTotalCompilationTime();
+      Thread.sleep(COMPILER_POLL_MS);
+      if (compiler.getTotalCompilationTime() - beforeMs <= 1) {
+        return;
+      }
+    }
+  }
+
+  /** If it does not end in time, the next start deletes its directory. */
+  @Override
+  public void close() {
+    stop.countDown();
+    try {
+      if (thread.isAlive()) {
+        thread.join(STOP_TIMEOUT);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
