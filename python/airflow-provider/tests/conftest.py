@@ -1,0 +1,60 @@
+"""Configures Airflow before anything imports it, and provides a connection to the cluster."""
+
+import atexit
+import json
+import os
+import shutil
+import tempfile
+
+import pytest
+
+_home = tempfile.mkdtemp(prefix="airflow-home-")
+atexit.register(shutil.rmtree, _home, ignore_errors=True)
+for _name in [name for name in os.environ if name.startswith("AIRFLOW")]:
+    del os.environ[_name]
+os.environ |= {
+    "AIRFLOW_HOME": _home,
+    "AIRFLOW__CORE__LOAD_EXAMPLES": "false",
+    "AIRFLOW__USAGE_DATA_COLLECTION__ENABLED": "false",
+    "SCARF_ANALYTICS": "false",
+    "DO_NOT_TRACK": "1",
+}
+
+
+@pytest.fixture(scope="session")
+def connection(_shared_cluster):
+    """Airflow's user may only run jobs, in the namespace etl."""
+    return {
+        "conn_type": "signalbox",
+        "host": _shared_cluster.addresses,
+        "password": _shared_cluster.create_token("airflow", "runner:etl"),
+        "extra": {"namespace": "etl"},
+    }
+
+
+@pytest.fixture
+def connect(cluster, connection, monkeypatch):
+    """Sets the default connection, with some fields changed."""
+
+    def change(**fields):
+        monkeypatch.setenv("AIRFLOW_CONN_SIGNALBOX_DEFAULT", json.dumps(connection | fields))
+
+    change()
+    return change
+
+
+@pytest.fixture
+def client(connect):
+    from signalbox_airflow.hooks import SignalboxHook
+
+    with SignalboxHook().get_conn() as opened:
+        yield opened
+
+
+@pytest.fixture
+def gate(tmp_path):
+    from gates import Gate
+
+    created = Gate(tmp_path)
+    yield created
+    created.open()
