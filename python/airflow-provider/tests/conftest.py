@@ -8,6 +8,8 @@ import tempfile
 
 import pytest
 
+from signalbox_testing import SecuredCluster
+
 _home = tempfile.mkdtemp(prefix="airflow-home-")
 atexit.register(shutil.rmtree, _home, ignore_errors=True)
 for _name in [name for name in os.environ if name.startswith("AIRFLOW")]:
@@ -22,18 +24,25 @@ os.environ |= {
 
 
 @pytest.fixture(scope="session")
-def connection(_shared_cluster):
+def cluster(tmp_path_factory):
+    """One secured server. With three, Airflow's load on the machine would cause elections."""
+    with SecuredCluster(tmp_path_factory.mktemp("cluster"), size=1) as started:
+        yield started
+
+
+@pytest.fixture(scope="session")
+def connection(cluster):
     """Airflow's user may only run jobs, in the namespace etl."""
     return {
         "conn_type": "signalbox",
-        "host": _shared_cluster.addresses,
-        "password": _shared_cluster.create_token("airflow", "runner:etl"),
+        "host": cluster.addresses,
+        "password": cluster.create_token("airflow", "runner:etl"),
         "extra": {"namespace": "etl"},
     }
 
 
 @pytest.fixture
-def connect(cluster, connection, monkeypatch):
+def connect(connection, monkeypatch):
     """Sets the default connection, with some fields changed."""
 
     def change(**fields):

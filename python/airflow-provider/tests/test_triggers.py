@@ -1,6 +1,6 @@
 import asyncio
 import dataclasses
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta, timezone
 from types import SimpleNamespace
 
 import pytest
@@ -10,9 +10,10 @@ from tries import TaskInstance
 
 from signalbox import AsyncClient, errors
 from signalbox_airflow import _changes, _task_state, triggers
+from signalbox_airflow.hooks import SignalboxHook
 from signalbox_airflow.sensors import SignalboxRunSensor
 from signalbox_airflow.triggers import SignalboxRunTrigger
-from signalbox_testing import TIMEOUT_S, cli
+from signalbox_testing import TIMEOUT_S, SecuredCluster, cli
 
 
 @pytest.fixture(autouse=True)
@@ -83,18 +84,32 @@ def test_triggers_read_again_when_the_stream_omits_changes(client, gate, spy, fl
     assert wait_during(spy, [trigger(run_id=run_id)], gate.open) == [run_id]
 
 
-def test_a_trigger_survives_the_death_of_its_server(cluster, connect, client, gate, spy):
+def test_a_trigger_outlasts_an_outage(cluster, connect, client, gate, spy):
+    run_id = client.submit_command(gate.command()).id
+    gate.wait_for_start()
     # The client gives up at once, as it does after a long outage.
-    connect(extra={"namespace": "etl", "retry_period": 0}, host=cluster.servers[0].address)
-    run = client.submit_command(gate.command())
+    connect(extra={"namespace": "etl", "retry_period": 0})
 
     def end_the_run_during_an_outage():
         cluster.servers[0].kill()
-        run.cancel()
+        gate.open()
         cluster.servers[0].start()
 
-    assert wait_during(spy, [trigger(run_id=run.id)], end_the_run_during_an_outage) == [run.id]
+    assert wait_during(spy, [trigger(run_id=run_id)], end_the_run_during_an_outage) == [run_id]
     assert spy.streams > 1
+
+
+def test_the_stream_moves_to_another_server(connect, spy, tmp_path):
+    with SecuredCluster(tmp_path) as three:
+        connect(host=three.addresses, password=three.token)
+
+        def kill_the_first_server_and_run():
+            three.servers[0].kill()
+            with SignalboxHook().get_conn() as client:
+                started.append(client.submit_command(["true"], name="after").id)
+
+        started = []
+        assert wait_during(spy, [trigger(job="after")], kill_the_first_server_and_run) == started
 
 
 def test_a_trigger_continues_with_a_rotated_token(cluster, connect, client, gate, spy):
@@ -182,6 +197,6 @@ def test_a_sensor_rejects_bad_arguments(connect):
     with pytest.raises(ValueError, match="exactly one"):
         sensor()
     with pytest.raises(ValueError, match="only to job"):
-        sensor(run_id="r1", created_after=datetime.now(UTC))
+        sensor(run_id="r1", created_after=datetime.now(timezone.utc))
     with pytest.raises(AirflowFailException, match="not 'None'"):
         sensor(run_id="None").poke(TaskInstance().context())

@@ -96,10 +96,10 @@ class SignalboxBaseOperator(BaseOperator):
         with SignalboxHook(self.signalbox_conn_id).get_conn() as client:
             submission = Submission(client, context)
             run = submission.start(lambda request: self.submit(client, self._options(request)))
-            self.run_url = publish_run(context, run)
-            if not self.wait:
-                return None
             with self._cancel_if_abandoned(submission, run, context):
+                self.run_url = publish_run(context, run)
+                if not self.wait:
+                    return None
                 if self.deferrable:
                     self._defer(run, context, run.token, deadline)
                 self._copy_logs(run, follow=True)
