@@ -95,9 +95,9 @@ final class ManyWorkers {
     double runCpuMs = (Cpu.usedMs(servers) - beforeMs) / (RUNS_PER_SECOND * SECONDS);
     Thread.sleep(Duration.ofSeconds(SECONDS / 3));
     double idle = Cpu.percentDuring(Duration.ofSeconds(1 + SECONDS / 3), servers) / servers.size();
-    BenchServer leader = cluster.leader();
-    double heapMb = Memory.heapBytes(leader.pid()) / 1e6;
+    double heapMb = Memory.heapBytes(servers.getLast().pid()) / 1e6;
 
+    BenchServer leader = cluster.leader();
     leader.kill();
     long killedNs = System.nanoTime();
     // Only a lease that was requested after the kill ends this late.

@@ -131,9 +131,9 @@ final class ConnectedWorker implements WorkerPort {
     try {
       sending.execute(
           () -> {
-            WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
-            told.accept(message);
             if (!stream.isCancelled()) {
+              WorkResponse.Builder message = WorkResponse.newBuilder().setIndex(known);
+              told.accept(message);
               stream.onNext(message.build());
             }
           });

@@ -18,14 +18,14 @@ final class RenewalPace {
   /** What remained of the last lease when it arrived; null before the first one. */
   private @Nullable Duration lease;
 
-  private long leasedNs;
+  private long progressNs;
   private long askedNs;
 
   /** The requests since the last lease. */
   private int unanswered;
 
   RenewalPace(long nowNs) {
-    leasedNs = nowNs;
+    progressNs = nowNs;
   }
 
   synchronized void asking(long nowNs) {
@@ -40,8 +40,13 @@ final class RenewalPace {
 
   synchronized void leased(long endNs, long nowNs) {
     lease = Duration.ofNanos(endNs - nowNs);
-    leasedNs = nowNs;
+    progressNs = nowNs;
     unanswered = 0;
+  }
+
+  /** The server is still sending the worker's attempts, and the next lease follows them. */
+  synchronized void receiving(long nowNs) {
+    progressNs = nowNs;
   }
 
   private Duration interval() {
@@ -71,6 +76,6 @@ final class RenewalPace {
   synchronized boolean timedOut(long nowNs) {
     Duration timeout = TIMEOUT.plus(RenewalInterval.slack(interval()).multipliedBy(2));
     Duration limit = lease == null ? timeout : Comparators.min(timeout, lease.dividedBy(2));
-    return nowNs - leasedNs >= limit.toNanos();
+    return nowNs - progressNs >= limit.toNanos();
   }
 }

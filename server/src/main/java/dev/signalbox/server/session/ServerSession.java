@@ -212,7 +212,10 @@ public final class ServerSession implements Reports, AutoCloseable {
           pace.leased(message.getLeaseEndNs(), System.nanoTime());
           worker().renew(message.getLeaseEndNs());
         }
-        case HELD -> held.add(SessionMessages.held(message.getHeld()));
+        case HELD -> {
+          pace.receiving(System.nanoTime());
+          held.add(SessionMessages.held(message.getHeld()));
+        }
         case BEGIN -> begin();
         case START -> worker().start(SessionMessages.held(message.getStart()));
         case STOP -> worker().stop(SessionMessages.stop(message.getStop(), self.worker().worker()));

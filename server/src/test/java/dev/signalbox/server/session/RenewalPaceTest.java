@@ -48,6 +48,16 @@ class RenewalPaceTest {
   }
 
   @Test
+  void aSessionDoesNotTimeOutWhileItsAttemptsArrive() {
+    renewAtZero(500, 30_000);
+
+    pace.receiving(ms(2_900));
+
+    assertThat(pace.timedOut(ms(5_899))).isFalse();
+    assertThat(pace.timedOut(ms(5_900))).isTrue();
+  }
+
+  @Test
   void manyWorkersReconnectSlowly() {
     pace.asking(0);
     pace.told(5_000);
