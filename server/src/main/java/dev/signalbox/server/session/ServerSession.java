@@ -69,8 +69,14 @@ public final class ServerSession implements Reports, AutoCloseable {
    *
    * @param seen the newest entry of the log that it was told of
    * @param outputs where its attempts write
+   * @param intervalMs the last renewal interval that a server has given it, or 0
    */
-  public record Self(Command.RegisterWorker worker, AtomicLong seen, Path outputs) {}
+  public record Self(
+      Command.RegisterWorker worker, AtomicLong seen, Path outputs, AtomicLong intervalMs) {
+    public Self(Command.RegisterWorker worker, AtomicLong seen, Path outputs) {
+      this(worker, seen, outputs, new AtomicLong());
+    }
+  }
 
   private final Self self;
   private final ManagedChannel channel;
@@ -92,6 +98,8 @@ public final class ServerSession implements Reports, AutoCloseable {
     this.channel = channel;
     this.made = made;
     this.uploads = new OutputUploads(self.outputs(), this::send);
+    // The server of a large cluster may be slow to answer while all workers reconnect.
+    pace.told(self.intervalMs().get());
   }
 
   /**
@@ -155,6 +163,7 @@ public final class ServerSession implements Reports, AutoCloseable {
               .withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS)
               .goOn(request);
       pace.told(response.getIntervalMs());
+      self.intervalMs().set(response.getIntervalMs());
       return Optional.of(response);
     } catch (StatusRuntimeException e) {
       // One that is only slow may still let it go on.

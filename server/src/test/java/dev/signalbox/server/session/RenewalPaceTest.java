@@ -63,6 +63,7 @@ class RenewalPaceTest {
     pace.told(5_000);
 
     assertThat(pace.retry()).hasMillis(500);
+    assertThat(pace.timedOut(ms(11_999))).isFalse();
   }
 
   @Test
