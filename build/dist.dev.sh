@@ -9,17 +9,30 @@ tree=$packages/tree
 dist_modules=java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.localedata,jdk.management
 dist_modules+=,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.unsupported,jdk.zipfs
 
-do_dist() { # [tree] [tar] [deb] [image]
-  local what
-  [[ $# -gt 0 ]] || set -- tar deb image
+do_dist() { # [tree] [tar] [deb] [image] [wheels]
+  local what from_tree=() wheels='' python="Python 3.10 or later with venv (Debian: apt-get install python3-venv)"
+  if [[ $# -eq 0 ]]; then
+    set -- tar deb image
+    if wheels_have_python; then wheels=yes; else say "dist: skipping the wheels, which need $python"; fi
+  fi
   for what; do
-    [[ $what =~ ^(tree|tar|deb|image)$ ]] || { say "dist: unknown package \"$what\"; expected tree, tar, deb or image" && return 2; }
+    case $what in
+      tree | tar | deb | image) from_tree+=("$what") ;;
+      wheels)
+        wheels_have_python || { say "dist: the wheels need $python" && return 2; }
+        wheels=yes
+        ;;
+      *) say "dist: unknown package \"$what\"; expected tree, tar, deb, image or wheels" && return 2 ;;
+    esac
   done
-  dist_prepare
-  for what; do
-    if [[ $what == tree ]]; then say "${tree#"$root"/}"; else "dist_$what"; fi
-  done
-  (cd "$packages" && dist_checksums)
+  if [[ ${#from_tree[@]} -gt 0 ]]; then
+    dist_prepare
+    for what in "${from_tree[@]}"; do
+      if [[ $what == tree ]]; then say "${tree#"$root"/}"; else "dist_$what"; fi
+    done
+    (cd "$packages" && dist_checksums)
+  fi
+  [[ -z $wheels ]] || dist_wheels
 }
 
 do_install() { # [--prefix DIR] [--no-caches] [--uninstall]
