@@ -1,5 +1,6 @@
 """A pytest plugin that starts real servers from this checkout. It needs only pytest."""
 
+import atexit
 import contextlib
 import json
 import os
@@ -20,8 +21,6 @@ LAUNCHER = ROOT / "bin/signalbox"
 TIMEOUT_S = 120
 
 T = TypeVar("T")
-
-_port_locks: list[socket.socket] = []
 
 
 def wait_until(what: str, condition: Callable[[], T | None], timeout_s: float = TIMEOUT_S) -> T:
@@ -44,7 +43,7 @@ def reserve_port() -> int:
         except OSError:
             lock.close()
         else:
-            _port_locks.append(lock)
+            atexit.register(lock.close)
             return port
     raise AssertionError("no free port from 20000 to 30000")
 
