@@ -6,9 +6,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
-import java.time.LocalDate;
 import java.time.LocalDateTime;
-import java.time.LocalTime;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +136,7 @@ final class Encoders {
 
   static boolean date32(Value value, Block into) {
     try {
-      long day = LocalDate.parse(text(value, Kind.DATE)).toEpochDay();
+      long day = IsoText.date(text(value, Kind.DATE)).toEpochDay();
       if (day < Integer.MIN_VALUE || day > Integer.MAX_VALUE) {
         return false;
       }
@@ -152,7 +150,7 @@ final class Encoders {
   static Vector.Encoder time(boolean nanos) {
     return (value, into) -> {
       try {
-        long ofDay = LocalTime.parse(text(value, Kind.TIME)).toNanoOfDay();
+        long ofDay = IsoText.time(text(value, Kind.TIME)).toNanoOfDay();
         if (!nanos && ofDay % NANOS_PER_MICRO != 0) {
           return false;
         }
@@ -175,7 +173,7 @@ final class Encoders {
 
   private static boolean timestamp(String text, boolean nanos, Block into) {
     try {
-      LocalDateTime time = LocalDateTime.parse(text);
+      LocalDateTime time = IsoText.timestamp(text);
       long second = time.toEpochSecond(ZoneOffset.UTC);
       long fraction = time.toLocalTime().toNanoOfDay() % NANOS_PER_SECOND;
       int unit = nanos ? 1 : NANOS_PER_MICRO;
