@@ -113,7 +113,7 @@ def test_a_retry_starts_no_second_run_wherever_the_worker_died(gate, write, seco
     ti = TaskInstance()
     ti.store.writes_until_kill = write
     with pytest.raises(WorkerKilled):
-        ti.execute(run(command=gate.command("same")))
+        ti.execute(deferred(gate, "same"))
     if write == 2:
         gate.wait_for_start()
     gate.open()

@@ -11,6 +11,7 @@ from tries import TaskInstance
 from signalbox import AsyncClient, errors
 from signalbox_airflow import _changes, _task_state, triggers
 from signalbox_airflow.hooks import SignalboxHook
+from signalbox_airflow.operators import SignalboxRunOperator
 from signalbox_airflow.sensors import SignalboxRunSensor
 from signalbox_airflow.triggers import SignalboxRunTrigger
 from signalbox_testing import TIMEOUT_S, SecuredCluster, cli
@@ -200,3 +201,12 @@ def test_a_sensor_rejects_bad_arguments(connect):
         sensor(run_id="r1", created_after=datetime.now(timezone.utc))
     with pytest.raises(AirflowFailException, match="not 'None'"):
         sensor(run_id="None").poke(TaskInstance().context())
+
+
+def test_a_connection_without_a_namespace_uses_the_default_one(cluster, connect, spy, monkeypatch):
+    monkeypatch.setenv("SIGNALBOX_NAMESPACE", "of-the-worker")
+    connect(password=cluster.token, extra={})
+    ti = TaskInstance()
+    operator = SignalboxRunOperator(task_id="t", document="name: plain\nscript: echo hello")
+    assert wait_during(spy, [trigger(job="plain")], lambda: ti.execute(operator)) == [ti.run_id]
+    assert cluster.get(cluster.servers[0], f"/v1/runs/{ti.run_id}")["name"] == "plain"

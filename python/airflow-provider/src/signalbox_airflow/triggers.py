@@ -39,7 +39,7 @@ class SignalboxRunTrigger(BaseTrigger):
         cancel_on_kill: bool = False,
         wake_after: float | None = None,
     ) -> None:
-        super().__init__()
+        super().__init__()  # type: ignore[no-untyped-call]
         self.signalbox_conn_id = signalbox_conn_id
         self.run_id = run_id
         self.job = job
@@ -72,7 +72,7 @@ class SignalboxRunTrigger(BaseTrigger):
                     raise
                 self.log.info("The connection has changed. Continuing with its new token.")
                 continue
-            yield TriggerEvent({"run_id": ended})
+            yield TriggerEvent({"run_id": ended})  # type: ignore[no-untyped-call]
             return
 
     async def on_kill(self) -> None:
