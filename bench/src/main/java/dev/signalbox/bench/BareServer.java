@@ -85,6 +85,14 @@ public final class BareServer {
             "--sun-misc-unsafe-memory-access=allow",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+UseSerialGC"));
+    // The launcher's choice of compiler, unless the server's options override it.
+    if (Runtime.getRuntime().availableProcessors() <= 2) {
+      command.add("-XX:TieredStopAtLevel=1");
+    }
+    command.addAll(
+        Splitter.on(' ')
+            .omitEmptyStrings()
+            .splitToList(System.getenv().getOrDefault("SIGNALBOX_SERVER_OPTS", "")));
     command.addAll(List.of(more));
     command.addAll(List.of("-cp", jars(), BareServer.class.getName()));
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();

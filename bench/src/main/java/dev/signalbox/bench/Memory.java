@@ -16,9 +16,12 @@ final class Memory {
   private Memory() {}
 
   static List<Figure> idle() throws Exception {
-    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
+    Path dataDir = BenchServer.newDataDir();
+    try (BenchServer server = BenchServer.start(dataDir)) {
       server.blocking().run(BenchServer.command("default", "true"));
-      Thread.sleep(2_000);
+      do {
+        Thread.sleep(2_000);
+      } while (Files.exists(dataDir.resolve("warm-up")));
       double all = residentBytes(server.pid()) + keeperBytes();
       return List.of(
           new Figure(

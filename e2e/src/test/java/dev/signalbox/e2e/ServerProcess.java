@@ -159,7 +159,7 @@ final class ServerProcess implements AutoCloseable {
           () -> Files.exists(dataDir.resolve("server.address")) || !started.isAlive());
     } catch (AssertionError e) {
       started.destroyForcibly();
-      throw e;
+      throw new AssertionError(e.getMessage() + "; its log:\n" + Files.readString(log), e);
     }
     if (!started.isAlive()) {
       throw new IllegalStateException("the server ended: " + Files.readString(log));
