@@ -69,20 +69,19 @@ launch() { # PROGRAM ARGS...
       flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
       # Without this, Jetty starts JMX only to choose the padding of a queue.
       flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
-      if [[ " $* " == *" --local "* ]]; then
-        # A node of one user's commands is here for seconds, and its start is felt.
-        flags+=(-XX:TieredStopAtLevel=1)
-      else
-        flags+=("${compile_early[@]}")
-        ! has_few_cores || flags+=(-XX:TieredStopAtLevel=1)
-      fi
+      # A node of one user's commands is here for seconds, and its start is felt.
+      if [[ " $* " == *" --local "* ]] || has_few_cores; then flags+=(-XX:TieredStopAtLevel=1); fi
+      # Exported for the task supervisor.
+      [[ " $* " != *" --local "* && ${1-} != worker ]] || export SIGNALBOX_WARM_UP=${SIGNALBOX_WARM_UP:-off}
+      [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}")
       # Only the service itself reports to systemd: neither its children, nor a local server that another service's command starts.
       [[ -z ${NOTIFY_SOCKET-} || " $* " == *" --local "* ]] || flags+=("-Dsignalbox.notify.socket=$NOTIFY_SOCKET")
       unset NOTIFY_SOCKET
       ;;
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
-      flags+=("${compile_early[@]}" -XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
+      flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
+      [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}")
       ;;
     sql-program)
       class=dev.signalbox.sql.child.SqlProgram more=${SIGNALBOX_SQL_OPTS-}

@@ -36,6 +36,7 @@ record SupervisorStarter(Path directory, List<String> command) {
           "SIGNALBOX_JAVA_HOME",
           "SIGNALBOX_LAUNCHER",
           "SIGNALBOX_KEEPER_OPTS",
+          "SIGNALBOX_WARM_UP",
           "SIGNALBOX_AOT_TRAIN");
 
   SupervisorStarter {
