@@ -17,9 +17,11 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Decision.Reason;
 import dev.signalbox.core.text.Spans;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** What a leader proposes by itself: placing tasks, passing time, settings. */
@@ -39,7 +41,8 @@ final class LeaderCommands {
   }
 
   static Decision fillSlotsExcept(Step step, List<WorkerId> excluded) {
-    Set<WorkerId> skipped = Set.copyOf(excluded);
+    Set<WorkerId> skipped = new TreeSet<>(Comparator.comparing(WorkerId::value));
+    skipped.addAll(excluded);
     return fill(step, () -> Placement.nextExcept(step.state.lines(), skipped));
   }
 
