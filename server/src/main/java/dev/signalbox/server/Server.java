@@ -2,6 +2,7 @@ package dev.signalbox.server;
 
 import dev.signalbox.armada.Peers;
 import dev.signalbox.core.level.BuildVersion;
+import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Gate;
@@ -340,8 +341,8 @@ final class Server implements AutoCloseable {
       worker.begin();
       ticker.later(CompilerPriority::lowerOrWarn, 0);
     }
-    closing.add(
-        "warm-up", new WarmUp(dataDir.root(), worker.forWarmUp(), node::index).start(local));
+    var warmUp = new WarmUp(dataDir.root(), worker.forWarmUp(), () -> node.read(State::nextRun));
+    closing.add("warm-up", warmUp.start(local));
   }
 
   private LocalWorker worker(boolean local, LocalWorker worker) {

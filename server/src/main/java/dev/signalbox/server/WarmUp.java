@@ -39,28 +39,28 @@ final class WarmUp implements AutoCloseable {
   /** Each path must pass the compile threshold of the launcher, which is 64 calls. */
   private static final int ROUNDS = 72;
 
-  /** After this many log entries, real runs are warming the server up and need its CPU. */
-  private static final long REAL_ENTRIES_MAX = 30;
+  /** Beyond this many, real runs are warming the server up and need its CPU. */
+  private static final long REAL_RUNS_MAX = 10;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final Path directory;
   private final LocalWorker.Factory workers;
-  private final LongSupplier realIndex;
-  private final long firstIndex;
+  private final LongSupplier nextRealRun;
+  private final long firstRealRun;
   private final CountDownLatch stop = new CountDownLatch(1);
   private final Thread thread =
       Thread.ofPlatform().daemon().name("signalbox-warm-up").unstarted(this::run);
   private String outcome = "stopped";
 
   /**
-   * @param realIndex the real server's position in its log
+   * @param nextRealRun the number that the real cluster's next run gets
    */
-  WarmUp(Path dataDir, LocalWorker.Factory workers, LongSupplier realIndex) {
+  WarmUp(Path dataDir, LocalWorker.Factory workers, LongSupplier nextRealRun) {
     this.directory = dataDir.resolve(DIRECTORY);
     this.workers = workers;
-    this.realIndex = realIndex;
-    this.firstIndex = realIndex.getAsLong();
+    this.nextRealRun = nextRealRun;
+    this.firstRealRun = nextRealRun.getAsLong();
   }
 
   /** A local server is too short-lived for it, unless it is recording the AOT cache. */
@@ -102,7 +102,7 @@ final class WarmUp implements AutoCloseable {
   }
 
   private boolean isWanted() {
-    return stop.getCount() > 0 && realIndex.getAsLong() - firstIndex <= REAL_ENTRIES_MAX;
+    return stop.getCount() > 0 && nextRealRun.getAsLong() - firstRealRun <= REAL_RUNS_MAX;
   }
 
   /** With {@code --local}, it rejects the other users of this machine. */

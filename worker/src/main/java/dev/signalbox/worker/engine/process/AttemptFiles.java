@@ -119,7 +119,12 @@ public final class AttemptFiles implements AttemptPlace {
 
   /** Removes what was made for the attempt; nothing if there is nothing. */
   public void remove(AttemptKey key) {
-    remove(path(key));
+    // Most attempts have few of these files. With NOFOLLOW_LINKS, the JDK would throw internally
+    // for
+    // each missing one. A dangling link stays until retain finds it.
+    if (Files.exists(path(key))) {
+      remove(path(key));
+    }
   }
 
   /** Removes what was made for all but these. */
@@ -146,11 +151,6 @@ public final class AttemptFiles implements AttemptPlace {
    * whoever asks has attempts to start and to stop.
    */
   private static void remove(Path path) {
-    // Of most attempts there is one of two, and an exception for the other would cost more than
-    // this.
-    if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
     try {
       inMemory(path).ifPresent(AttemptFiles::removeTree);
       Files.deleteIfExists(path);
