@@ -27,10 +27,11 @@ launch_command() { # ARGS...
   esac
 }
 
-# Methods are compiled after 64 calls instead of 256, so that a short warm-up suffices. By default, a compiler with a backlog
-# would also raise its thresholds, and drop the methods that it has not reached within 50 ms.
-compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5
-  -XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=10000)
+# Methods are compiled after 64 calls instead of 256, so that a short warm-up suffices.
+compile_early=(-XX:Tier3InvocationThreshold=60 -XX:Tier3MinInvocationThreshold=30 -XX:Tier0InvokeNotifyFreqLog=5)
+# By default, a compiler with a backlog raises its thresholds, and drops the methods that it has not reached within 50 ms.
+# Only for the quick compiler alone: a backlog of the optimizing one would delay the hottest methods.
+compile_all=(-XX:Tier3LoadFeedback=10000 -XX:TieredCompileTaskTimeout=10000)
 
 # With at most two cores, the optimizing compiler takes more CPU from the first ten thousand runs than it saves.
 has_few_cores() {
@@ -69,11 +70,14 @@ launch() { # PROGRAM ARGS...
       flags+=(-Xms32m -Xmx1g -XX:+ExitOnOutOfMemoryError)
       # Without this, Jetty starts JMX only to choose the padding of a queue.
       flags+=(-Dorg.eclipse.jetty.util.referencesPerCacheLine=16)
-      # A node of one user's commands is here for seconds, and its start is felt.
-      if [[ " $* " == *" --local "* ]] || has_few_cores; then flags+=(-XX:TieredStopAtLevel=1); fi
       # Exported for the task supervisor.
       [[ " $* " != *" --local "* && ${1-} != worker ]] || export SIGNALBOX_WARM_UP=${SIGNALBOX_WARM_UP:-off}
       [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}")
+      # A node of one user's commands is here for seconds, and its start is felt.
+      if [[ $more != *TieredStopAtLevel=4* ]] && { [[ " $* " == *" --local "* ]] || has_few_cores; }; then
+        flags+=(-XX:TieredStopAtLevel=1)
+        [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_all[@]}")
+      fi
       # Only the service itself reports to systemd: neither its children, nor a local server that another service's command starts.
       [[ -z ${NOTIFY_SOCKET-} || " $* " == *" --local "* ]] || flags+=("-Dsignalbox.notify.socket=$NOTIFY_SOCKET")
       unset NOTIFY_SOCKET
@@ -81,7 +85,7 @@ launch() { # PROGRAM ARGS...
     keeper)
       class=dev.signalbox.worker.keeper.Keeper more=${SIGNALBOX_KEEPER_OPTS-}
       flags+=(-XX:TieredStopAtLevel=1 -Xms8m -Xmx48m -Xss512k -XX:+ExitOnOutOfMemoryError)
-      [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}")
+      [[ ${SIGNALBOX_WARM_UP-} == off ]] || flags+=("${compile_early[@]}" "${compile_all[@]}")
       ;;
     sql-program)
       class=dev.signalbox.sql.child.SqlProgram more=${SIGNALBOX_SQL_OPTS-}

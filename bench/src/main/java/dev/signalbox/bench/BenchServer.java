@@ -57,6 +57,14 @@ final class BenchServer implements AutoCloseable {
     return startWith("", dataDir, more);
   }
 
+  /** The warm-up would compete with a load that submits no runs. */
+  BenchServer afterWarmUp() throws InterruptedException {
+    do {
+      Thread.sleep(2_000);
+    } while (Files.exists(dataDir().resolve("warm-up")));
+    return this;
+  }
+
   /** The same with more options for its JVM. */
   static BenchServer startWith(String options, Path dataDir, String... more) throws IOException {
     List<String> command = new ArrayList<>();

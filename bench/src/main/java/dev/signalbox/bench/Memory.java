@@ -16,12 +16,9 @@ final class Memory {
   private Memory() {}
 
   static List<Figure> idle() throws Exception {
-    Path dataDir = BenchServer.newDataDir();
-    try (BenchServer server = BenchServer.start(dataDir)) {
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       server.blocking().run(BenchServer.command("default", "true"));
-      do {
-        Thread.sleep(2_000);
-      } while (Files.exists(dataDir.resolve("warm-up")));
+      Thread.sleep(2_000);
       double all = residentBytes(server.pid()) + keeperBytes();
       return List.of(
           new Figure(

@@ -69,6 +69,6 @@ final class Submissions {
     BenchServer server =
         BenchServer.start(BenchServer.newDataDir(), "--queues." + QUEUE + ".concurrency", "1");
     server.park(QUEUE);
-    return server;
+    return server.afterWarmUp();
   }
 }
