@@ -14,6 +14,8 @@ x-node: &node
 
 x-server: &server
   <<: *node
+  # Passed through from the shell, if it is set there.
+  environment: [SIGNALBOX_WARM_UP]
   healthcheck:
     test: [CMD, wget, -qO, /dev/null, "http://127.0.0.1:7080/readyz"]
     interval: 5s

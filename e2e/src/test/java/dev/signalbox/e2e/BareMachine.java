@@ -58,6 +58,7 @@ final class BareMachine implements AutoCloseable {
             "HOME=" + home,
             "PATH=" + prefix + "/bin:/usr/bin:/bin",
             "PREFIX=" + prefix,
+            "SIGNALBOX_WARM_UP=off",
             "SIGNALBOX_DATA_DIR=" + home + "/data",
             "SIGNALBOX_SERVER_OPTS=" + ServerProcess.QUICK_COMPILER));
     return Shell.runIn(wrapper, "set -eo pipefail\n" + script, arguments);

@@ -130,6 +130,7 @@ final class DebTest {
         "echo SIGNALBOX_SERVER_OPTS="
             + ServerProcess.QUICK_COMPILER
             + " | tee -a /etc/signalbox/*.env");
+    run("echo SIGNALBOX_WARM_UP=off >>/etc/signalbox/server.env");
     // The address file is written when calls are served.
     run("systemctl enable --now signalbox-server; test -s /var/lib/signalbox/server.address");
     assertThat(property("signalbox-server", "StatusText")).startsWith("Serving at 127.0.0.1:7070");

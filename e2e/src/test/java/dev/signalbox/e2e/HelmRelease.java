@@ -47,6 +47,7 @@ final class HelmRelease {
         javaOptions: -Xmx512m -XX:TieredStopAtLevel=1
         storage: {className: %s}
         env:
+          - {name: SIGNALBOX_WARM_UP, value: "off"}
           - {name: KUBERNETES_SERVICE_HOST, value: "%s"}
           - {name: KUBERNETES_SERVICE_PORT, value: "%s"}
       workers:

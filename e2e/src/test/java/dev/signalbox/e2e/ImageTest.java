@@ -31,6 +31,7 @@ class ImageTest {
   void aServerRunsTasksReapsOrphansAndStopsOnSigterm() throws Exception {
     docker(
         RUN
+            + " -e SIGNALBOX_WARM_UP=off"
             + " -d --name server -v data:/var/lib/signalbox -e SIGNALBOX_SERVER_OPTS=%s %s server"
                 .formatted(ServerProcess.QUICK_COMPILER, Packages.imageName()));
     try {

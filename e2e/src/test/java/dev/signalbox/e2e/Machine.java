@@ -50,6 +50,7 @@ final class Machine {
     this.log = Files.createFile(layout.directory().resolve(name + ".log"));
     environment.put("PATH", PATH);
     environment.put("HOME", "/disk");
+    environment.put("SIGNALBOX_WARM_UP", "off");
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("SIGNALBOX_SERVER_OPTS", ServerProcess.QUICK_COMPILER);
     rack.run("mount -t tmpfs -o size=$1m disk \"$0\"", mountPoint.toString(), "" + DISK_MIB);

@@ -41,9 +41,10 @@ final class ServerProcess implements AutoCloseable {
     return new ServerProcess(Launcher.path(), dataDir, Map.of(), List.of(arguments));
   }
 
-  /** With the warm-up, which the test runner turns off. */
+  /** With the warm-up, however busy the machine is. The test runner turns it off. */
   static ServerProcess startWithWarmUp(Path dataDir) throws Exception {
-    return new ServerProcess(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", ""), List.of());
+    return new ServerProcess(
+        Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), List.of());
   }
 
   static ServerProcess startRelease(Path launcher, Path dataDir, String... arguments)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that warms up, as it does by default. */
+/** A server that warms up. */
 @Tag("slow")
 @Timeout(300)
 final class WarmUpTest {

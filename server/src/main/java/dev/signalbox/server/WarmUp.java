@@ -5,6 +5,7 @@ import dev.signalbox.server.config.ConfigResult;
 import dev.signalbox.server.disk.Disk;
 import dev.signalbox.server.logging.Logging;
 import dev.signalbox.server.runtime.Closing;
+import dev.signalbox.server.runtime.CpuWait;
 import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.runtime.WarmUpThreads;
 import dev.signalbox.server.worker.LocalWorker;
@@ -44,6 +45,7 @@ final class WarmUp implements AutoCloseable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
+  private final String setting = System.getenv().getOrDefault("SIGNALBOX_WARM_UP", "");
   private final Path directory;
   private final LocalWorker.Factory workers;
   private final LongSupplier nextRealRun;
@@ -65,8 +67,9 @@ final class WarmUp implements AutoCloseable {
 
   /** A local server is too short-lived for it, unless it is recording the AOT cache. */
   WarmUp start(boolean local) {
-    String setting = System.getenv().getOrDefault("SIGNALBOX_WARM_UP", "");
     if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
+      // The caller's thread has started the server, so its statistics show how that went.
+      noteOverload();
       thread.start();
     }
     return this;
@@ -101,7 +104,16 @@ final class WarmUp implements AutoCloseable {
     }
   }
 
+  /** On an overloaded machine, the warm-up would delay real calls and even cause elections. */
+  private void noteOverload() {
+    if (!setting.equals("on") && CpuWait.isExcessive()) {
+      outcome = "stopped: the machine has no spare CPU";
+      stop.countDown();
+    }
+  }
+
   private boolean isWanted() {
+    noteOverload();
     return stop.getCount() > 0 && nextRealRun.getAsLong() - firstRealRun <= REAL_RUNS_MAX;
   }
 

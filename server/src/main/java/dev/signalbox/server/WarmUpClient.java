@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Makes the calls of a typical client to one throwaway server. */
 final class WarmUpClient implements AutoCloseable {
-  private static final int TIMEOUT_MS = 5_000;
+  private static final int TIMEOUT_MS = 30_000;
   private static final byte[] REST_RUN =
       """
       {"spec": {"name": "true", "tasks": [{"name": "t", "command": {"argv": ["true"]}}]}}"""
