@@ -61,7 +61,7 @@ final class BenchServer implements AutoCloseable {
   BenchServer afterWarmUp() throws InterruptedException {
     do {
       Thread.sleep(2_000);
-    } while (Files.exists(dataDir().resolve("warm-up")));
+    } while (Files.exists(dataDir().resolve("warm-up.tmp")));
     return this;
   }
 

@@ -155,8 +155,14 @@ class ClusterReadingTest {
     Job job = servers.submit(request.build(), "short");
     GetRequest get = GetRequest.newBuilder().setRun(job.getId()).build();
     Await.until("it has ended", () -> servers.get(1).api().get(get).getState().equals("SUCCEEDED"));
+    request.getSpecBuilder().getTasksBuilder(0).getScriptBuilder().setText("true");
+    Job silent = servers.submit(request.build(), "silent");
+    assertThat(lines(servers.get(2), silent)).isEmpty();
     servers.get(0).kill();
     assertThat(lines(servers.get(2), job)).hasSize(100);
+    assertThat(servers.get(2).api().logs(LogsRequest.newBuilder().setRun(silent.getId()).build()))
+        .toIterable()
+        .isEmpty();
   }
 
   private static List<String> lines(ServerProcess server, Job job) {

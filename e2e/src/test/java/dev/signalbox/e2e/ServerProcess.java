@@ -42,9 +42,9 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /** With the warm-up, however busy the machine is. The test runner turns it off. */
-  static ServerProcess startWithWarmUp(Path dataDir) throws Exception {
+  static ServerProcess startWithWarmUp(Path dataDir, String... arguments) throws Exception {
     return new ServerProcess(
-        Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), List.of());
+        Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), List.of(arguments));
   }
 
   static ServerProcess startRelease(Path launcher, Path dataDir, String... arguments)

@@ -49,17 +49,20 @@ final class WarmUpTest {
   @Test
   void warmUpLeavesNoTraceAndSparesARunningTask() throws Exception {
     Path release = dir.resolve("release");
-    try (ServerProcess server = ServerProcess.startWithWarmUp(dir.resolve("data"))) {
+    try (ServerProcess server =
+        ServerProcess.startWithWarmUp(dir.resolve("data"), "--log.level", "DEBUG")) {
       Job first =
           run(server, "sh", "-c", "until [ -e \"$0\" ]; do sleep 0.2; done", release.toString());
       awaitEnd();
       assertThat(log()).anyMatch(line -> line.contains("event=warm-up-ended outcome=\"complete\""));
+      assertThat(log()).filteredOn(line -> line.contains("Signalbox/Run")).hasSize(1);
       assertThat(log())
+          .filteredOn(line -> line.matches("\\S+ (INFO|WARN|ERROR) .*"))
           .allMatch(
               line ->
                   line.matches(
-                      "ready .*|.* (event=no-authentication|keeper=connected|event=warm-up-ended|event=leader-elected) .*"));
-      assertThat(server.dataDir().resolve("warm-up")).doesNotExist();
+                      ".* (event=no-authentication|keeper=connected|event=warm-up-ended|event=leader-elected) .*"));
+      assertThat(server.dataDir().resolve("warm-up.tmp")).doesNotExist();
       Scraped metrics = Scraped.of(server);
       assertThat(metrics.sum("signalbox_calls_total", "Signalbox/Run")).isEqualTo(1);
       assertThat(metrics.sum("signalbox_raft_fsync_seconds_count")).isBetween(1.0, 20.0);
@@ -76,9 +79,17 @@ final class WarmUpTest {
   }
 
   @Test
+  void leftoversAreDeletedEvenIfTheWarmUpIsOff() throws Exception {
+    Path leftover = Files.createDirectories(dir.resolve("data/warm-up.tmp/leader"));
+    try (var _ = ServerProcess.start(dir.resolve("data"))) {
+      Await.until("they are deleted", () -> !Files.exists(leftover));
+    }
+  }
+
+  @Test
   void restartAfterACrashDeletesTheLeftoversAndRealLoadEndsTheWarmUp() throws Exception {
     try (ServerProcess server = ServerProcess.startWithWarmUp(dir.resolve("data"))) {
-      Path throwaway = server.dataDir().resolve("warm-up");
+      Path throwaway = server.dataDir().resolve("warm-up.tmp");
       Await.until("the warm-up has begun", () -> Files.exists(throwaway.resolve("follower")));
       server.kill();
       server.restart();

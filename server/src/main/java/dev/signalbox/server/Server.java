@@ -47,6 +47,7 @@ import dev.signalbox.server.runtime.Closing;
 import dev.signalbox.server.runtime.CompilerPriority;
 import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.runtime.Ticker;
+import dev.signalbox.server.runtime.WarmUpThreads;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.secret.NamespaceSecrets;
 import dev.signalbox.server.service.Services;
@@ -83,7 +84,8 @@ final class Server implements AutoCloseable {
 
   private final Wakeups wakeups = new Wakeups();
   private final ExecutorService blocking =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("signalbox-call-", 0).factory());
+      Executors.newThreadPerTaskExecutor(
+          WarmUpThreads.withCurrentMark(Thread.ofVirtual().name("signalbox-call-", 0).factory()));
   private final FileParts files;
   private final BackgroundWork background;
   private volatile @Nullable Throwable failure;

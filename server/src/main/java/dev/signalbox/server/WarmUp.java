@@ -12,6 +12,7 @@ import dev.signalbox.server.worker.LocalWorker;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WarmUp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
-  private static final String DIRECTORY = "warm-up";
+  private static final String DIRECTORY = "warm-up.tmp";
 
   /** The other servers of a cluster, or the first client, may be starting too. */
   private static final long DELAY_MS = 500;
@@ -43,9 +44,13 @@ final class WarmUp implements AutoCloseable {
   /** Beyond this many, real runs are warming the server up and need its CPU. */
   private static final long REAL_RUNS_MAX = 10;
 
+  /** Its few megabytes must not be the ones that make the real server reject submissions. */
+  private static final long FREE_BYTES_MIN = 128L << 20;
+
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
   private final String setting = System.getenv().getOrDefault("SIGNALBOX_WARM_UP", "");
+  private final Path dataDir;
   private final Path directory;
   private final LocalWorker.Factory workers;
   private final LongSupplier nextRealRun;
@@ -59,6 +64,7 @@ final class WarmUp implements AutoCloseable {
    * @param nextRealRun the number that the real cluster's next run gets
    */
   WarmUp(Path dataDir, LocalWorker.Factory workers, LongSupplier nextRealRun) {
+    this.dataDir = dataDir;
     this.directory = dataDir.resolve(DIRECTORY);
     this.workers = workers;
     this.nextRealRun = nextRealRun;
@@ -66,11 +72,13 @@ final class WarmUp implements AutoCloseable {
   }
 
   /** A local server is too short-lived for it, unless it is recording the AOT cache. */
-  WarmUp start(boolean local) {
+  WarmUp start(boolean local) throws IOException {
     if (local ? setting.equals("on") && !WarmUpThreads.includeCurrent() : !setting.equals("off")) {
       // The caller's thread has started the server, so its statistics show how that went.
       noteOverload();
       thread.start();
+    } else if (Files.exists(directory)) {
+      Disk.deleteTree(directory);
     }
     return this;
   }
@@ -90,6 +98,10 @@ final class WarmUp implements AutoCloseable {
       closing.add("directory", () -> Disk.deleteTree(directory));
       Disk.deleteTree(directory);
       if (stop.await(DELAY_MS, TimeUnit.MILLISECONDS) || !isWanted()) {
+        return;
+      }
+      if (Files.getFileStore(dataDir).getUsableSpace() < FREE_BYTES_MIN) {
+        outcome = "stopped: the disk is nearly full";
         return;
       }
       Server leader = startServer("leader", List.of());

@@ -154,6 +154,7 @@ public final class ClusterOutput implements OutputSource {
     return own.size(run, task, attempt) < 0
         && runs.find(run)
             .flatMap(found -> attempt(found, task, attempt))
+            .filter(known -> !known.silent())
             .flatMap(known -> group.members().find(known.worker().value()))
             .filter(holder -> !holder.id().equals(self) && !reads(holder, run, task, attempt))
             .isPresent();

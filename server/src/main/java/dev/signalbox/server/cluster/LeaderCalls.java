@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.LinkRequest;
 import dev.signalbox.api.members.v1.ProposeRequest;
@@ -13,6 +14,7 @@ import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
 import io.grpc.StatusRuntimeException;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -176,7 +178,10 @@ final class LeaderCalls {
   private static List<Sent> unanswered(
       List<Sent> commands, Member to, Throwable cause, boolean last) {
     String why = "the leader " + to.id() + " did not respond: " + cause.getMessage();
-    return failed(commands, Kind.OUTCOME_UNKNOWN, why, last);
+    // Without a connection nothing was sent, so any command may wait for the next leader.
+    boolean sent =
+        Throwables.getCausalChain(cause).stream().noneMatch(ConnectException.class::isInstance);
+    return failed(commands, sent ? Kind.OUTCOME_UNKNOWN : Kind.NOT_LEADER, why, last);
   }
 
   private static List<Sent> answered(List<Sent> commands, ProposeResponse answer, boolean last) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.runtime;
 
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -31,6 +32,17 @@ public final class WarmUpThreads {
     } finally {
       mark.set(false);
     }
+  }
+
+  /** Gives the factory's threads the current thread's mark, whoever starts them. */
+  public static ThreadFactory withCurrentMark(ThreadFactory factory) {
+    AtomicBoolean mark = MARK.get();
+    return task ->
+        factory.newThread(
+            () -> {
+              MARK.set(mark);
+              task.run();
+            });
   }
 
   public static boolean includeCurrent() {

@@ -26,7 +26,9 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -118,6 +120,18 @@ class LeaderCallsTest {
             LogException.class,
             e -> assertThat(e.kind()).isEqualTo(LogException.Kind.OUTCOME_UNKNOWN));
     assertThat(arrived).hasSize(1);
+  }
+
+  @Test
+  void submissionWithoutAnIdWaitsForTheNextLeaderIfItWasNeverSent() throws IOException {
+    try (Socket notListening = new Socket()) {
+      notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      Member dead = new Member("n3", "127.0.0.1:" + notListening.getLocalPort());
+      known.addAll(Collections.nCopies(3, Optional.of(dead)));
+      arrived.add(new Command.PassTime()); // So that the other server's answer is not lost.
+      assertThat(submit("").join()).isEqualTo(DECISION);
+      assertThat(arrived).hasSize(2);
+    }
   }
 
   @Test

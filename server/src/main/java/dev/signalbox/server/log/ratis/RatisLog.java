@@ -88,6 +88,11 @@ public final class RatisLog implements Log {
    * @throws IOException if the directory can't be used, or is in use (SB-LOG-423)
    */
   public static RatisLog prepare(RatisConfig config, Applier applier) throws IOException {
+    // Ratis would read it as a list of directories.
+    if (config.dir().toAbsolutePath().toString().contains(",")) {
+      throw new IOException(
+          "SB-CONFIG-002: the path of data-dir must not contain a comma: " + config.dir());
+    }
     Files.createDirectories(config.dir());
     return prepare(config, applier, DiskGate.SpaceProbe.of(config.dir()));
   }

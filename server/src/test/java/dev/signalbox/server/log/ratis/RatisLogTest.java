@@ -26,6 +26,13 @@ final class RatisLogTest {
   }
 
   @Test
+  void pathWithACommaIsRejectedWithItsReason() {
+    RatisConfig config = RatisConfig.single(config().dir().resolve("a,b"));
+    assertThatThrownBy(() -> RatisLog.prepare(config, new SumApplier()))
+        .hasMessageContaining("comma");
+  }
+
+  @Test
   void restartReplaysExactly() throws Exception {
     for (int round = 0; round < 3; round++) {
       SumApplier applier = SumApplier.withoutSnapshots();
