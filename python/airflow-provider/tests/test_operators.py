@@ -293,6 +293,36 @@ def test_sql_returns_its_last_result_as_json_and_pushes_its_outputs():
     assert ti.xcom["outputs"] == {"sql": {"n": "2"}}
 
 
+@pytest.mark.parametrize("mapped", [False, True])
+def test_only_sql_is_loaded_from_a_file(tmp_path, mapped):
+    (tmp_path / "q.sql").write_text("SELECT {{ 6 * 7 }}")
+    fields = {"parameters": {"p": "q.sql", "n": "{{ 1 }}.sql"}, "run_name": "q.sql"}
+    fields |= {"task_id": "t", "data_source": "absent.sql"}
+    with DAG("d", template_searchpath=str(tmp_path)) as dag:
+        if mapped:
+            operator = SignalboxSQLOperator.partial(**fields).expand(sql=["q.sql"])
+        else:
+            operator = SignalboxSQLOperator(sql="q.sql", **fields)
+    dag.resolve_template_files()
+    context = {"task": operator, "dag": dag, "ti": SimpleNamespace(map_index=0)}
+    context["dag_run"] = SimpleNamespace(conf={})
+    operator.render_template_fields(context)
+    task = context["task"]
+    assert (task.sql, task.run_name, task.data_source) == ("SELECT 42", "q.sql", "absent.sql")
+    assert task.parameters == {"p": "q.sql", "n": "1.sql"}
+
+
+def test_sql_is_not_a_list():
+    with pytest.raises(TypeError, match="separated by semicolons"):
+        SignalboxSQLOperator(task_id="t", sql=["SELECT 1", "SELECT 2"])
+
+
+def test_wide_integers_are_numbers_if_they_fit_64_bits():
+    sql = f"""SELECT sum(1) AS s, [2::UBIGINT] AS l, {2**64}::HUGEINT AS big,
+              NULL::HUGEINT AS n, 3::DECIMAL(9, 0) AS d"""
+    assert query(sql) == [{"s": 1, "l": [2], "big": str(2**64), "n": None, "d": "3"}]
+
+
 def test_sql_without_rows():
     assert query("SELECT 1 WHERE false") == []
     assert query("CREATE TEMP TABLE t(a INT)") is None

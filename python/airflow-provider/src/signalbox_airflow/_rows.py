@@ -5,12 +5,18 @@ import datetime
 import decimal
 import json
 import math
+import re
 from collections.abc import Iterable
 from typing import Any
 
 from airflow.sdk.exceptions import AirflowFailException
 
 from signalbox import events
+
+# The client returns the values of these types as Decimal or text.
+_WIDE_INTEGER = re.compile(r"(U?HUGEINT|UBIGINT|BIGINT UNSIGNED|BIGNUM|VARINT)\b", re.IGNORECASE)
+# Airflow sends XCom to its supervisor as MessagePack, whose integers have 64 bits.
+_XCOM_INTEGERS = range(-(2**63), 2**64)
 
 
 class LastResult:
@@ -21,6 +27,7 @@ class LastResult:
         self._max_bytes = max_bytes
         self._task: str | None = None
         self._columns: list[str] | None = None
+        self._integers: list[bool] = []
         self._rows: list[dict[str, Any]] = []
         self._bytes = 0
         self._problem = ""
@@ -29,6 +36,7 @@ class LastResult:
         if isinstance(event, events.Head):
             self._task = event.task
             self._columns = [column.name for column in event.columns]
+            self._integers = [bool(_WIDE_INTEGER.match(each.type)) for each in event.columns]
             self._rows, self._bytes, self._problem = [], 0, ""
             if repeated := [name for name in self._columns if self._columns.count(name) > 1]:
                 self._problem = f"has several columns named {repeated[0]!r}. Rename them with AS"
@@ -51,7 +59,8 @@ class LastResult:
 
     def _add_rows(self, rows: Iterable[Iterable[Any]]) -> None:
         for values in rows:
-            row = dict(zip(self._columns or (), map(_json_value, values), strict=True))
+            converted = map(_json_value, values, self._integers)
+            row = dict(zip(self._columns or (), converted, strict=True))
             self._rows.append(row)
             self._bytes += len(json.dumps(row))
             if len(self._rows) > self._max_rows:
@@ -66,13 +75,15 @@ def _too_large(limit: str, value: int) -> str:
     return f"is too large for XCom ({limit}={value}). Write it to a table, raise {limit}"
 
 
-def _json_value(value: Any) -> Any:
+def _json_value(value: Any, is_integer: bool = False) -> Any:
+    if is_integer and re.fullmatch(r"-?[0-9]{1,20}", str(value)) and int(value) in _XCOM_INTEGERS:
+        return int(value)
     if isinstance(value, float) and not math.isfinite(value):
         return json.dumps(value)
     if value is None or isinstance(value, bool | int | float | str):
         return value
     if isinstance(value, list | tuple):
-        return [_json_value(item) for item in value]
+        return [_json_value(item, is_integer) for item in value]
     if isinstance(value, dict):
         return {str(key): _json_value(item) for key, item in value.items()}
     if isinstance(value, bytes):

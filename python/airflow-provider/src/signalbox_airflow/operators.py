@@ -3,11 +3,12 @@
 import contextlib
 import re
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import timedelta
 from pathlib import Path
 from typing import Any, ClassVar, NoReturn
 
+import jinja2
 from airflow.sdk import BaseOperator, Context
 from airflow.sdk.configuration import conf
 from airflow.sdk.exceptions import (
@@ -285,7 +286,6 @@ class SignalboxSQLOperator(SignalboxBaseOperator):
     """
 
     template_fields: Sequence[str] = (*SignalboxBaseOperator.template_fields, "sql", "data_source")
-    template_ext: Sequence[str] = (".sql",)
     template_fields_renderers: ClassVar = {"sql": "sql", "parameters": "json"}
 
     def __init__(
@@ -298,10 +298,32 @@ class SignalboxSQLOperator(SignalboxBaseOperator):
         **kwargs: Any,
     ) -> None:
         super().__init__(**kwargs)
+        if isinstance(sql, list | tuple | Path):
+            raise TypeError(
+                "sql must be one str: statements separated by semicolons, or the name of a .sql "
+                f"file. It is a {type(sql).__name__}."
+            )
         self.sql = sql
         self.data_source = data_source
         self.max_rows = max_rows
         self.max_bytes = max_bytes
+
+    def _do_render_template_fields(
+        self,
+        parent: Any,
+        template_fields: Iterable[str],
+        context: Context,
+        jinja_env: jinja2.Environment,
+        seen_oids: set[int],
+    ) -> None:
+        # template_ext would load a file for any field, such as a parameter that ends in ".sql".
+        # Unlike render_template_fields, Airflow calls this method for a mapped task too.
+        is_file = isinstance(self.sql, str) and self.sql.endswith(".sql")
+        if is_file and parent is self and id(self.sql) not in seen_oids:
+            if jinja_env.loader is None:
+                raise jinja2.TemplateNotFound(self.sql)
+            self.sql = jinja_env.loader.get_source(jinja_env, self.sql)[0]
+        super()._do_render_template_fields(parent, template_fields, context, jinja_env, seen_oids)
 
     def submit(self, client: Client, options: dict[str, Any]) -> Run:
         options["name"] = self.run_name or self._default_name()
