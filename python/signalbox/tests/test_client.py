@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 import signalbox
-from signalbox import errors, events
+from signalbox import _operations, errors, events
 from signalbox_testing import LAUNCHER, Server, cli, wait_until
 
 FOREVER = ["sleep", "600"]
@@ -86,6 +86,32 @@ def test_wait_renews_the_fetch_timeout(client, tmp_path):
         wait_until("the abandoned run is cancelled", lambda: abandoned.status().done)
         gate.touch()
         assert waiting.result().state == "SUCCEEDED"
+
+
+@pytest.mark.parametrize("call", [lambda run: run.wait(), lambda run: list(run.events())])
+def test_the_reason_for_a_queued_run_is_logged(client, caplog, monkeypatch, call):
+    monkeypatch.setattr(_operations, "EXPLAIN_AFTER_S", 0)
+    monkeypatch.setattr(_operations, "FETCH_WAIT_S", 2)
+    monkeypatch.setattr(_operations, "EXPLAIN_INTERVAL_S", 0)
+    caplog.set_level("INFO", "signalbox")
+    run = client.submit_job({"script": "true", "runs-on": ["absent-label"]})
+
+    with ThreadPoolExecutor() as pool:
+        pool.submit(call, run)
+        try:
+            wait_until("the reason is logged", lambda: "absent-label" in caplog.text)
+        finally:
+            run.cancel()
+    assert f"run {run.id} is queued: " in caplog.text
+
+
+def test_an_unknown_task_is_an_error(client):
+    run = client.submit_command(["true"])
+
+    for method in (run.logs, run.results, run.artifacts):
+        assert list(method(task="true")) == []
+        with pytest.raises(errors.NotFound, match="typo"):
+            list(method(task="typo"))
 
 
 def test_request_id_starts_one_run(client):

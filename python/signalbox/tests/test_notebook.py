@@ -255,6 +255,35 @@ def test_files_are_sent_with_sql_and_jobs(kernel, directory):
         assert "from-the-file" in kernel.run(code).html.text
 
 
+def test_a_pattern_reads_all_of_its_local_matches(kernel, directory):
+    (directory / "jan.csv").write_text("n\n1000\n")
+    (directory / "feb.csv").write_text("n\n234\n")
+    total = "SELECT (SELECT sum(n) FROM 'jan.csv') AS jan, sum(n) FROM"
+
+    assert "1234" in kernel.run(f"%%signalbox\n{total} '*.csv'").html.texts
+    computed = f"-p p=*.csv\n{total} read_csv(getvariable('p'))"
+    assert "computed path" in kernel.start(f"%%signalbox {computed}").until().printed
+    assert "1234" in kernel.run(f"%%signalbox --asset *.csv {computed}").html.texts
+
+
+def test_a_written_file_has_a_warning(kernel):
+    cell = kernel.run("%%signalbox\nCOPY (SELECT 1) TO 'out.csv'")
+    assert "warning: out.csv is written on the server and deleted" in cell.printed
+
+    job = "sql: COPY (SELECT 7 n) TO 'a.csv'\nartifacts: [a.csv]"
+    kernel.run(f"%%signalbox --job --run export\n{job}")
+    assert kernel.run("print(export.read_artifact('a.csv').split())").printed == "[b'n', b'7']\n"
+
+
+def test_values_in_the_line_are_converted_like_parameters(kernel):
+    kernel.run("import numpy; ids = numpy.arange(2000); who = 'O\\'Neil -p x'")
+    cell = kernel.run(
+        """%%signalbox -p a=$ids -p 'b={who}' -p c={len(ids) + 1} -p 'd={"a": "$x"}'\n"""
+        "SELECT len(getvariable('a')::INT[]), getvariable('b'), getvariable('c'), getvariable('d')"
+    )
+    assert {"2000", "O'Neil -p x", "2001", '{"a": "$x"}'} <= set(cell.html.texts)
+
+
 def test_markup_in_names_values_logs_and_errors_stays_text(kernel):
     name = MARKUP.replace('"', '""')
     job = {
@@ -281,6 +310,9 @@ def test_markup_in_names_values_logs_and_errors_stays_text(kernel):
         ("-o 1x", "not a name for a Python variable"),
         ("-p missing", "there is no Python variable missing"),
         ("-p 'a=b", "No closing quotation"),
+        ('-p j={"a":1}', "put JSON in single quotes"),
+        ("-p n=$undefined", "cannot evaluate $undefined"),
+        ("--asset *.absent", "no file matches"),
         ("--fetch-timeout soon", "expected a duration"),
         ("--client missing", "is not a signalbox.Client"),
         ("--asset ../a.csv", "not a relative path below"),

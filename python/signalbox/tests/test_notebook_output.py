@@ -32,7 +32,7 @@ def result(value, kind="VARCHAR", attempt=1, error=""):
 
 
 def test_a_cell_has_a_fetch_timeout_by_default():
-    assert _magics.cell_parser().parse_line("").fetch_timeout == 60
+    assert _magics.cell_parser().parse_line("", {}).fetch_timeout == 60
 
 
 def test_a_picture_is_never_markup_of_the_page():

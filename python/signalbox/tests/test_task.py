@@ -7,6 +7,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import numpy
+import pandas
 import pytest
 
 import signalbox
@@ -153,6 +154,12 @@ def test_outside_a_task_only_defaults_work(outside):
         (numpy.float64(0.1), "0.1"),
         (numpy.bool_(True), "true"),
         (numpy.array([1, 2]), "[1,2]"),
+        (numpy.datetime64("2026-01-31T12:00", "ns"), "2026-01-31T12:00:00"),
+        (numpy.datetime64("2026-01-31T12:00:00.000000001"), "2026-01-31T12:00:00.000000001"),
+        (numpy.array(["2026-01-31", "NaT"], "datetime64[ns]"), '["2026-01-31T00:00:00",null]'),
+        (numpy.datetime64("NaT", "ns"), ""),
+        (pandas.NaT, ""),
+        (pandas.NA, ""),
         ({"day": dt.date(2026, 1, 31), "note": "a\nb"}, '{"day":"2026-01-31","note":"a\\nb"}'),
     ],
 )
@@ -169,6 +176,7 @@ def test_an_output_is_one_line(values, value, text):
         ("a-b", 1, "not a valid output name"),
         ("a", "x\nother=1", "line break"),
         ("a", "x\rother=1", "line break"),
+        ("a", numpy.timedelta64(1, "ns"), "timedelta64.* is not supported"),
         ("a", b"x", "bytes is not supported"),
     ],
 )

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from typing import IO, Any, TypeVar
 
-from signalbox._operations import Handle
+from signalbox._operations import Handle, check_task
 from signalbox._steps import Blocking, Steps
 from signalbox.errors import IncompleteResult, InvalidRequest, NotFound
 from signalbox.models import Artifact
@@ -25,6 +25,8 @@ def _list(run: Handle, task: str | None) -> Steps[list[Any]]:
         page = yield from run.link.call("FileService/ListArtifacts", request)
         found += page.artifacts
         if not page.next_page_token:
+            if not found:
+                yield from check_task(run, task)
             return found
         request["page_token"] = page.next_page_token
 

@@ -1,6 +1,7 @@
 """What the clients do, as steps that `_steps` runs blocking or with asyncio."""
 
 import dataclasses
+import logging
 import math
 import os
 import time
@@ -17,8 +18,12 @@ from signalbox._steps import Blocking, Emit, Sleep, Steps
 from signalbox.models import Identity, RunInfo, ServerInfo, Status
 
 FETCH_WAIT_S = 10
+EXPLAIN_AFTER_S = 10
+EXPLAIN_INTERVAL_S = 60
 # A full cluster may forget a request id with the prefix "cli-" after ten minutes.
 _SHORT_RETRY_PERIOD_S = 300
+
+_log = logging.getLogger("signalbox")
 
 
 class ClientBase:
@@ -172,6 +177,39 @@ def check(run: Handle, end: Status) -> None:
         raise errors.RunCancelled("SB-PYTHON-002", f"run {run.id} was cancelled{reason}", run.id)
 
 
+def check_task(run: Handle, task: str | None) -> Steps[None]:
+    """Call it after reading, because a loop or a nested job adds tasks while the run executes."""
+    if not task:
+        return
+    names = [each.name for each in (yield from get(run)).tasks]
+    if task not in names:
+        known = ", ".join(names[:10]) + (", ..." if len(names) > 10 else "")
+        raise errors.NotFound("SB-PYTHON-404", f"run {run.id} has no task {task!r}; it has {known}")
+
+
+class _QueueLog:
+    """Logs why a run is still queued."""
+
+    def __init__(self, run: Handle) -> None:
+        self._run = run
+        self._due = time.monotonic() + EXPLAIN_AFTER_S
+
+    def update(self, status: Status, deadline: float = math.inf) -> Steps[None]:
+        now = time.monotonic()
+        if status.state != "QUEUED" or now < self._due or not _log.isEnabledFor(logging.INFO):
+            return
+        self._due = now + EXPLAIN_INTERVAL_S
+        link = self._run.link
+        retries = Retries(link, min(deadline, now + FETCH_WAIT_S))
+        try:
+            why = yield from link.call("Signalbox/Why", {"run": self._run.start}, None, retries)
+            reason = "; ".join(each.text for each in why.reasons[:3])
+        except errors.SignalboxError as error:  # An earlier release lacks the method.
+            reason = f"the reason is unknown ({error})"
+        if reason:
+            _log.info("run %s is queued: %s", self._run.id, reason)
+
+
 def wait(run: Handle, timeout: Seconds | None, checked: bool) -> Steps[Status]:
     """Polls the status, which a server answers from memory, rather than download the output."""
     started = time.monotonic()
@@ -180,6 +218,7 @@ def wait(run: Handle, timeout: Seconds | None, checked: bool) -> Steps[Status]:
     late = errors.WaitTimeout(
         "SB-PYTHON-408", f"run {run.id} has not ended within {limit_s:g} s", run.id
     )
+    queue_log = _QueueLog(run)
     while True:
         try:
             found = yield from _poll(run, deadline)
@@ -187,6 +226,7 @@ def wait(run: Handle, timeout: Seconds | None, checked: bool) -> Steps[Status]:
             if time.monotonic() >= deadline:
                 raise late from error
             raise
+        yield from queue_log.update(found, deadline)
         now = time.monotonic()
         if found.done:
             if checked:
@@ -221,6 +261,7 @@ class Cursor:
         self._follow = follow
         self._arrow = arrow
         self._first = True
+        self._queue_log = _QueueLog(run)
 
     def next(self) -> Steps[Sequence[Any]]:
         request = {
@@ -232,6 +273,7 @@ class Cursor:
         }
         page = yield from self._run.link.call("Signalbox/Fetch", request, _has_news)
         self.status = _known(self._run, page.job_status)
+        yield from self._queue_log.update(self.status)
         self.more = not page.end and (self._follow or len(page.responses) > 0)
         self.token, self._first = page.token, False
         responses: Sequence[Any] = page.responses
@@ -270,11 +312,13 @@ def logs(run: Handle, task: str | None, follow: bool) -> Steps[None]:
     """Emits whole lines. The token does not advance while a line is incomplete."""
     cursor = Cursor(run, run.token, follow)
     parts: dict[tuple[str, int, str], list[events.LogLine]] = {}
+    task_exists = False
     while cursor.more:
         lines = []
         for response in (yield from cursor.next()):
             if task is not None and response.task != task:
                 continue
+            task_exists = True
             if response.HasField("log"):
                 line = _convert.log_line(response)
                 key = line.task, line.attempt, line.stream
@@ -289,6 +333,8 @@ def logs(run: Handle, task: str | None, follow: bool) -> Steps[None]:
                 lines += [_join(parts.pop(key)) for key in ended]
         yield Emit(lines, None if parts else cursor.token)
     yield Emit(map(_join, parts.values()))
+    if not task_exists:
+        yield from check_task(run, task)
 
 
 def _join(parts: list[events.LogLine]) -> events.LogLine:

@@ -2,15 +2,17 @@
 
 import json
 import math
+import numbers
 import os
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import timedelta
 from pathlib import Path
 from typing import Any, TypedDict
 
 from signalbox import _api
 from signalbox.errors import InvalidRequest, LimitExceeded
+from signalbox.task import _format, _plain
 
 Seconds = float | timedelta
 Document = str | Mapping[str, Any] | os.PathLike[str]
@@ -33,8 +35,16 @@ class RunOptions(TypedDict, total=False):
     priority: int | None
 
 
+def _expect(name: str, value: object, kinds: type | tuple[type, ...], expected: str) -> None:
+    if not isinstance(value, kinds):
+        raise InvalidRequest(
+            "SB-REQUEST-400", f"{name} must be {expected}, not {type(value).__name__}"
+        )
+
+
 def seconds(value: Seconds, name: str) -> float:
-    number = value.total_seconds() if isinstance(value, timedelta) else value
+    _expect(name, value, (numbers.Real, timedelta), "a number of seconds or a timedelta")
+    number = value.total_seconds() if isinstance(value, timedelta) else float(value)
     if not number >= 0:
         raise InvalidRequest("SB-REQUEST-400", f"{name} must be 0 seconds or more, not {value}")
     return number
@@ -54,17 +64,35 @@ def full_name(namespace: str, name: str) -> str:
     return name if namespace in ("", "default") else f"{namespace}/{name}"
 
 
-def _texts(values: Mapping[str, object] | None) -> dict[str, str]:
-    """Booleans, lists and mappings become JSON, and dates ISO 8601."""
-    texts = {}
-    for name, value in (values or {}).items():
-        if value is None:
-            raise InvalidRequest("SB-REQUEST-400", f"the value of {name!r} is None; omit it")
-        if isinstance(value, (bool, list, tuple, dict)):
-            texts[name] = json.dumps(value, ensure_ascii=False, default=str)
-        else:
-            texts[name] = value.isoformat() if hasattr(value, "isoformat") else str(value)
-    return texts
+def as_text(name: str, value: object) -> str:
+    """Converts a value in the same way as a task output, except that it must not be missing."""
+    try:
+        plain = _plain(value)
+        if plain is not None:
+            return _format(plain)
+    except (TypeError, ValueError) as error:
+        raise InvalidRequest("SB-REQUEST-400", f"cannot send {name!r}: {error}") from None
+    raise InvalidRequest("SB-REQUEST-400", f"the value of {name!r} is {value}; omit it")
+
+
+def _texts(argument: str, values: Mapping[str, object] | None) -> dict[str, str]:
+    if values is None:
+        return {}
+    _expect(argument, values, Mapping, "a mapping")
+    for name in values:
+        _expect(f"a name in {argument}", name, str, "a str")
+    return {name: as_text(name, value) for name, value in values.items()}
+
+
+def check_sql_names(params: Iterable[str]) -> None:
+    """SQL variables ignore case, so one value would replace the other."""
+    seen: dict[str, str] = {}
+    for name in params:
+        if (first := seen.setdefault(name.lower(), name)) != name:
+            raise InvalidRequest(
+                "SB-REQUEST-400",
+                f"the parameters {first!r} and {name!r} are one variable in SQL; rename one",
+            )
 
 
 def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
@@ -73,7 +101,10 @@ def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
         known = ", ".join(RunOptions.__annotations__)
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}; the options are {known}")
     fields: dict[str, Any] = {key: value for key, value in options.items() if value is not None}
-    fields["params"] = _texts(options.get("params"))
+    fields["params"] = _texts("params", options.get("params"))
+    for key in fields.keys() & {"name", "queue", "request_id"}:
+        _expect(key, fields[key], str, "a str")
+    _expect("priority", fields.get("priority", 0), numbers.Integral, "an int")
     for key in fields.keys() & {"timeout", "fetch_timeout"}:
         fields[key] = _duration(fields[key], key)
     if fields.get("name"):
@@ -94,8 +125,12 @@ def _single_task(namespace: str, task: dict[str, Any], options: RunOptions) -> A
 
 
 def sql(namespace: str, text: str, data_source: str | None, options: RunOptions) -> Any:
+    _expect("SQL", text, str, 'one str (use path.read_text() or ";\\n".join(statements))')
+    _expect("data_source", data_source or "", str, "a str")
     task = {"name": "sql", "sql": {"text": text, "datasource": data_source or ""}}
-    return _single_task(namespace, task, options)
+    request = _single_task(namespace, task, options)
+    check_sql_names(options.get("params") or ())
+    return request
 
 
 def command(
@@ -113,10 +148,10 @@ def command(
     words = [os.fspath(word) for word in argv]
     name = _as_name(Path(words[0]).name, "command")
     if image is None:
-        task = {"name": name, "command": {"argv": words}, "env": _texts(env)}
+        task = {"name": name, "command": {"argv": words}, "env": _texts("env", env)}
         return _single_task(namespace, task, options)
     text = json.dumps(
-        {"command": words, "env": _texts(env), "container": image}, ensure_ascii=False
+        {"command": words, "env": _texts("env", env), "container": image}, ensure_ascii=False
     )
     return _document(namespace, {"text": text, "name": name}, options)
 
@@ -140,7 +175,8 @@ def job(namespace: str, document: Document, assets: Assets | None, options: RunO
                     "SB-REQUEST-400", f"a str is the text of a job; for a file, pass Path({text!r})"
                 )
         else:
-            text = json.dumps(dict(document), ensure_ascii=False, default=str)
+            _expect("document", document, Mapping, "a str, a mapping or a Path")
+            text = as_text("document", document)
         files = _read_assets(assets or {})
     except (OSError, UnicodeDecodeError) as error:
         raise InvalidRequest("SB-REQUEST-400", f"cannot read the job's files: {error}") from None
@@ -181,7 +217,7 @@ def _parse(text: str) -> dict[str, Any]:
         except ImportError:
             raise InvalidRequest(
                 "SB-REQUEST-400",
-                "finding the assets of a YAML file needs PyYAML; install signalbox[yaml], or pass"
+                "finding the assets of a YAML file needs PyYAML; pip install PyYAML, or pass"
                 " the files as assets={name: Path}",
             ) from None
         try:

@@ -37,10 +37,12 @@ class Result:
         return _tables.to_arrow(self.columns, self._responses)
 
     def to_pandas(self) -> pandas.DataFrame:
+        _tables.require("pandas")
         frame: pandas.DataFrame = _tables.to_pandas(self.to_arrow())
         return frame
 
     def to_polars(self) -> polars.DataFrame:
+        _tables.require("polars")
         frame: polars.DataFrame = _tables.to_polars(self.to_arrow())
         return frame
 
@@ -152,7 +154,10 @@ def _collect(run: Handle, task: str | None, statement: int | None) -> Steps[_Col
 
 
 def results(run: Handle, task: str | None) -> Steps[list[Result]]:
-    return (yield from _collect(run, task, None)).results
+    found = (yield from _collect(run, task, None)).results
+    if not found:
+        yield from _operations.check_task(run, task)
+    return found
 
 
 def table(

@@ -14,16 +14,17 @@ from signalbox.events import Column
 _PARSERS = {kind: parse for kind, parse in _values.PARSERS.items() if kind != "uuid"}
 
 
-def require(module: str, extra: str) -> Any:
+def require(module: str) -> Any:
     try:
         return importlib.import_module(module)
     except ImportError as error:
-        raise ImportError(f"this needs {module}; install signalbox[{extra}]") from error
+        packages = module if module == "pyarrow" else f"{module} pyarrow"
+        raise ImportError(f"this needs {module}; run: pip install {packages}") from error
 
 
 def to_arrow(columns: Sequence[Column], responses: Sequence[Any]) -> Any:
     """Servers send plain rows if they are old, and for values that do not fit their Arrow type."""
-    pa = require("pyarrow", "arrow")
+    pa = require("pyarrow")
     schema = None
     parts: list[Any] = []
     for plain, group in groupby(responses, _values.has_rows):
@@ -107,7 +108,7 @@ def _text(value: Any) -> str | None:
 
 def to_pandas(table: Any) -> Any:
     """Differs from pyarrow's defaults where those lose information, as for NULL in integers."""
-    pa, pd = require("pyarrow", "pandas"), require("pandas", "pandas")
+    pa, pd = require("pyarrow"), require("pandas")
     series = {}
     for index, column in enumerate(table.columns):
         kind = column.type
@@ -136,4 +137,4 @@ def to_polars(table: Any) -> Any:
             count += 1
             unique = f"{name}_{count}"
         names.append(unique)
-    return require("polars", "polars").from_arrow(table.rename_columns(names))
+    return require("polars").from_arrow(table.rename_columns(names))

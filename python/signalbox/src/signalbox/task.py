@@ -5,11 +5,12 @@ the standard library.
 """
 
 import datetime as dt
+import enum
 import json
 import os
 import re
 import uuid
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from pathlib import Path
@@ -140,7 +141,8 @@ def window() -> Window:
 def set_output(name: str, value: object) -> None:
     """Sets an output, which later tasks can read if this task succeeds.
 
-    Lists and dicts are written as JSON, dates and times in ISO format, and None as the empty value.
+    Lists and dicts are written as JSON, dates and times in ISO 8601. None, NaT and pandas' NA are
+    the empty value.
     """
     set_outputs({name: value})
 
@@ -200,7 +202,7 @@ def _line(name: str, value: object) -> bytes:
             "underscores, and do not start with a digit"
         )
     try:
-        text = _format(value)
+        text = _format(_plain(value))
         if re.search("[\n\r\0]", text):
             raise ValueError("it has a line break or NUL; encode it, for example with json.dumps")
         return f"{name}={text}\n".encode()
@@ -208,28 +210,74 @@ def _line(name: str, value: object) -> bytes:
         raise TaskError(f'cannot set the output "{name}": {error}') from None
 
 
-def _format(value: object) -> str:
-    if value is None:
+# The client converts parameters with the functions below. They are here because users copy this
+# file on its own.
+
+
+def _format(plain: object) -> str:
+    """The text of a result of `_plain`."""
+    if plain is None:
         return ""
-    if isinstance(value, str):
-        return value
-    if isinstance(value, (float, Decimal)):
+    if isinstance(plain, str):
+        return plain
+    if isinstance(plain, (float, Decimal)):
         # Without an exponent, like the outputs of SQL tasks.
-        return format(Decimal(str(value)), "f")
-    if isinstance(value, (int, list, tuple, dict)):
+        return format(Decimal(str(plain)), "f")
+    try:
+        # Only a Decimal needs the default.
         return json.dumps(
-            value, default=_to_json, ensure_ascii=False, allow_nan=False, separators=(",", ":")
+            plain, default=_format, ensure_ascii=False, allow_nan=False, separators=(",", ":")
         )
-    return _format(_to_json(value))
+    except ValueError:
+        raise ValueError("JSON cannot hold NaN or infinity; remove or replace them") from None
 
 
-def _to_json(value: object) -> object:
+def _plain(value: Any) -> object:
+    """Converts a value to JSON's types and Decimal without loss, or raises TypeError."""
+    kind = type(value)
+    library = kind.__module__.partition(".")[0]
+    if value is None or (library == "pandas" and kind.__name__ in ("NaTType", "NAType")):
+        return None
+    if library == "numpy" and hasattr(value, "dtype"):
+        return _from_numpy(value)
+    if isinstance(value, enum.Enum):
+        return _plain(value.value)
+    if isinstance(value, (str, int, float, Decimal)):
+        return value
     if isinstance(value, (dt.date, dt.time)):
         return value.isoformat()
-    if isinstance(value, os.PathLike):
-        return os.fspath(value)
-    if hasattr(value, "tolist"):  # The scalars and arrays of NumPy and pandas.
-        return value.tolist()
-    if isinstance(value, (Decimal, uuid.UUID)):
+    if isinstance(value, uuid.UUID):
         return str(value)
-    raise TypeError(f"the type {type(value).__name__} is not supported; convert it to text")
+    if isinstance(value, os.PathLike):
+        return _plain(os.fspath(value))
+    if isinstance(value, Mapping):
+        entries = {_format(_plain(key)): _plain(item) for key, item in value.items()}
+        if len(entries) < len(value):
+            raise TypeError("two keys of a mapping have the same text")
+        return entries
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        raise _unsupported(kind.__name__)
+    if isinstance(value, Sequence):
+        return [_plain(item) for item in value]
+    for method in ("tolist", "to_list", "as_py"):  # The arrays of pandas, Polars and Arrow.
+        if hasattr(kind, method):
+            return _plain(getattr(value, method)())
+    raise _unsupported(kind.__name__)
+
+
+def _from_numpy(value: Any) -> object:
+    # tolist() turns times and durations with nanoseconds into integers.
+    if value.dtype.kind in "mVc" or value.dtype.char == "g":
+        raise _unsupported(value.dtype.name)
+    if value.dtype.kind != "M":
+        return _plain(value.tolist())
+    if value.ndim:
+        return [_plain(item) for item in value]
+    time = value.tolist()
+    if isinstance(time, int) and (microseconds := value.astype("datetime64[us]")) == value:
+        time = microseconds.tolist()
+    return str(value) if isinstance(time, int) else _plain(time)
+
+
+def _unsupported(kind: str) -> TypeError:
+    return TypeError(f"the type {kind} is not supported; convert it to text, a number or a list")

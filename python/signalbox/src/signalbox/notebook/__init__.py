@@ -2,6 +2,8 @@
 
 from typing import Any
 
+from IPython.core.magic import no_var_expand
+
 from . import _magics
 
 __all__ = ["load_ipython_extension"]
@@ -15,4 +17,4 @@ def load_ipython_extension(shell: Any) -> None:
 
     parsers = _magics.cell_parser(), _magics.line_parser()
     signalbox.__doc__ = "\n".join(parser.format_help() for parser in parsers)
-    shell.register_magic_function(signalbox, "line_cell")
+    shell.register_magic_function(no_var_expand(signalbox), "line_cell")

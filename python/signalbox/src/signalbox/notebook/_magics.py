@@ -3,7 +3,7 @@
 import argparse
 import keyword
 import re
-import shlex
+import sys
 from pathlib import Path
 from typing import Any, NoReturn
 
@@ -15,22 +15,22 @@ from signalbox._requests import RunOptions
 from signalbox.errors import NotFound, SignalboxError
 from signalbox.models import Status
 
+from . import _files, _line
 from ._follow import Follower
 from ._progress import ROWS_DEFAULT, Progress, is_picture, printable
 
 FETCH_TIMEOUT_S = 60
 
 _UNIT_S = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86400}
-_READ_FILE = re.compile(r"(?:\bfrom|\bjoin|\bread_\w+\s*\()\s*'([^'\n]{1,200})'", re.IGNORECASE)
 
 
 class _Parser(argparse.ArgumentParser):
     def error(self, message: str) -> NoReturn:
         raise UsageError(f"{self.prog}: {message}. Run {self.prog}? for help.")
 
-    def parse_line(self, line: str) -> argparse.Namespace:
+    def parse_line(self, line: str, variables: dict[str, Any]) -> argparse.Namespace:
         try:
-            return self.parse_args(shlex.split(line))
+            return self.parse_args(_line.split(line, variables))
         except ValueError as error:
             self.error(str(error))
 
@@ -87,7 +87,7 @@ def cell_parser() -> _Parser:
     kind = parser.add_mutually_exclusive_group()
     kind.add_argument("--datasource", metavar="NAME", help="the database, by name or URL")
     kind.add_argument("--job", action="store_true", help="the cell is a job file instead of SQL")
-    add("--asset", action="append", default=[], metavar="PATH", help="send a file or directory")
+    add("--asset", action="append", default=[], metavar="PATH", help="send the matching files")
     add("--name", help="the run's name")
     add("--queue", help="the run's queue")
     add("--timeout", type=_seconds, metavar="DURATION", help="limit the run's duration")
@@ -103,10 +103,10 @@ def cell_parser() -> _Parser:
 
 def execute(line: str, cell: str | None, variables: dict[str, Any]) -> None:
     """Raises unless the run succeeds, so that the notebook's later cells do not run."""
-    arguments = (line_parser() if cell is None else cell_parser()).parse_line(line)
+    arguments = (line_parser() if cell is None else cell_parser()).parse_line(line, variables)
     if arguments.out:
-        library = "polars" if arguments.polars else "pandas"
-        _tables.require(library, library)
+        _tables.require("polars" if arguments.polars else "pandas")
+        _tables.require("pyarrow")
     try:
         client = _client(arguments.client, variables)
         sent: list[str] = []
@@ -164,23 +164,17 @@ def _submit(
             raise UsageError('--asset is for SQL; list the files of a job under "assets"')
         declared = _requests._declared_assets(cell, Path())
         return client.submit_job(cell, assets=declared, **options), list(declared)
-    assets = {Path(name).as_posix(): Path(name) for name in arguments.asset}
-    for name, path in assets.items():
-        if not _is_below_notebook(path):
-            raise UsageError(f"--asset: {name} is not a relative path below the current directory")
-    for path in map(Path, _READ_FILE.findall(cell)):
-        if _is_below_notebook(path) and path.is_file():
-            assets[path.as_posix()] = path
+    use = _files.file_use(cell)
+    assets = _files.assets(use, arguments.asset)
+    for warning in _files.warnings(use):
+        print(printable(f"signalbox: warning: {warning}"), file=sys.stderr)
     if not assets:
         return client.submit_sql(cell, data_source=arguments.datasource, **options), []
+    _requests.check_sql_names(options["params"] or ())
     job = {"sql": cell, "assets": list(assets)}
     if arguments.datasource:
         job["datasource"] = arguments.datasource
     return client.submit_job(job, assets=assets, **options), list(assets)
-
-
-def _is_below_notebook(path: Path) -> bool:
-    return not path.is_absolute() and ".." not in path.parts
 
 
 def _param(text: str, variables: dict[str, Any]) -> tuple[str, object]:

@@ -1,0 +1,54 @@
+"""Splits a magic's line into arguments, and replaces $name and {expression} in them.
+
+IPython's own expansion inserts a value's `str`, which abbreviates arrays, before the line is split.
+After an error, such as an undefined name, it silently leaves the whole line as it is.
+"""
+
+import re
+import shlex
+from typing import Any
+
+from signalbox import _requests
+from signalbox.errors import InvalidRequest
+
+_EXPRESSION = r"(?<!\$)\{(?P<expression>[^\W\d][^{}]*)\}"
+_VARIABLE = r"\$(?P<variable>[^\W\d]\w*(?:\.[^\W\d]\w*)*)"
+_IN_SINGLE_QUOTES = re.compile(_EXPRESSION)
+_IN_DOUBLE_QUOTES = re.compile(rf"{_EXPRESSION}|{_VARIABLE}")
+_UNQUOTED = re.compile(
+    rf"""{_EXPRESSION}|{_VARIABLE}|\\.
+    |(?P<single>'[^']*')|(?P<double>"(?:[^"\\]|\\.)*")|(?P<json>[\[{{][^\s'"]*\s*")""",
+    re.VERBOSE,
+)
+
+
+def split(line: str, variables: dict[str, Any]) -> list[str]:
+    """Raises ValueError for an invalid line. A value never becomes several arguments."""
+    values: list[str] = []
+
+    def replace(match: re.Match[str]) -> str:
+        match match.lastgroup:
+            case "single":
+                return _IN_SINGLE_QUOTES.sub(replace, match[0])
+            case "double":
+                return _IN_DOUBLE_QUOTES.sub(replace, match[0])
+            case "json":
+                raise ValueError("""put JSON in single quotes, as in -p 'NAME={"a": 1}'""")
+            case "expression" | "variable" as kind:
+                values.append(_evaluate(match[kind], match[0], variables))
+                return f"\0{len(values) - 1}\0"
+        return match[0]
+
+    words = shlex.split(_UNQUOTED.sub(replace, line))
+    return [re.sub("\0([0-9]+)\0", lambda mark: values[int(mark[1])], word) for word in words]
+
+
+def _evaluate(code: str, written: str, variables: dict[str, Any]) -> str:
+    try:
+        value = eval(code, variables)  # The user's own code, in the user's kernel.
+    except Exception as error:
+        raise ValueError(f"cannot evaluate {written}: {type(error).__name__}: {error}") from error
+    try:
+        return _requests.as_text(written, value)
+    except InvalidRequest as error:
+        raise ValueError(error.message) from None
