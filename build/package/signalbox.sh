@@ -2,6 +2,7 @@
 # Runs an installed Signalbox on its own Java runtime. `signalbox help` lists the commands.
 #   SIGNALBOX_SERVER_OPTS  more JVM options for the server, for example -Xmx4g
 #   SIGNALBOX_CLI_OPTS, SIGNALBOX_KEEPER_OPTS, SIGNALBOX_SQL_OPTS   likewise for the other programs
+#   SIGNALBOX_WARM_UP      "off" skips the warm-up of a server
 #   SSL_CERT_FILE          the trusted CA certificates (PEM), instead of the system's
 # shellcheck disable=SC2034  # launch.sh reads these variables.
 [ -n "${BASH_VERSION-}" ] || exec bash "$0" "$@"
