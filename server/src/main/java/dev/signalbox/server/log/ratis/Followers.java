@@ -30,6 +30,8 @@ final class Followers {
 
   private final Map<RaftPeerId, Position> positions = new ConcurrentHashMap<>();
 
+  private final Map<RaftPeerId, Long> recognizedNs = new ConcurrentHashMap<>();
+
   private volatile long applied = -1;
 
   /** Each new leadership has new ones; those of an older one are idle. */
@@ -84,7 +86,24 @@ final class Followers {
     LogAppender appender = appenders.get(follower);
     return appender != null
         && appender.isRunning()
-        && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < ms;
+        && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < ms
+        && stillFollows(follower, System.nanoTime());
+  }
+
+  /**
+   * The follower has accepted this server as its leader, in a request that was sent at this time.
+   */
+  void recognized(RaftPeerId follower, long sentNs) {
+    recognizedNs.put(follower, sentNs);
+  }
+
+  /**
+   * The time of a response proves nothing by itself: after a pause of this process, it may be an
+   * old one from the socket's buffer, or a rejection because another server leads.
+   */
+  boolean stillFollows(RaftPeerId follower, long nowNs) {
+    Long sentNs = recognizedNs.get(follower);
+    return sentNs != null && nowNs - sentNs < Settings.ELECTION_MIN.toLong(TimeUnit.NANOSECONDS);
   }
 
   void applied(long index) {

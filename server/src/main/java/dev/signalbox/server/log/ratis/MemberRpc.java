@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -218,7 +219,11 @@ public final class MemberRpc implements RpcType {
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
         throws IOException {
       RaftRpcRequestProto to = request.getServerRequest();
+      long sentNs = System.nanoTime();
       var reply = call(Kind.APPEND, to, request, AppendEntriesReplyProto.parser());
+      if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+        followers.recognized(RaftPeerId.valueOf(to.getReplyId()), sentNs);
+      }
       followers.appended(RaftPeerId.valueOf(to.getReplyId()), request, reply);
       return reply;
     }
@@ -227,6 +232,7 @@ public final class MemberRpc implements RpcType {
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
         throws IOException {
       RaftRpcRequestProto to = request.getServerRequest();
+      long sentNs = System.nanoTime();
       try {
         InstallSnapshotReplyProto reply =
             call(
@@ -234,6 +240,9 @@ public final class MemberRpc implements RpcType {
                 to,
                 withNormalizedPaths(request),
                 InstallSnapshotReplyProto.parser());
+        if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
+          followers.recognized(RaftPeerId.valueOf(to.getReplyId()), sentNs);
+        }
         followers.chunkSent(
             RaftPeerId.valueOf(to.getReplyId()),
             request.getSnapshotChunk().getTermIndex().getIndex());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.reflect.Proxy;
 import java.util.Collections;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -14,7 +15,7 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Test;
 
-/** When a follower is sent a heartbeat only to tell it the commit index. */
+/** When a follower is told the commit index, and when it confirms the leader. */
 final class FollowersTest {
   private static final RaftPeerId FOLLOWER = RaftPeerId.valueOf("n2");
 
@@ -83,6 +84,15 @@ final class FollowersTest {
     assertThat(notices).isOne();
     acknowledge(1, 0, 1);
     assertThat(notices).isOne();
+  }
+
+  @Test
+  void followerCountsOnlyUntilItCouldHaveStartedAnElection() {
+    assertThat(followers.stillFollows(FOLLOWER, 0)).isFalse();
+    followers.recognized(FOLLOWER, 0);
+    long timeoutNs = Settings.ELECTION_MIN.toLong(TimeUnit.NANOSECONDS);
+    assertThat(followers.stillFollows(FOLLOWER, timeoutNs - 1)).isTrue();
+    assertThat(followers.stillFollows(FOLLOWER, timeoutNs)).isFalse();
   }
 
   @Test
