@@ -25,6 +25,7 @@ public final class Proposer {
 
   private static final int ENTRY_COMMANDS_MAX = 2_000;
   private static final int PIPELINED_COMMANDS_MIN = 64;
+  private static final long SLOW_ENTRY_MS = 100;
 
   private final Log log;
   private final LeaderClock clock;
@@ -34,6 +35,7 @@ public final class Proposer {
   private final ArrayDeque<Proposal> internals = new ArrayDeque<>();
   private long queuedBytes;
   private int underWay;
+  private long lastEntryMs;
 
   /**
    * How much may wait.
@@ -110,6 +112,7 @@ public final class Proposer {
     while (true) {
       List<Proposal> taken = new ArrayList<>();
       Origin origin;
+      long startMs;
       CompletionStage<Void> appended;
       // One lock around taking and appending: entries go in the order in which they were taken.
       synchronized (this) {
@@ -126,15 +129,21 @@ public final class Proposer {
           return;
         }
         underWay++;
+        startMs = clock.millis();
         appended = append(taken, origin);
       }
-      appended.whenComplete((done, failure) -> completed(taken, failure));
+      appended.whenComplete((done, failure) -> completed(taken, startMs, failure));
     }
   }
 
-  /** In a cluster, an entry costs far more than a command, and followers take one at a time. */
+  /**
+   * In a cluster, an entry costs far more than a command, and followers take one at a time. But
+   * slow entries must overlap: a leader recognizes its own slow disk by staying behind the
+   * followers.
+   */
   private boolean shouldWaitForMore() {
-    return clients.size() + internals.size() < PIPELINED_COMMANDS_MIN
+    return lastEntryMs < SLOW_ENTRY_MS
+        && clients.size() + internals.size() < PIPELINED_COMMANDS_MIN
         && log.group().members().voters().size() > 1;
   }
 
@@ -181,9 +190,10 @@ public final class Proposer {
     }
   }
 
-  private void completed(List<Proposal> batch, Throwable failure) {
+  private void completed(List<Proposal> batch, long startMs, Throwable failure) {
     synchronized (this) {
       underWay--;
+      lastEntryMs = clock.millis() - startMs;
     }
     if (failure != null) {
       Throwable cause = failure.getCause() instanceof LogException e ? e : failure;

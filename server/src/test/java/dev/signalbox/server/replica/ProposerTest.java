@@ -10,24 +10,26 @@ import dev.signalbox.server.leader.Proposer;
 import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.Log.Origin;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class ProposerTest {
   private static final Command SMALL = new Command.PassTime();
 
+  private final AtomicLong nowNs = new AtomicLong();
   private final FakeLog log = new FakeLog();
   private final Proposer proposer =
       new Proposer(
           log,
-          new LeaderClock(InstantSource.system(), System::nanoTime),
+          new LeaderClock(() -> Instant.EPOCH.plusNanos(nowNs.get()), nowNs::get),
           new Proposer.Limits(2, 1 << 26),
           Optional::empty);
 
@@ -75,6 +77,17 @@ final class ProposerTest {
     assertThat(log.entries).hasSize(2);
     var _ = proposer.propose(Collections.nCopies(100, SMALL), Origin.CLIENT);
     assertThat(log.entries).hasSize(3);
+  }
+
+  @Test
+  void clusterPipelinesEntriesAfterASlowOne() {
+    log.group = new StateApplierTest.ThreeMembers();
+    proposer.propose(SMALL, Origin.CLIENT);
+    nowNs.addAndGet(2_000_000_000);
+    log.underWay.removeFirst().complete(null);
+    proposer.propose(SMALL, Origin.CLIENT);
+    proposer.propose(SMALL, Origin.CLIENT);
+    assertThat(log.underWay).hasSize(2);
   }
 
   /** Takes entries and applies none. */
