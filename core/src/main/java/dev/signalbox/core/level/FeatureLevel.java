@@ -7,15 +7,17 @@ import java.util.Optional;
  * entry by the rules under which it was written. The level is replicated state and only rises.
  */
 public enum FeatureLevel {
-  /** Release 6fc785744f. Only replayed: a server leaves this level before it accepts work. */
+  /** Release 0.1.0. Only replayed: a server leaves this level before it accepts work. */
   L1,
-  /** Release c5d4f715a7. */
+  /** Release 0.2.0. */
   L2,
-  /** The first level that the log and the snapshots record. */
-  L3;
+  /** Release 0.3.0. The first level that the log and the snapshots record. */
+  L3,
+  /** Not released yet. */
+  L4;
 
   /** The highest level that this build supports. All unreleased changes share it. */
-  public static final FeatureLevel CURRENT = L3;
+  public static final FeatureLevel CURRENT = L4;
 
   public int number() {
     return ordinal() + 1;
