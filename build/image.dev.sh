@@ -1,8 +1,8 @@
 # image: sourced by dev. The two container images, one for SQL tasks (./dev image) and one with all of Signalbox (./dev dist image).
 # Both are made of this machine's files, so they need no daemon and no registry.
 
-# Existing job files and settings use this tag, so every build has it in addition to its own version.
-image_alias=signalbox-sql:0.1.0
+# Existing job files and settings use the tags of earlier releases, so every build has them in addition to its own version.
+image_aliases=(signalbox-sql:0.1.0 signalbox-sql:0.3.0-SNAPSHOT)
 
 do_image() {
   find_jdk || exit 2
@@ -15,11 +15,11 @@ do_image() {
     image_files "$work/root"
     tar -C "$work/root" --owner=0 --group=0 -cf "$work/layer.tar" .
     image_archive "$work" '{"WorkingDir": "/tmp",
-      "Env": ["PATH=/bin", "HOME=/tmp", "LC_ALL=C.UTF-8", "SIGNALBOX_SQL_DRIVERS=/opt/signalbox/drivers"]}' "$name" "$image_alias"
+      "Env": ["PATH=/bin", "HOME=/tmp", "LC_ALL=C.UTF-8", "SIGNALBOX_SQL_DRIVERS=/opt/signalbox/drivers"]}' "$name" "${image_aliases[@]}"
     mv "$work/image.tar" "$file"
     rm -rf "$work"
   fi
-  say "$name (also tagged $image_alias) is in target/signalbox-sql.tar: docker load -i target/signalbox-sql.tar"
+  say "$name (also tagged ${image_aliases[*]}) is in target/signalbox-sql.tar: docker load -i target/signalbox-sql.tar"
 }
 
 image_requires() { # PROGRAM DEBIAN_PACKAGE

@@ -62,7 +62,7 @@ class RollingUpgradeTest {
 
       switchServers(NEW, load, false);
       assertThat(cli("cluster", "upgrade", "finalize").err())
-          .contains("SB-UPGRADE-409", worker.id() + " runs 0.1.0");
+          .contains("SB-UPGRADE-409", worker.id() + " runs 0.2.0");
       worker.switchTo(NEW);
       awaitReadyToFinalize();
       String newFeature =

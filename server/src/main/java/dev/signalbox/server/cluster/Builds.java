@@ -10,8 +10,8 @@ import java.util.Optional;
 public final class Builds {
   public static final Build OWN = of(BuildVersion.TEXT, FeatureLevel.L1, FeatureLevel.CURRENT);
 
-  /** Release c5d4f715a7, the only one with clusters that advertises nothing. */
-  static final Build UNADVERTISED = of("0.1.0", FeatureLevel.L2, FeatureLevel.L2);
+  /** Release 0.2.0, the only one with clusters that advertises nothing. */
+  static final Build UNADVERTISED = of("0.2.0", FeatureLevel.L2, FeatureLevel.L2);
 
   private static final String MISMATCH = "SB-UPGRADE-505: ";
 

@@ -100,7 +100,7 @@ public final class Membership {
           reachable.add(address);
         }
       } catch (StatusRuntimeException e) {
-        // Release c5d4f715a7 lacks the call.
+        // Release 0.2.0 lacks the call.
         if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
           reachable.add(address);
         }

@@ -21,6 +21,9 @@ public final class StateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StateCheck.class);
   private static final long CALL_MS_MAX = 2_000;
 
+  /** Release 0.2.0 reports this as its version, and answers requests with no other. */
+  private static final String REQUEST_VERSION = "0.1.0";
+
   /** How many hashes are compared in a round: the newest may not be there yet with all. */
   private static final int COMPARED_MAX = 8;
 
@@ -69,7 +72,7 @@ public final class StateCheck {
     StateHashesRequest request =
         StateHashesRequest.newBuilder()
             .addAllEntries(open.stream().map(Map.Entry::getKey).toList())
-            .setVersion(Builds.UNADVERTISED.getVersion())
+            .setVersion(REQUEST_VERSION)
             .build();
     List<List<Long>> told = others.stream().map(member -> ask(member, request)).toList();
     for (int i = 0; i < open.size(); i++) {

@@ -48,7 +48,7 @@ public final class Upgrades {
   private final MemberChannels channels;
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
-  /** A rejected server of release c5d4f715a7 retries for a minute; one warning is enough. */
+  /** A rejected server of release 0.2.0 retries for a minute; one warning is enough. */
   private volatile String lastWarning = "";
 
   Upgrades(String self, Group group, Node node, MemberChannels channels) {

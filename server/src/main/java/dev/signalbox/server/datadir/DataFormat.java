@@ -51,7 +51,7 @@ public final class DataFormat {
       case "2" -> FeatureLevel.L2;
       default ->
           throw new IOException(
-              "SB-UPGRADE-300: the file %s must contain 1 (for 6fc785744f) or 2 (for c5d4f715a7)"
+              "SB-UPGRADE-300: the file %s must contain 1 (for 0.1.0) or 2 (for 0.2.0)"
                   .formatted(dataDir.root().resolve(REPLAY_LEVEL)));
     };
   }
@@ -78,7 +78,7 @@ public final class DataFormat {
 
   private IOException unknownLevel() {
     return new IOException(
-        "SB-UPGRADE-300: cannot tell which release last accepted runs in this data directory. Write 1 (for 6fc785744f) or 2 (for c5d4f715a7) to the file %s, and start again"
+        "SB-UPGRADE-300: cannot tell which release last accepted runs in this data directory. Write 1 (for 0.1.0) or 2 (for 0.2.0) to the file %s, and start again"
             .formatted(dataDir.root().resolve(REPLAY_LEVEL)));
   }
 

@@ -24,7 +24,7 @@ class UpgradePlanTest {
   @Test
   void anOldOrSilentServerBlocksTheUpgrade() {
     assertThat(plan(2, Builds.OWN).blockers()).isEmpty();
-    assertThat(plan(2, Builds.UNADVERTISED).blockers()).containsExactly("n2 runs 0.1.0");
+    assertThat(plan(2, Builds.UNADVERTISED).blockers()).containsExactly("n2 runs 0.2.0");
     assertThat(plan(2, null).advice()).contains("n2 is not responding", "cluster remove");
   }
 
