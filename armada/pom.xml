@@ -5,6 +5,7 @@
   <artifactId>signalbox-armada</artifactId>
   <name>Signalbox Armada: the states of another system's jobs, kept near those who ask</name>
   <dependencies>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>

@@ -1,5 +1,6 @@
 package dev.signalbox.armada;
 
+import dev.signalbox.core.retry.Backoff;
 import java.util.Optional;
 
 /**
@@ -174,8 +175,8 @@ final class Subscription {
     open = false;
     // It was a good one, so this is a new trouble.
     failures = nowMs - openedMs > patience.retryMaxMs ? 1 : failures + 1;
-    long wait = Math.min(patience.retryMaxMs, patience.retryMinMs << Math.min(failures - 1, 20));
-    retryMs = nowMs + (long) (wait * (1 + chance) / 2);
+    retryMs =
+        nowMs + Backoff.delayMs(patience.retryMinMs, patience.retryMaxMs, failures - 1, chance);
     outdated(nowMs, why);
   }
 

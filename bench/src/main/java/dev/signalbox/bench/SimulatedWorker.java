@@ -2,6 +2,7 @@ package dev.signalbox.bench;
 
 import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
@@ -60,17 +61,18 @@ final class SimulatedWorker implements WorkerPort {
 
   /** Tries the servers in turn, as the worker program does, until the thread is interrupted. */
   void work(List<String> servers, Function<String, ManagedChannel> connect) {
-    long pauseMs = PAUSE_MS_MIN;
+    Backoff backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX, Math::random);
     try {
       for (int next = 0; ; next = (next + 1) % servers.size()) {
         try (ServerSession opened =
             new ServerSession(self, connect.apply(servers.get(next)), _ -> this)) {
           session = opened;
-          pauseMs =
-              opened.run((_, _) -> false) ? PAUSE_MS_MIN : Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+          if (opened.run((_, _) -> false)) {
+            backoff.reset();
+          }
         }
         begun = false;
-        Thread.sleep(pauseMs);
+        Thread.sleep(backoff.nextMs());
       }
     } catch (InterruptedException e) {
       closed = true;

@@ -43,7 +43,7 @@ final class ArchitectureTest {
       Map.ofEntries(
           Map.entry("core", List.of()),
           Map.entry("api", List.of()),
-          Map.entry("armada", List.of("api")),
+          Map.entry("armada", List.of("core", "api")),
           Map.entry("arrow", List.of("core", "api")),
           Map.entry("jobfile", List.of("core")),
           Map.entry("sql", List.of("core")),

@@ -1,5 +1,6 @@
 package dev.signalbox.server;
 
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.server.config.Address;
@@ -92,11 +93,12 @@ final class WorkerProgram {
                 Containers.labels(config.worker())),
             new AtomicLong(),
             dataDir.dir("output"));
-    long pauseMs = PAUSE_MS_MIN;
+    Backoff backoff = new Backoff(PAUSE_MS_MIN, PAUSE_MS_MAX, Math::random);
     for (int next = 0; ; next = (next + 1) % servers.size()) {
-      boolean worked = work(self, servers.get(next));
-      pauseMs = worked ? PAUSE_MS_MIN : Math.min(PAUSE_MS_MAX, pauseMs * 2);
-      Thread.sleep(pauseMs);
+      if (work(self, servers.get(next))) {
+        backoff.reset();
+      }
+      Thread.sleep(backoff.nextMs());
     }
   }
 

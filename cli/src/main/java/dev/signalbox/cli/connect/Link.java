@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
+import dev.signalbox.core.retry.Backoff;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -74,7 +75,7 @@ public final class Link implements AutoCloseable {
       Duration deadline,
       Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     Duration waited = Duration.ZERO;
-    long backoffMs = BACKOFF_FIRST_MS;
+    Backoff backoff = new Backoff(BACKOFF_FIRST_MS, BACKOFF_MAX_MS, Math::random);
     boolean told = false;
     int tries = 0;
     while (true) {
@@ -93,7 +94,7 @@ public final class Link implements AutoCloseable {
           // A stream that has worked for hours gets the whole retry period.
           progressed = false;
           waited = Duration.ZERO;
-          backoffMs = BACKOFF_FIRST_MS;
+          backoff.reset();
           tries = 0;
           startedAt = nanoTime.getAsLong();
         }
@@ -113,9 +114,9 @@ public final class Link implements AutoCloseable {
           told = true;
           announceRetries(e, limit);
         }
+        long backoffMs = backoff.nextMs();
         Pause.millis(backoffMs);
         waited = waited.plusMillis(backoffMs);
-        backoffMs = Math.min(BACKOFF_MAX_MS, backoffMs * 2);
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.server.blob.BlobStore;
@@ -35,7 +36,7 @@ public final class BlobUpkeep {
   private final Set<Blob> released = ConcurrentHashMap.newKeySet();
 
   private JobRegistry fetchedFor = JobRegistry.NONE;
-  private long retryMs = ROUND_MS;
+  private final Backoff backoff = new Backoff(2 * ROUND_MS, RETRY_MS_MAX, Math::random);
 
   public BlobUpkeep(Node node, ClusterBlobs blobs, BlobStore store) {
     this.node = node;
@@ -62,8 +63,10 @@ public final class BlobUpkeep {
       all &= fetch(blob);
     }
     fetchedFor = all ? jobs : JobRegistry.NONE;
-    retryMs = all ? ROUND_MS : Math.min(RETRY_MS_MAX, 2 * retryMs);
-    return retryMs;
+    if (all) {
+      backoff.reset();
+    }
+    return all ? ROUND_MS : backoff.nextMs();
   }
 
   /** Returns false if a blob of the run may still be fetched later. */

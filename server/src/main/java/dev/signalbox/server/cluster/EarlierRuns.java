@@ -1,5 +1,6 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.history.HistoryArchive;
@@ -38,7 +39,7 @@ public final class EarlierRuns {
   private final ClusterOutput outputs;
   private final HistoryArchive archive;
   private final BlobUpkeep blobs;
-  private long roundMs = ROUND_MS;
+  private final Backoff backoff = new Backoff(2 * ROUND_MS, ROUND_MS_MAX, Math::random);
 
   public EarlierRuns(
       Node node, Cluster cluster, ClusterOutput outputs, HistoryArchive archive, BlobUpkeep blobs) {
@@ -59,14 +60,13 @@ public final class EarlierRuns {
     if (node.knowsAll() || !node.catchUp(CATCH_UP_MAX)) {
       return ROUND_MS;
     }
-    // What cannot be had now is asked for less and less often.
-    roundMs = Math.min(2 * roundMs, ROUND_MS_MAX);
     if (fetchedAll()) {
       archive.restored(gaps);
-      roundMs = ROUND_MS;
+      backoff.reset();
       LOG.info("event=earlier-runs-fetched");
+      return ROUND_MS;
     }
-    return roundMs;
+    return backoff.nextMs();
   }
 
   private boolean fetchedAll() throws IOException {

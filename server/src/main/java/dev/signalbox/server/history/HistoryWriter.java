@@ -1,5 +1,6 @@
 package dev.signalbox.server.history;
 
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.server.search.RunRow;
 import dev.signalbox.server.search.RunSet;
 import java.io.IOException;
@@ -255,7 +256,7 @@ final class HistoryWriter implements AutoCloseable {
   }
 
   private void run() {
-    long retryMs = RETRY_MS_MIN;
+    Backoff backoff = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX, Math::random);
     long closeBy = Long.MAX_VALUE;
     while (awaitWork()) {
       if (closeBy == Long.MAX_VALUE && closed) {
@@ -272,12 +273,11 @@ final class HistoryWriter implements AutoCloseable {
         writing.unlock();
       }
       if (written) {
-        retryMs = RETRY_MS_MIN;
+        backoff.reset();
       } else if (closed && System.nanoTime() - closeBy > 0) {
         break;
       } else {
-        pause(retryMs);
-        retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);
+        pause(backoff.nextMs());
       }
     }
     closeOpen();

@@ -2,6 +2,7 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.sql.SqlMessage;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
@@ -214,11 +215,10 @@ final class SqlSession {
   /** Again and again: a statement that is just about to start does not notice the first time. */
   private synchronized void cancel() throws InterruptedException {
     cancelled = read;
-    int againMs = CANCEL_AGAIN_MS;
+    Backoff backoff = new Backoff(CANCEL_AGAIN_MS, CANCEL_AGAIN_MS_MAX, Math::random);
     while (ended < cancelled) {
       cancellation.cancelStatement();
-      wait(againMs);
-      againMs = Math.min(2 * againMs, CANCEL_AGAIN_MS_MAX);
+      wait(backoff.nextMs());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.retry.Backoff;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -102,8 +103,9 @@ public final class Cancellation {
       return;
     }
     try {
-      int repeatMs = REPEAT_MS;
-      for (int waitedMs = 0; waitedMs < GRACE_MS; waitedMs += repeatMs) {
+      Backoff backoff = new Backoff(REPEAT_MS, REPEAT_MS_MAX, Math::random);
+      for (long waitedMs = 0; waitedMs < GRACE_MS; ) {
+        long repeatMs = backoff.nextMs();
         asked.countDown();
         cancelOnce();
         // Again and again: a statement that is just about to start would not notice the first. Ever
@@ -111,7 +113,7 @@ public final class Cancellation {
         if (end.await(repeatMs, TimeUnit.MILLISECONDS)) {
           return;
         }
-        repeatMs = Math.min(2 * repeatMs, REPEAT_MS_MAX);
+        waitedMs += repeatMs;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

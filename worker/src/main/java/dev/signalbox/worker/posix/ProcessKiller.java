@@ -1,5 +1,6 @@
 package dev.signalbox.worker.posix;
 
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.worker.posix.ProcessTable.Proc;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
@@ -99,7 +100,7 @@ public final class ProcessKiller {
   private final Family strays = new Family("", () -> {}, (pid, ticks) -> {});
 
   private final int[] status = new int[1];
-  private long roundMs = ROUND_MS;
+  private final Backoff backoff = new Backoff(ROUND_MS, ROUND_MS_MAX, Math::random);
   private boolean roundDue;
   private boolean lookDue;
 
@@ -149,7 +150,7 @@ public final class ProcessKiller {
   /** Ends all its processes by force, then calls {@link Family#cleared}. */
   public void kill(Family family) {
     if (killing.add(family)) {
-      roundMs = ROUND_MS;
+      backoff.reset();
     }
     roundSoon(0);
   }
@@ -319,9 +320,8 @@ public final class ProcessKiller {
     if (!killing.isEmpty()) {
       killAll(found);
       long tookMs = (System.nanoTime() - startNs) / 1_000_000;
-      roundSoon(roundMs + 2 * tookMs);
       // What does not die at once hangs in the kernel: look for it less and less often.
-      roundMs = Math.min(ROUND_MS_MAX, roundMs * 2);
+      roundSoon(backoff.nextMs() + 2 * tookMs);
     }
     clear.forEach(family -> family.cleared.run());
   }

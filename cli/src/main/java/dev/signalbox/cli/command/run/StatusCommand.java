@@ -12,6 +12,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
+import dev.signalbox.core.retry.Backoff;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -109,11 +110,10 @@ public final class StatusCommand extends SingleRunCommand {
 
   /** Waits for the run to end. */
   static Run ended(Session session, GetRequest request, Run found) {
-    long pauseMs = POLL_FIRST_MS;
+    Backoff backoff = new Backoff(POLL_FIRST_MS, POLL_MAX_MS, Math::random);
     boolean end = Outcomes.isEnd(found.getState());
     while (!end) {
-      Pause.millis(pauseMs);
-      pauseMs = Math.min(POLL_MAX_MS, pauseMs * 2);
+      Pause.millis(backoff.nextMs());
       var status = session.link().call(RetryPeriod.FOLLOW, stub -> stub.status(request));
       end = Outcomes.isEnd(status.getCode().name());
     }

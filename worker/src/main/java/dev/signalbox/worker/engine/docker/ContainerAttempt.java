@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.docker;
 
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -148,7 +149,8 @@ final class ContainerAttempt {
 
   /** Whether it ran; it has ended when this comes back. */
   private boolean endContainer(long seconds) {
-    for (long waitMs = 50; !closed && !ended; waitMs = Math.min(RETRY_MS_MAX, waitMs * 2)) {
+    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
+    while (!closed && !ended) {
       try {
         // Noted before, so that an end that comes while this program is away is known for what it
         // is.
@@ -163,7 +165,7 @@ final class ContainerAttempt {
         return false;
       } catch (IOException e) {
         LOG.debug("attempt={} action=stop cause=\"{}\"", key, e.toString());
-        pause(waitMs);
+        pause(backoff.nextMs());
       }
     }
     return false;
@@ -176,7 +178,7 @@ final class ContainerAttempt {
   // ---- its life --------------------------------------------------------------------------------
 
   private void run() {
-    long waitMs = 50;
+    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
     while (!closed) {
       try {
         end(live());
@@ -192,8 +194,7 @@ final class ContainerAttempt {
           LOG.warn("SB-CONTAINER-503: attempt={} is waiting for Docker: {}", key, e.toString());
           tools.listener().waiting(key, "SB-CONTAINER-503: Docker is not responding");
           daemonWasAway |= startTold && !outputWhole;
-          pause(waitMs);
-          waitMs = Math.min(RETRY_MS_MAX, waitMs * 2);
+          pause(backoff.nextMs());
         }
       }
     }

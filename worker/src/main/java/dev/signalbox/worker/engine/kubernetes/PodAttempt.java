@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -32,7 +33,7 @@ final class PodAttempt {
   private static final long RETRY_MS_MAX = 2_000;
 
   /** Tries of a call that is forbidden: half a minute. */
-  private static final int REFUSALS_MAX = 20;
+  private static final int REFUSALS_MAX = 25;
 
   /** Between two looks for the pod of a step; far less than a pod takes to start. */
   private static final long STEP_POLL_MS = 200;
@@ -150,7 +151,8 @@ final class PodAttempt {
   }
 
   private void stopWorkload(long graceSeconds) {
-    for (long waitMs = 50; !closed; waitMs = Math.min(RETRY_MS_MAX, waitMs * 2)) {
+    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
+    while (!closed) {
       try {
         // Noted before, so that an end that comes while this program is away is understood.
         note.change(now -> now.withStop(stop));
@@ -158,7 +160,7 @@ final class PodAttempt {
         return;
       } catch (KubernetesClientException | IllegalStateException | IOException e) {
         LOG.debug("attempt={} action=stop cause=\"{}\"", key, e.toString());
-        pause(waitMs);
+        pause(backoff.nextMs());
       }
     }
   }
@@ -190,7 +192,8 @@ final class PodAttempt {
   /** Tries again for as long as the cluster is away, or has no room. */
   private Outcome patiently(PodOutput output, Work work) throws InterruptedException {
     int refusals = 0;
-    for (long waitMs = 50; !closed; waitMs = Math.min(RETRY_MS_MAX, waitMs * 2)) {
+    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
+    while (!closed) {
       try {
         return work.run();
       } catch (CannotRunException e) {
@@ -208,7 +211,7 @@ final class PodAttempt {
           LOG.warn("SB-CONTAINER-503: attempt={} is waiting for Kubernetes: {}", key, e.toString());
           reasonTold = "";
           tools.listener().waiting(key, "SB-CONTAINER-503: " + cause(e));
-          pause(waitMs);
+          pause(backoff.nextMs());
         }
       } catch (RuntimeException e) {
         LOG.error("attempt={} event=failed", key, e);

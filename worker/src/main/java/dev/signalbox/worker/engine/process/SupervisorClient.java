@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
@@ -328,20 +329,22 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   private void run() {
+    Backoff backoff = new Backoff(50, RECONNECT_MS_MAX, Math::random);
     long waitMs = 0;
     while (!closed) {
       try {
         Thread.sleep(waitMs);
-        waitMs = Math.min(RECONNECT_MS_MAX, waitMs * 2 + 50);
+        waitMs = backoff.nextMs();
         SupervisorConnection now = starter.connect();
         link = now;
         greet(now);
+        backoff.reset();
         waitMs = 0;
         while (!closed) {
           handle(now.receive());
         }
       } catch (IOException e) {
-        if (!closed && !(replacing && waitMs < RECONNECT_MS_MAX)) {
+        if (!closed && !(replacing && !backoff.isAtMax())) {
           LOG.warn("keeper=lost action=reconnect wait_ms={} cause={}", waitMs, e.toString());
         }
       } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.staging;
 
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.files.BlobPort;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -32,16 +33,17 @@ record RetryingBlobs(BlobPort port, BooleanSupplier wanted, Consumer<String> wai
   }
 
   private <T> T repeat(Call<T> call) throws IOException {
-    for (long pauseMs = 50; wanted.getAsBoolean(); pauseMs = Math.min(PAUSE_MS_MAX, pauseMs * 2)) {
+    Backoff backoff = new Backoff(50, PAUSE_MS_MAX, Math::random);
+    while (wanted.getAsBoolean()) {
       try {
         return call.run();
       } catch (Unavailable e) {
-        if (pauseMs == PAUSE_MS_MAX) {
+        if (backoff.isAtMax()) {
           waiting.accept(String.valueOf(e.getMessage()));
         }
       }
       try {
-        Thread.sleep(pauseMs);
+        Thread.sleep(backoff.nextMs());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         break;
