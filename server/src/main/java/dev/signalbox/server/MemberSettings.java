@@ -16,6 +16,7 @@ import dev.signalbox.server.log.ratis.RatisConfig;
 import dev.signalbox.server.secret.DataSources;
 import dev.signalbox.server.service.Pinning;
 import dev.signalbox.server.worker.Containers;
+import dev.signalbox.worker.posix.BootClock;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -76,6 +77,8 @@ record MemberSettings(ServerConfig config, DataDir dataDir, String member) {
 
   static NodeClock clock() {
     return new NodeClock(
-        new LeaderClock(InstantSource.system(), System::nanoTime), System::nanoTime);
+        new LeaderClock(InstantSource.system(), System::nanoTime),
+        System::nanoTime,
+        BootClock::nanos);
   }
 }
