@@ -47,7 +47,7 @@ final class Fleet implements AutoCloseable {
     return counts;
   }
 
-  /** Waits until every worker has a lease that ends after this {@link System#nanoTime}. */
+  /** Waits until every worker has a lease that ends after this time of {@code BootClock}. */
   void awaitLeasesBeyond(long timeNs) throws InterruptedException {
     await("leases", () -> workers.stream().allMatch(worker -> worker.hasLeaseBeyond(timeNs)));
   }

@@ -3,6 +3,7 @@ package dev.signalbox.bench;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.worker.posix.BootClock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +86,7 @@ final class ManyWorkers {
   }
 
   private Result measure() throws Exception {
-    fleet.awaitLeasesBeyond(System.nanoTime());
+    fleet.awaitLeasesBeyond(BootClock.nanos());
     startLongTasks();
     List<ProcessHandle> servers =
         cluster.servers().stream().flatMap(each -> ProcessHandle.of(each.pid()).stream()).toList();
@@ -99,10 +100,10 @@ final class ManyWorkers {
 
     BenchServer leader = cluster.leader();
     leader.kill();
-    long killedNs = System.nanoTime();
+    long killedNs = BootClock.nanos();
     // Only a lease that was requested after the kill ends this late.
     fleet.awaitLeasesBeyond(killedNs + LEASE.toNanos());
-    double failoverMs = (System.nanoTime() - killedNs) / 1e6;
+    double failoverMs = (BootClock.nanos() - killedNs) / 1e6;
     BenchServer survivor =
         cluster.servers().stream().filter(each -> !each.equals(leader)).findFirst().orElseThrow();
     // A lost attempt ends its run, even if its worker has not heard of it.

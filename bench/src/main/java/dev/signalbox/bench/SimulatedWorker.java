@@ -10,6 +10,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.server.session.ServerSession;
+import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.session.WorkerPort;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class SimulatedWorker implements WorkerPort {
     }
   }
 
-  /** Whether it has a session, and a lease that ends after this {@link System#nanoTime}. */
+  /** Whether it has a session, and a lease that ends after this {@link BootClock#nanos}. */
   boolean hasLeaseBeyond(long timeNs) {
     Long endNs = leaseEndNs;
     return begun && endNs != null && endNs - timeNs > 0;
@@ -91,7 +92,7 @@ final class SimulatedWorker implements WorkerPort {
   @Override
   public void renew(long endNs) {
     Long previousNs = leaseEndNs;
-    if (previousNs != null && System.nanoTime() - previousNs > 0) {
+    if (previousNs != null && BootClock.nanos() - previousNs > 0) {
       counts.lostLeases().increment();
     }
     leaseEndNs = endNs;

@@ -12,6 +12,7 @@ import dev.signalbox.core.state.Effect;
 import dev.signalbox.server.cluster.JoiningServer;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.session.ServerSession;
+import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.session.WorkerPort;
 import io.grpc.ManagedChannel;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class FleetFailoverTest {
     try (ThreeServers servers =
         ThreeServers.start(temp, "--worker.slots", "0", "--lease", LEASE.toSeconds() + "s")) {
       startWorkers(servers, Files.createDirectory(temp.resolve("output")));
-      awaitLeasesBeyond(System.nanoTime());
+      awaitLeasesBeyond(BootClock.nanos());
       for (int i = 0; i < WORKERS * (SLOTS - 1); i++) {
         servers.submit(Client.command("long", "sleep", "infinity"), "before-" + i);
       }
@@ -66,7 +67,7 @@ class FleetFailoverTest {
 
       servers.leader().kill();
       // Only a lease that was requested after the kill ends this late.
-      awaitLeasesBeyond(System.nanoTime() + LEASE.toNanos());
+      awaitLeasesBeyond(BootClock.nanos() + LEASE.toNanos());
       for (int i = 0; i < WORKERS; i++) {
         servers.submit(Client.command("long", "sleep", "infinity"), "after-" + i);
       }
@@ -105,7 +106,7 @@ class FleetFailoverTest {
   private static final class IdleWorker implements WorkerPort {
     private final Set<AttemptKey> attempts = ConcurrentHashMap.newKeySet();
     private final List<String> losses = new CopyOnWriteArrayList<>();
-    private volatile long leaseEndNs = System.nanoTime();
+    private volatile long leaseEndNs = BootClock.nanos();
 
     /** Tries the servers in turn until the thread is interrupted. */
     boolean work(ServerSession.Self self, List<String> servers, String key) throws Exception {
@@ -120,7 +121,7 @@ class FleetFailoverTest {
 
     @Override
     public void renew(long endNs) {
-      if (!attempts.isEmpty() && System.nanoTime() - leaseEndNs > 0) {
+      if (!attempts.isEmpty() && BootClock.nanos() - leaseEndNs > 0) {
         losses.add("the lease expired");
       }
       leaseEndNs = endNs;

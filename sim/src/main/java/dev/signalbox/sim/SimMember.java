@@ -14,6 +14,7 @@ import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.StateApplier;
 import dev.signalbox.server.replica.Wakeups;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.Worker;
 import dev.signalbox.worker.session.WorkerContext;
@@ -74,8 +75,10 @@ final class SimMember implements Served {
             (key, bytes) -> copied(key),
             UnaryOperator.identity(),
             WorkerContext.Compiling.NOTHING);
-    Worker worker = new Worker(context, new ToNode()).with(List.of("fake"), this::engine);
     SimClock clock = machine.clock();
+    Worker worker =
+        new Worker(context, new ToNode(), new LeaseDeadline(clock::nanos))
+            .with(List.of("fake"), this::engine);
     NodeClock clocks = new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos);
     StateApplier.Ports ports = new StateApplier.Ports(archive, worker, clocks, run -> {}, settings);
     StateApplier loop = new StateApplier(ports);

@@ -16,6 +16,7 @@ import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.StateApplier;
 import dev.signalbox.server.replica.Wakeups;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.Worker;
 import dev.signalbox.worker.session.WorkerContext;
@@ -75,7 +76,7 @@ final class SimNode implements Served {
             (what, delayMs) -> life.later(delayMs, what),
             world::fraction);
     Worker worker =
-        new Worker(context, new Wire())
+        new Worker(context, new Wire(), new LeaseDeadline(world::nanos))
             .with(
                 List.of("fake"),
                 listener -> {

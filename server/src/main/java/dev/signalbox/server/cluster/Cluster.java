@@ -26,6 +26,7 @@ import dev.signalbox.server.replica.OtherMembers;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.search.RunFilter;
 import dev.signalbox.server.search.RunTally;
+import dev.signalbox.worker.posix.BootClock;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -155,7 +156,7 @@ public final class Cluster implements OtherMembers {
     if (node.leads()) {
       conditions.tell(ownRenewal());
     } else {
-      long askedNs = System.nanoTime();
+      long askedNs = BootClock.nanos();
       var _ =
           lease(ownRenewal(), 0)
               .thenAccept(lease -> lease.ifPresent(l -> node.mayWork(askedNs + l.toNanos())));

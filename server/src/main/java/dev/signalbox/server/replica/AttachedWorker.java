@@ -33,7 +33,7 @@ public final class AttachedWorker {
   private boolean begun;
 
   /**
-   * Until when it may start attempts, monotonic time; null while the log is read again, whose
+   * Until when it may start attempts, on the lease clock; null while the log is read again, whose
    * entries it has long obeyed.
    */
   private @Nullable Long leaseEndNs;
@@ -58,7 +58,7 @@ public final class AttachedWorker {
    * new as the leader's was when it said so: then nothing that is assigned here can have been given
    * to another worker since.
    *
-   * @param untilNs monotonic time
+   * @param untilNs a time of {@code NodeClock.leaseNanos}
    */
   void mayWork(long untilNs, State state) {
     boolean worked = mayStart();
@@ -77,7 +77,7 @@ public final class AttachedWorker {
 
   private boolean mayStart() {
     Long end = leaseEndNs;
-    return end != null && nanos.getAsLong() < end;
+    return end != null && (end == Long.MAX_VALUE || nanos.getAsLong() < end);
   }
 
   /** Gives one of its attempts a part of its input. Any thread may call this. */

@@ -257,11 +257,13 @@ public final class StateApplier implements Applier {
   /** The leader's own worker has a lease like any other, as long as no other member can lead. */
   private void keepWorking(Leader now) {
     NodeSettings settings = ports.settings();
+    boolean alone = group.members().all().count() <= 1;
+    long askedNs = alone ? 0 : ports.clock().leaseNanos();
     boolean known = now.renew(settings.worker(), !stopping);
-    if (group.members().all().count() <= 1) {
+    if (alone) {
       mayWork(ENDLESS);
     } else if (known && group.confirmed()) {
-      mayWork(ports.clock().nanos() + now.lease().toNanos());
+      mayWork(askedNs + now.lease().toNanos());
     }
   }
 
@@ -315,7 +317,7 @@ public final class StateApplier implements Applier {
 
   /** From its first lease on the worker is told here what to do. */
   AttachedWorker attach(WorkerId id, WorkerPort port) {
-    AttachedWorker worker = new AttachedWorker(id, port, ports.clock()::nanos);
+    AttachedWorker worker = new AttachedWorker(id, port, ports.clock()::leaseNanos);
     attached.put(id, worker);
     return worker;
   }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * When a worker next asks for a lease, and when it gives up on its server. Retries slow down with
  * the renewal interval, so that many workers do not overload a cluster that is electing a leader.
- * Times are monotonic. Thread-safe.
+ * Times are those of {@code BootClock}. Thread-safe.
  */
 final class RenewalPace {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);

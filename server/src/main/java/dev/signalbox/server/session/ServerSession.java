@@ -22,6 +22,7 @@ import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.wire.ClusterTrust;
 import dev.signalbox.wire.RemoteBlobs;
+import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
@@ -84,7 +85,7 @@ public final class ServerSession implements Reports, AutoCloseable {
   private final OutputUploads uploads;
   private final CompletableFuture<Void> open = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
-  private final RenewalPace pace = new RenewalPace(System.nanoTime());
+  private final RenewalPace pace = new RenewalPace(BootClock.nanos());
   private volatile String mismatch = "";
   private @Nullable WorkerPort worker;
 
@@ -123,14 +124,14 @@ public final class ServerSession implements Reports, AutoCloseable {
     CompletableFuture.anyOf(open, over)
         .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
         .get();
-    while (!over.isDone() && !pace.timedOut(System.nanoTime())) {
+    while (!over.isDone() && !pace.timedOut(BootClock.nanos())) {
       if (askToGoOn()
           .filter(response -> certificate.test(channel, response.getEnroll()))
           .isPresent()) {
         return true;
       }
       pause(pace.retry());
-      pause(pace.remaining(System.nanoTime(), ThreadLocalRandom.current().nextDouble()));
+      pause(pace.remaining(BootClock.nanos(), ThreadLocalRandom.current().nextDouble()));
     }
     if (!mismatch.isEmpty()) {
       throw new IOException(mismatch);
@@ -153,7 +154,7 @@ public final class ServerSession implements Reports, AutoCloseable {
     GoOnRequest request =
         GoOnRequest.newBuilder()
             .setWorker(id())
-            .setAskedNs(System.nanoTime())
+            .setAskedNs(BootClock.nanos())
             .setIndex(self.seen().get())
             .build();
     pace.asking(request.getAskedNs());
@@ -218,11 +219,11 @@ public final class ServerSession implements Reports, AutoCloseable {
       self.seen().accumulateAndGet(message.getIndex(), Math::max);
       switch (message.getToldCase()) {
         case LEASE_END_NS -> {
-          pace.leased(message.getLeaseEndNs(), System.nanoTime());
+          pace.leased(message.getLeaseEndNs(), BootClock.nanos());
           worker().renew(message.getLeaseEndNs());
         }
         case HELD -> {
-          pace.receiving(System.nanoTime());
+          pace.receiving(BootClock.nanos());
           held.add(SessionMessages.held(message.getHeld()));
         }
         case BEGIN -> begin();

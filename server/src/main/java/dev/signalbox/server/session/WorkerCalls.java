@@ -33,6 +33,7 @@ import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.AttachedWorker;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.worker.posix.BootClock;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -227,7 +228,7 @@ public final class WorkerCalls implements AutoCloseable {
   }
 
   private void renew(Session session, GoOnRequest request) {
-    long askedNs = System.nanoTime();
+    long askedNs = BootClock.nanos();
     var _ =
         parts
             .cluster()

@@ -25,6 +25,8 @@ import java.util.TreeSet;
  * @param files that it finds, by their paths in a directory of their own
  * @param secretFiles the variables that name those of them which hold secrets
  * @param policy of the task's namespace
+ * @param lease under which the order was given. Once it is over the attempt must not start, even if
+ *     the worker has a new lease.
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -34,7 +36,8 @@ public record AttemptOrder(
     Path output,
     Map<String, byte[]> files,
     Set<String> secretFiles,
-    NamespacePolicy policy) {
+    NamespacePolicy policy,
+    LeasePeriod lease) {
   /** The variable that names the directory of its files; programs of SQL have it, too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
@@ -51,7 +54,16 @@ public record AttemptOrder(
   /** Of an attempt that finds no files. */
   public AttemptOrder(
       AttemptKey key, String job, TaskSpec task, Map<String, String> params, Path output) {
-    this(key, job, task, params, output, Map.of(), Set.of(), NamespacePolicy.OPEN);
+    this(
+        key,
+        job,
+        task,
+        params,
+        output,
+        Map.of(),
+        Set.of(),
+        NamespacePolicy.OPEN,
+        LeasePeriod.ENDLESS);
   }
 
   /**
@@ -61,7 +73,8 @@ public record AttemptOrder(
    * @param secrets by the variables that are to name their files
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
-    AttemptOrder order = new AttemptOrder(key, job, task, params, output, assets, Set.of(), policy);
+    AttemptOrder order =
+        new AttemptOrder(key, job, task, params, output, assets, Set.of(), policy, lease);
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
       order =
           order.withSecretFile(secret.getKey(), secret.getValue().getBytes(StandardCharsets.UTF_8));
@@ -70,11 +83,15 @@ public record AttemptOrder(
   }
 
   public AttemptOrder withPolicy(NamespacePolicy other) {
-    return new AttemptOrder(key, job, task, params, output, files, secretFiles, other);
+    return new AttemptOrder(key, job, task, params, output, files, secretFiles, other, lease);
+  }
+
+  public AttemptOrder withLease(LeasePeriod other) {
+    return new AttemptOrder(key, job, task, params, output, files, secretFiles, policy, other);
   }
 
   public AttemptOrder withTask(TaskSpec other) {
-    return new AttemptOrder(key, job, other, params, output, files, secretFiles, policy);
+    return new AttemptOrder(key, job, other, params, output, files, secretFiles, policy, lease);
   }
 
   /** The same with one more variable. */
@@ -92,7 +109,7 @@ public record AttemptOrder(
     all.put(SECRETS_PART + "/" + variable, content);
     Set<String> variables = new TreeSet<>(secretFiles);
     variables.add(variable);
-    return new AttemptOrder(key, job, task, params, output, all, variables, policy);
+    return new AttemptOrder(key, job, task, params, output, all, variables, policy, lease);
   }
 
   /** Its files without the secrets, by their paths in the job. */
@@ -116,7 +133,7 @@ public record AttemptOrder(
     more.put(ASSETS, directory);
     Map<String, byte[]> secrets = new TreeMap<>(files);
     secrets.keySet().removeIf(path -> secretFiles.isEmpty() || path.startsWith(ASSETS_PART + "/"));
-    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles, policy);
+    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles, policy, lease);
   }
 
   /** The same once its files are in this directory. */
@@ -128,7 +145,8 @@ public record AttemptOrder(
     Map<String, String> env = new TreeMap<>(task.env());
     secretFiles.forEach(
         variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));
-    return new AttemptOrder(key, job, task.withEnv(env), more, output, files, secretFiles, policy);
+    return new AttemptOrder(
+        key, job, task.withEnv(env), more, output, files, secretFiles, policy, lease);
   }
 
   /** What the attempt's environment has of its order; the task's own variables win. */

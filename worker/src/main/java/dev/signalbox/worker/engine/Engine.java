@@ -86,9 +86,9 @@ public interface Engine extends AutoCloseable {
   /**
    * Attempts may go on until then unless this is called again. The place ends by itself what is
    * left after that, as LOST, also if nobody is there to tell. Until the first call there is no
-   * end.
+   * end. A call after the deadline begins a new lease, for later attempts only.
    *
-   * @param endNs monotonic time; {@link Long#MAX_VALUE} for no end
+   * @param endNs a time of {@code BootClock}; {@link Long#MAX_VALUE} for no end
    */
   default void renew(long endNs) {}
 

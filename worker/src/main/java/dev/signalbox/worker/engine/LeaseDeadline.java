@@ -1,15 +1,32 @@
 package dev.signalbox.worker.engine;
 
-/** The end of a worker's lease, as {@link Engine#renew} sets it. */
-public final class LeaseDeadline {
-  private volatile long endNs = Long.MAX_VALUE;
+import dev.signalbox.worker.posix.BootClock;
+import java.util.function.LongSupplier;
 
-  public void renew(long newEndNs) {
-    endNs = newEndNs;
+/** A worker's current lease, as {@link Engine#renew} sets it. Thread-safe. */
+public final class LeaseDeadline {
+  private final LongSupplier clock;
+  private volatile LeasePeriod period;
+
+  public LeaseDeadline() {
+    this(BootClock::nanos);
   }
 
-  public boolean isOver() {
-    long end = endNs;
-    return end != Long.MAX_VALUE && System.nanoTime() - end >= 0;
+  public LeaseDeadline(LongSupplier clock) {
+    this.clock = clock;
+    period = new LeasePeriod(clock, Long.MAX_VALUE);
+  }
+
+  /** Returns false if the lease had expired, in which case a new period begins. */
+  public synchronized boolean renew(long endNs) {
+    boolean inTime = period.extend(endNs);
+    if (!inTime) {
+      period = new LeasePeriod(clock, endNs);
+    }
+    return inTime;
+  }
+
+  public LeasePeriod period() {
+    return period;
   }
 }

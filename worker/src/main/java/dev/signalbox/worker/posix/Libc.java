@@ -103,10 +103,8 @@ final class Libc {
   private static final MethodHandle LISTEN = ints("listen", JAVA_INT, JAVA_INT);
   private static final MethodHandle ACCEPT4 =
       handle("accept4", JAVA_INT, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT);
-  private static final MethodHandle CLOCK_GETTIME = ints("clock_gettime", JAVA_INT, ADDRESS);
 
   // The same numbers on every architecture that Linux runs on.
-  private static final int CLOCK_BOOTTIME = 7;
   private static final long SYS_PIDFD_SEND_SIGNAL = 424;
   private static final long SYS_PIDFD_OPEN = 434;
 
@@ -284,12 +282,6 @@ final class Libc {
 
   public int eventfd() {
     return call(() -> (int) EVENTFD.invokeExact(state, 0, O_CLOEXEC | O_NONBLOCK));
-  }
-
-  /** Time that goes on while the machine sleeps, as {@link System#nanoTime} does not. */
-  public long bootNanos() {
-    call(() -> (int) CLOCK_GETTIME.invokeExact(state, CLOCK_BOOTTIME, words));
-    return words.getAtIndex(JAVA_LONG, 0) * 1_000_000_000 + words.getAtIndex(JAVA_LONG, 1);
   }
 
   /** A socket of the local kind that never blocks. */

@@ -22,6 +22,8 @@ import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.LeaseDeadline;
+import dev.signalbox.worker.engine.LeasePeriod;
 import dev.signalbox.worker.engine.Transfer;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -72,9 +74,16 @@ public final class Worker implements WorkerPort, AttemptListener {
   // more.
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final Deadlines deadlines;
+  private final LeaseDeadline lease;
   private ImageSources imageSources = ImageSources.NONE;
 
   public Worker(WorkerContext context, Reports reports) {
+    this(context, reports, new LeaseDeadline());
+  }
+
+  /** For a lease on a simulated clock. */
+  public Worker(WorkerContext context, Reports reports, LeaseDeadline lease) {
+    this.lease = lease;
     this.context = context;
     this.reports = reports;
     this.deadlines = new Deadlines(context, this::timedOut);
@@ -96,17 +105,21 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   @Override
   public void begin(List<Held> held) {
-    context.orders().execute(() -> recover(held));
+    LeasePeriod period = lease.period();
+    context.orders().execute(() -> recover(held, period));
   }
 
   @Override
   public void renew(long endNs) {
+    lease.renew(endNs);
     engines.values().forEach(engine -> engine.renew(endNs));
   }
 
   @Override
   public void start(Held attempt) {
-    context.orders().execute(() -> startNow(attempt));
+    // Taken now: the order may wait in the queue until a later lease has begun.
+    LeasePeriod period = lease.period();
+    context.orders().execute(() -> startNow(attempt, period));
   }
 
   @Override
@@ -160,7 +173,7 @@ public final class Worker implements WorkerPort, AttemptListener {
                     : CompletableFuture.completedStage(part.notTaken()));
   }
 
-  private void recover(List<Held> held) {
+  private void recover(List<Held> held, LeasePeriod period) {
     Map<Engine, Set<AttemptKey>> expected = new HashMap<>();
     engines.values().forEach(engine -> expected.put(engine, new HashSet<>()));
     for (Held attempt : held) {
@@ -181,7 +194,9 @@ public final class Worker implements WorkerPort, AttemptListener {
     // Nothing starts before every engine has said what it knows.
     Set<AttemptKey> never = new HashSet<>();
     expected.forEach((engine, keys) -> never.addAll(engine.recover(keys)));
-    held.stream().filter(attempt -> never.contains(attempt.key())).forEach(this::neverHeardOf);
+    held.stream()
+        .filter(attempt -> never.contains(attempt.key()))
+        .forEach(attempt -> neverHeardOf(attempt, period));
   }
 
   private void assign(Held attempt, Engine place) {
@@ -214,7 +229,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
   }
 
-  private void neverHeardOf(Held attempt) {
+  private void neverHeardOf(Held attempt, LeasePeriod period) {
     Attempt known = attempt.run().task(attempt.task()).live().orElseThrow();
     Engine place = placeOf(attempt);
     boolean mayStart = place != null && place.mayStartAgain();
@@ -224,11 +239,11 @@ public final class Worker implements WorkerPort, AttemptListener {
     } else if (known.stop().requested()) {
       ended(attempt.key(), reason(known.stop()).outcome(""), 0, 0);
     } else {
-      startNow(attempt);
+      startNow(attempt, period);
     }
   }
 
-  private void startNow(Held attempt) {
+  private void startNow(Held attempt, LeasePeriod period) {
     Optional<String> forbidden =
         PolicyCheck.problem(attempt.policy(), attempt.run().taskSpec(attempt.task()));
     if (forbidden.isPresent()) {
@@ -239,7 +254,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     if (attempt.run().assets(attempt.task()).isNone()) {
-      startNow(attempt, TaskFiles.NONE);
+      startNow(attempt, period, TaskFiles.NONE);
       return;
     }
     // Others start meanwhile.
@@ -251,13 +266,13 @@ public final class Worker implements WorkerPort, AttemptListener {
         .thenAcceptAsync(
             files -> {
               if (delayed.remove(attempt.key())) {
-                startNow(attempt, files);
+                startNow(attempt, period, files);
               }
             },
             context.orders());
   }
 
-  private void startNow(Held attempt, TaskFiles files) {
+  private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
     if (ending.contains(attempt.key())) {
       // It could not start in time, and the state is about to hear so.
       return;
@@ -293,12 +308,14 @@ public final class Worker implements WorkerPort, AttemptListener {
           image
               .applyTo(new AttemptOrder(key, run.spec().name(), task, params, output))
               .withPolicy(attempt.policy())
+              .withLease(period)
               .withFiles(files.files(), secrets.files(spec)));
     } catch (IOException e) {
       // A full disk, most likely: nothing has started, and it can when there is room again.
       LOG.warn("event=start-delayed attempt={} reason=\"{}\"", key, e.toString());
       delayed.add(key);
-      context.later().run(() -> context.orders().execute(() -> startDelayed(attempt)), RETRY_MS);
+      Runnable again = () -> startDelayed(attempt, period);
+      context.later().run(() -> context.orders().execute(again), RETRY_MS);
     } catch (Parameters.UnknownParameterException e) {
       ended(key, Outcome.failed("SB-PARAM-404: " + e.getMessage()), 0, 0);
     }
@@ -320,9 +337,9 @@ public final class Worker implements WorkerPort, AttemptListener {
     }
   }
 
-  private void startDelayed(Held attempt) {
+  private void startDelayed(Held attempt, LeasePeriod period) {
     if (delayed.remove(attempt.key())) {
-      startNow(attempt);
+      startNow(attempt, period);
     }
   }
 

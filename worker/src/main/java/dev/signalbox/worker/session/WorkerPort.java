@@ -27,7 +27,9 @@ public interface WorkerPort {
    */
   void begin(List<Held> held);
 
-  /** What it has may go on until then, monotonic time; {@link Long#MAX_VALUE} for no end. */
+  /**
+   * What it has may go on until this time of {@code BootClock}; {@link Long#MAX_VALUE} for no end.
+   */
   void renew(long endNs);
 
   void start(Held attempt);

@@ -182,7 +182,7 @@ final class ControlSocket {
           attempt.take(input.part(), taken -> tell(input.key(), taken));
         }
       }
-      case Message.Renew renew -> lease.renew(renew.ms());
+      case Message.Renew renew -> lease.renew(renew);
       case Message.AtLeaseEnd word -> lease.atEnd(word);
       case Message.Forget forget -> {
         supervisor.forget(forget.key());
@@ -200,7 +200,7 @@ final class ControlSocket {
 
   private void start(Message.Start start) {
     if (supervisor.find(start.key()) == null && lease.refuses(start.key())) {
-      Outcome lost = Outcome.lost("the worker's lease expired before the attempt started");
+      Outcome lost = Outcome.lost(Message.LEASE_EXPIRED);
       Message.Ended ended = new Message.Ended(lost, System.currentTimeMillis());
       Message.write(new Message.Status(start.key(), 0, 0, ended), out);
     } else {

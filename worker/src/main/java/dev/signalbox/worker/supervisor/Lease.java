@@ -19,7 +19,7 @@ final class Lease {
   private static final long LOOK_MS = 1_000;
 
   private final Timers timers;
-  private final Supervisor supervisor;
+  private final Runnable loseAll;
   private final LeaseEndRequests requests;
   private final LongSupplier clock;
   private final Set<AttemptKey> refused = new HashSet<>();
@@ -27,28 +27,31 @@ final class Lease {
   private boolean watched;
 
   /**
+   * @param loseAll ends all attempts as LOST
    * @param clock nanoseconds, of which none is left out while the machine sleeps
    */
-  Lease(Timers timers, Supervisor supervisor, LongSupplier clock) {
+  Lease(Timers timers, Runnable loseAll, LongSupplier clock) {
     this.timers = timers;
-    this.supervisor = supervisor;
+    this.loseAll = loseAll;
     this.clock = clock;
     requests = new LeaseEndRequests(timers);
   }
 
-  /**
-   * @param ms from now; 0 for no end
-   */
-  void renew(long ms) {
-    endNs = ms == 0 ? ENDLESS : clock.getAsLong() + ms * 1_000_000;
+  /** A renewal that is read after the deadline is for later attempts only. */
+  void renew(Message.Renew renewal) {
+    endIfOver();
+    if (renewal.endNs() != 0) {
+      endNs = renewal.endNs();
+    } else {
+      endNs = renewal.ms() == 0 ? ENDLESS : clock.getAsLong() + renewal.ms() * 1_000_000;
+    }
     if (!watched) {
       watch();
     }
   }
 
   private void watch() {
-    endIfOver();
-    watched = endNs != ENDLESS && !isOver();
+    watched = !endIfOver() && endNs != ENDLESS;
     if (watched) {
       long leftMs = (endNs - clock.getAsLong()) / 1_000_000 + 1;
       timers.after(Math.min(leftMs, LOOK_MS), this::watch);
@@ -81,17 +84,19 @@ final class Lease {
 
   /** Whether somebody must be told when it is over, though no process is left. */
   boolean hasWords() {
-    return endNs != ENDLESS && !requests.isEmpty();
+    return requests.hasDue() || (endNs != ENDLESS && !requests.isEmpty());
   }
 
   boolean isOver() {
     return endNs != ENDLESS && clock.getAsLong() - endNs >= 0;
   }
 
-  private void endIfOver() {
-    if (isOver()) {
-      supervisor.loseAll();
+  private boolean endIfOver() {
+    boolean over = isOver();
+    if (over) {
+      loseAll.run();
       requests.send();
     }
+    return over;
   }
 }

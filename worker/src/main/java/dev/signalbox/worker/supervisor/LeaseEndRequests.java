@@ -9,6 +9,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,9 +23,14 @@ final class LeaseEndRequests {
 
   private final Timers timers;
   private final Map<AttemptKey, Message.AtLeaseEnd> all = new ConcurrentHashMap<>();
+
+  /** Those of an expired lease that have no answer yet. Requests of a later lease must wait. */
+  private final Set<AttemptKey> due = new HashSet<>();
+
   private final Set<AttemptKey> inFlight = ConcurrentHashMap.newKeySet();
 
   private final Set<AttemptKey> failureLogged = ConcurrentHashMap.newKeySet();
+  private boolean retrying;
 
   LeaseEndRequests(Timers timers) {
     this.timers = timers;
@@ -34,24 +40,38 @@ final class LeaseEndRequests {
     return all.isEmpty();
   }
 
+  boolean hasDue() {
+    return !due.isEmpty();
+  }
+
   void add(Message.AtLeaseEnd message) {
     all.put(message.key(), message);
   }
 
   void forget(AttemptKey key) {
     all.remove(key);
+    due.remove(key);
     failureLogged.remove(key);
   }
 
   /** Sends all, each on a thread of its own, and again until it is answered. */
   void send() {
+    due.addAll(all.keySet());
+    if (!retrying) {
+      sendDue();
+    }
+  }
+
+  private void sendDue() {
+    due.retainAll(all.keySet());
     for (Message.AtLeaseEnd message : all.values()) {
-      if (inFlight.add(message.key())) {
+      if (due.contains(message.key()) && inFlight.add(message.key())) {
         Thread.ofPlatform().daemon().name("lease-end-request").start(() -> send(message));
       }
     }
-    if (!all.isEmpty()) {
-      timers.after(RETRY_MS, this::send);
+    retrying = hasDue();
+    if (retrying) {
+      timers.after(RETRY_MS, this::sendDue);
     }
   }
 
@@ -65,7 +85,7 @@ final class LeaseEndRequests {
       if (channel.read(ByteBuffer.allocate(1)) > 0) {
         all.remove(message.key(), message);
       }
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       if (failureLogged.add(message.key())) {
         System.err.println(
             "task supervisor: cannot ask "

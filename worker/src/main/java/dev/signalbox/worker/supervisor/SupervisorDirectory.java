@@ -1,6 +1,5 @@
 package dev.signalbox.worker.supervisor;
 
-import dev.signalbox.worker.supervisor.protocol.Message;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -11,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The directory of one supervisor, with its journal, lock and log. Each version has its own below
- * the worker's: so after an upgrade a new supervisor begins at once, beside an old one that ends
- * what it has.
+ * The directory of one supervisor, with its journal, lock and log. Versions that cannot stand in
+ * for each other have different directories, so that a new supervisor starts beside the old one.
  */
 public final class SupervisorDirectory {
   /** What is told of an attempt of which nothing can be known. */
@@ -28,6 +26,12 @@ public final class SupervisorDirectory {
 
   private static final String PREFIX = "keeper-";
 
+  /**
+   * Versions from this one on share a directory. Raising it has a cost in a cluster: a server does
+   * not renew the lease of another directory's supervisor for containers, so that one removes them.
+   */
+  private static final int FIRST_COMPATIBLE_VERSION = 4;
+
   private SupervisorDirectory() {}
 
   /** Creates a directory that only its owner can access, unless it exists. */
@@ -39,7 +43,7 @@ public final class SupervisorDirectory {
 
   /** This version's. */
   public static Path own(Path worker) {
-    return worker.resolve(PREFIX + Message.VERSION);
+    return worker.resolve(PREFIX + FIRST_COMPATIBLE_VERSION);
   }
 
   /** Those of other versions which have attempts that nobody has forgotten. */

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import dev.signalbox.worker.output.PipeReader;
 import dev.signalbox.worker.output.Sink;
+import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.posix.Poller;
 import dev.signalbox.worker.posix.ProcessKiller;
@@ -104,7 +105,7 @@ public final class SupervisorMain {
             incarnation,
             attemptsMax());
     supervisor.recover(past.attempts(), same);
-    Lease lease = new Lease(timers, supervisor, libc::bootNanos);
+    Lease lease = new Lease(timers, supervisor::loseAll, BootClock::nanos);
     ControlSocket socket = new ControlSocket(arena, poller, supervisor, lease, listen());
     BooleanSupplier needed = () -> socket.hasClient() || supervisor.live() > 0 || lease.hasWords();
     loop(poller, timers, threads, socket, needed);

@@ -109,7 +109,7 @@ final class FormatTest {
       all.put("Start of one with secrets", new Message.Start(KEY, SECRET));
       all.put("Start of one with an input", new Message.Start(KEY, OPEN));
       all.put("Input", new Message.Input(KEY, new InputPart(7, new byte[] {1, 2}, true)));
-      all.put("Renew", new Message.Renew(30_000));
+      all.put("Renew", new Message.Renew(30_000, version < 5 ? 0 : 86_400_000_000_000L));
       all.put("AtLeaseEnd", new Message.AtLeaseEnd(KEY, "/run/d.sock", new byte[] {1, 2}));
       all.put("Taken", new Message.Taken(KEY, new InputTaken(9, true)));
     }
@@ -166,7 +166,7 @@ final class FormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {2, 3, Message.VERSION})
+  @ValueSource(ints = {2, 3, 4, Message.VERSION})
   void whatAVersionHasWrittenCanBeRead(int version) throws Exception {
     Map<String, byte[]> golden = golden(version);
     messages(version)

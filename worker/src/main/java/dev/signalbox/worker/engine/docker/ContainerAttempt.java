@@ -8,6 +8,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.Collected;
 import dev.signalbox.worker.engine.LeaseDeadline;
+import dev.signalbox.worker.engine.LeasePeriod;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
@@ -64,6 +65,8 @@ final class ContainerAttempt {
   private final String container;
   private final Note noted;
   private final Thread thread;
+  private final LeasePeriod lease;
+  private final LeasePeriod orderedUnder;
 
   /** What each stop came to: whether it found the container running. */
   private final List<CompletableFuture<Boolean>> stops = new ArrayList<>();
@@ -109,6 +112,8 @@ final class ContainerAttempt {
     this.container = container;
     this.noted = noted;
     this.maker = maker;
+    lease = tools.lease().period();
+    orderedUnder = maker.map(each -> each.order().lease()).orElse(lease);
     // Not a virtual one: it writes to the disk in calls that would hold up others.
     thread = Thread.ofPlatform().daemon().name("container-" + key).unstarted(this::run);
   }
@@ -283,7 +288,7 @@ final class ContainerAttempt {
   }
 
   private End start() throws IOException, InterruptedException, CannotRunException {
-    if (tools.lease().isOver()) {
+    if (orderedUnder.isOver() || lease.isOver()) {
       return End.now(Outcome.lost(LEASE_EXPIRED));
     }
     synchronized (this) {
@@ -362,10 +367,10 @@ final class ContainerAttempt {
     int code = state.map(ContainerState::exitCode).orElse(-1);
     Optional<AttemptState> asked = asked();
     Outcome outcome;
-    if (asked.isPresent()) {
+    if (asked.isPresent() && asked.get() != AttemptState.LOST) {
       String why = asked.get() == AttemptState.TIMED_OUT ? "timed out" : "cancelled";
       outcome = new Outcome(asked.get(), code, 0, why + ", ended with exit code " + code);
-    } else if (tools.lease().isOver()) {
+    } else if (asked.isPresent() || lease.isOver()) {
       outcome = Outcome.lost(LEASE_EXPIRED);
     } else if (state.isPresent()) {
       outcome = withValues(SqlLog.checked(state.get().outcome(writer.lastError()), resultsWhole));

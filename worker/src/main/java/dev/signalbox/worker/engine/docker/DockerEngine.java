@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.docker;
 
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -133,7 +134,10 @@ public final class DockerEngine implements Engine {
 
   @Override
   public void renew(long endNs) {
-    lease.renew(endNs);
+    if (!lease.renew(endNs)) {
+      // The supervisor removes them too, unless it was down when the lease expired.
+      attempts.values().forEach(attempt -> attempt.stop(AttemptState.LOST, 0));
+    }
     supervisors.renew(endNs);
   }
 

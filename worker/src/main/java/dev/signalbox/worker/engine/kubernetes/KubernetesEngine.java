@@ -102,7 +102,8 @@ public final class KubernetesEngine implements Engine {
       AttemptNotes notes = AttemptNotes.in(config.directory().resolve("kubernetes"));
 
       tools =
-          new PodAttempt.Tools(pods, notes, listener, config, secrets, workspaces, lease::isOver);
+          new PodAttempt.Tools(
+              pods, notes, listener, config, secrets, workspaces, () -> lease.period().isOver());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -219,9 +220,6 @@ public final class KubernetesEngine implements Engine {
   /** Pods outlive the lease, for others adopt them; but none is made on an order from before. */
   @Override
   public void renew(long endNs) {
-    if (lease.isOver()) {
-      attempts.values().forEach(PodAttempt::leaseLapsed);
-    }
     lease.renew(endNs);
   }
 

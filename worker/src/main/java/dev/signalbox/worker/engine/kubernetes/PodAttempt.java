@@ -83,7 +83,6 @@ final class PodAttempt {
   private long endedMs;
   private volatile Optional<AttemptState> stop = Optional.empty();
   private long graceMs = Long.MAX_VALUE;
-  private volatile boolean leaseLapsed;
   private volatile boolean closed;
 
   PodAttempt(Tools tools, AttemptKey key, String name, Workload workload, Note note) {
@@ -127,11 +126,6 @@ final class PodAttempt {
   void close() {
     closed = true;
     thread.interrupt();
-  }
-
-  /** Another worker may have been given its task meanwhile. */
-  void leaseLapsed() {
-    leaseLapsed = true;
   }
 
   /** As {@link dev.signalbox.worker.engine.Engine#stop}. */
@@ -251,7 +245,7 @@ final class PodAttempt {
   private Outcome live(PodOutput output)
       throws IOException, InterruptedException, CannotRunException {
     if (specs.isPresent()) {
-      if (leaseLapsed || tools.leaseIsOver().getAsBoolean()) {
+      if (specs.get().order().lease().isOver() || tools.leaseIsOver().getAsBoolean()) {
         return Outcome.lost("the worker's lease expired because it could not reach the cluster");
       }
       if (stop.isPresent() && adoption.isEmpty()) {

@@ -269,7 +269,7 @@ public abstract class SupervisedEngine implements Engine {
             launch.serial(),
             order.task().input(),
             hidden(key));
-    supervisors.with(key).start(key, wanted, listener);
+    supervisors.with(key).start(key, wanted, order.lease(), listener);
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptListener;
+import dev.signalbox.worker.engine.LeasePeriod;
 import dev.signalbox.worker.supervisor.protocol.Message;
 import dev.signalbox.worker.supervisor.protocol.Message.Ended;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +34,6 @@ import org.slf4j.LoggerFactory;
  * again.
  */
 final class SupervisorClient implements AutoCloseable {
-  /** The supervisor's version. */
-  private static final int LEASES_SINCE = 3;
-
   private static final Logger LOG = LoggerFactory.getLogger(SupervisorClient.class);
   private static final Duration SILENCE = Duration.ofSeconds(60);
   private static final long RECONNECT_MS_MAX = 2_000;
@@ -47,7 +46,8 @@ final class SupervisorClient implements AutoCloseable {
     /** Until the supervisor has said that it has it. */
     @Nullable Order order;
 
-    Message.@Nullable Stop stop;
+    volatile BooleanSupplier leaseIsOver = () -> false;
+    volatile Message.@Nullable Stop stop;
     boolean startedTold;
     boolean endedTold;
     long outputTold;
@@ -67,6 +67,11 @@ final class SupervisorClient implements AutoCloseable {
       if (last != null) {
         tell(last);
       }
+    }
+
+    /** Ends an attempt that the supervisor does not have. */
+    void end(Outcome outcome) {
+      tell(new Status(key, 0, 0, new Ended(outcome, System.currentTimeMillis())));
     }
 
     /** Calls for one attempt come in order and one at a time: whoever calls holds this entry. */
@@ -91,13 +96,11 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /** Leases are renewed all the time: what gains less than this is not worth a message. */
-  private static final long RENEWAL_NS_MIN = 200_000_000;
-
   private final SupervisorStarter starter;
+  private final boolean takesNewAttempts;
   private final Thread thread;
   private final CountDownLatch firstListing = new CountDownLatch(1);
-  private final Map<AttemptKey, Entry> entries = new HashMap<>();
+  private final Map<AttemptKey, Entry> entries = new ConcurrentHashMap<>();
 
   /** What the supervisor has that no engine has asked for yet. */
   private final Map<AttemptKey, Status> strangers = new HashMap<>();
@@ -108,15 +111,10 @@ final class SupervisorClient implements AutoCloseable {
   /** What the supervisor is to say when the lease is over. */
   private final Map<AttemptKey, Message.AtLeaseEnd> words = new ConcurrentHashMap<>();
 
-  /** False for a supervisor of an earlier version: it would hang up at the word. */
-  private volatile boolean knowsLeases = true;
-
+  private final Renewals renewals = new Renewals();
   private volatile @Nullable SupervisorConnection link;
   private volatile int pid;
   private volatile boolean closed;
-
-  /** Null until it is said: a supervisor that was told by the server before goes by that. */
-  private volatile @Nullable Long leaseEndNs;
 
   private volatile boolean replacesInherited;
 
@@ -130,7 +128,11 @@ final class SupervisorClient implements AutoCloseable {
   private int recovered;
   private long listing;
 
-  SupervisorClient(SupervisorStarter starter) {
+  /**
+   * @param takesNewAttempts if so, a supervisor of an earlier version is replaced once it is idle
+   */
+  SupervisorClient(SupervisorStarter starter, boolean takesNewAttempts) {
+    this.takesNewAttempts = takesNewAttempts;
     this.starter = starter;
     thread = Thread.ofPlatform().daemon().name("keeper-client").unstarted(this::run);
   }
@@ -199,16 +201,23 @@ final class SupervisorClient implements AutoCloseable {
   }
 
   /** Starts an attempt, once for each key. */
-  void start(AttemptKey key, Order order, AttemptListener listener) {
+  void start(AttemptKey key, Order order, LeasePeriod lease, AttemptListener listener) {
+    Entry entry = new Entry(key, listener);
+    entry.order = order;
+    entry.leaseIsOver = lease::isOver;
     synchronized (this) {
-      if (entries.containsKey(key)) {
+      if (entries.putIfAbsent(key, entry) != null) {
         return;
       }
-      Entry entry = new Entry(key, listener);
-      entry.order = order;
-      entries.put(key, entry);
     }
-    send(new Message.Start(key, order));
+    sendOrder(entry, order);
+  }
+
+  private void sendOrder(Entry entry, Order order) {
+    if (!renewals.sendUnless(
+        () -> entry.leaseIsOver.getAsBoolean(), () -> send(new Message.Start(entry.key, order)))) {
+      entry.end(Outcome.lost(Message.LEASE_EXPIRED));
+    }
   }
 
   /**
@@ -239,28 +248,16 @@ final class SupervisorClient implements AutoCloseable {
     }
   }
 
-  /**
-   * Attempts may go on until then though this is not said again.
-   *
-   * @param endNs monotonic time; {@link Long#MAX_VALUE} for no end
-   */
+  /** As {@link dev.signalbox.worker.engine.Engine#renew}. */
   void renew(long endNs) {
-    Long before = leaseEndNs;
-    boolean endless = endNs == Long.MAX_VALUE;
-    if (before != null
-        && endless == (before == Long.MAX_VALUE)
-        && (endless || endNs - before < RENEWAL_NS_MIN)) {
-      return;
-    }
-    leaseEndNs = endNs;
-    if (knowsLeases) {
-      send(renewal(endNs));
-    }
+    renewals.renew(endNs, () -> entries.values().forEach(this::lose));
   }
 
-  private static Message renewal(long endNs) {
-    long leftMs = (endNs - System.nanoTime()) / 1_000_000;
-    return new Message.Renew(endNs == Long.MAX_VALUE ? 0 : Math.max(1, leftMs));
+  private void lose(Entry entry) {
+    Message.Stop stop = new Message.Stop(entry.key, AttemptState.LOST, 0);
+    entry.leaseIsOver = () -> true;
+    entry.stop = stop;
+    send(stop);
   }
 
   /** As {@link Supervisors#atLeaseEnd}. */
@@ -318,7 +315,10 @@ final class SupervisorClient implements AutoCloseable {
 
   /** What cannot be sent now is sent after the next listing. */
   private void send(Message message) {
-    SupervisorConnection now = link;
+    send(link, message);
+  }
+
+  private static void send(@Nullable SupervisorConnection now, Message message) {
     if (now != null) {
       try {
         now.send(message);
@@ -335,13 +335,13 @@ final class SupervisorClient implements AutoCloseable {
       try {
         Thread.sleep(waitMs);
         waitMs = backoff.nextMs();
-        SupervisorConnection now = starter.connect();
-        link = now;
-        greet(now);
-        backoff.reset();
-        waitMs = 0;
-        while (!closed) {
-          handle(now.receive());
+        try (SupervisorConnection now = starter.connect()) {
+          greet(now);
+          backoff.reset();
+          waitMs = 0;
+          while (!closed) {
+            handle(now.receive());
+          }
         }
       } catch (IOException e) {
         if (!closed && !(replacing && !backoff.isAtMax())) {
@@ -373,28 +373,22 @@ final class SupervisorClient implements AutoCloseable {
     if (!(to.receive() instanceof Message.Welcome welcome)) {
       throw new IOException("unexpected message from the task supervisor");
     }
+    renewals.connected(welcome.version(), renewal -> send(to, renewal));
+    link = to;
+    boolean outdated = takesNewAttempts && welcome.version() < Message.VERSION;
     synchronized (this) {
       // Orders that come from now on reach this supervisor: only what is older may need repeating.
       listing++;
       replacing = false;
-      inherited = replacesInherited ? ifInherited(welcome.pid()) : null;
+      inherited =
+          replacesInherited || outdated ? starter.inherited(welcome.pid()).orElse(null) : null;
     }
     pid = welcome.pid();
-    knowsLeases = welcome.version() >= LEASES_SINCE;
-    Long endNs = leaseEndNs;
-    if (endNs != null && knowsLeases) {
-      to.send(renewal(endNs));
-    }
     for (Message.AtLeaseEnd word : words.values()) {
       to.send(word);
     }
     to.send(new Message.ListAll());
     LOG.info("keeper=connected pid={} version={}", welcome.pid(), welcome.version());
-  }
-
-  private static @Nullable ProcessHandle ifInherited(long pid) {
-    boolean own = ProcessHandle.current().descendants().anyMatch(child -> child.pid() == pid);
-    return own ? null : ProcessHandle.of(pid).orElse(null);
   }
 
   private void handle(Message message) throws IOException {
@@ -449,10 +443,9 @@ final class SupervisorClient implements AutoCloseable {
     for (Entry entry : missing) {
       Order order = entry.order;
       if (order != null) {
-        send(new Message.Start(entry.key, order));
+        sendOrder(entry, order);
       } else if (entry.stop == null) {
-        Outcome lost = Outcome.lost("SB-EXEC-012: the task supervisor has lost its journal");
-        entry.tell(new Status(entry.key, 0, 0, new Ended(lost, System.currentTimeMillis())));
+        entry.end(Outcome.lost("SB-EXEC-012: the task supervisor has lost its journal"));
       }
     }
     synchronized (this) {
@@ -470,8 +463,7 @@ final class SupervisorClient implements AutoCloseable {
     }
     Message.Stop stop = entry == null ? null : entry.stop;
     if (entry != null && stop != null) {
-      Outcome outcome = new Outcome(stop.outcome(), -1, 0, "the attempt was not running");
-      entry.tell(new Status(key, 0, 0, new Ended(outcome, System.currentTimeMillis())));
+      entry.end(new Outcome(stop.outcome(), -1, 0, "the attempt was not running"));
     }
   }
 }

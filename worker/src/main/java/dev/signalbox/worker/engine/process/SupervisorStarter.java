@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,20 @@ record SupervisorStarter(Path directory, List<String> command) {
   /** Where the supervisor's own words go. */
   Path log() {
     return directory.resolve("keeper.log");
+  }
+
+  /** The supervisor with this id, unless this process has started it. */
+  Optional<ProcessHandle> inherited(long pid) {
+    try {
+      // In another PID namespace, the id belongs to some other process.
+      String arguments =
+          Files.readString(Path.of("/proc/" + pid + "/cmdline"), StandardCharsets.ISO_8859_1);
+      boolean isSupervisor = arguments.contains("/" + directory.getFileName() + "\0");
+      boolean own = ProcessHandle.current().descendants().anyMatch(child -> child.pid() == pid);
+      return isSupervisor && !own ? ProcessHandle.of(pid) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   SupervisorConnection connect() throws IOException, InterruptedException {

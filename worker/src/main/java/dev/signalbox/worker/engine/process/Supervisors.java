@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The supervisors of a worker, shared by all engines whose attempts are processes. New attempts go
- * to the supervisor of this program's version. Another's, from before an upgrade or a step back, is
- * asked for what it has; when that is over it is left alone, and goes home.
+ * to the supervisor in {@link SupervisorDirectory#own}. One in another directory, from before an
+ * upgrade or a rollback, finishes its attempts and then exits.
  */
 public final class Supervisors implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisors.class);
@@ -30,10 +30,11 @@ public final class Supervisors implements AutoCloseable {
   private Supervisors(Path worker, List<String> command) throws IOException {
     SupervisorDirectory.create(worker);
     incarnation = new Incarnation(worker);
-    own = new SupervisorClient(new SupervisorStarter(SupervisorDirectory.own(worker), command));
+    own =
+        new SupervisorClient(new SupervisorStarter(SupervisorDirectory.own(worker), command), true);
     for (Path other : SupervisorDirectory.others(worker)) {
       LOG.info("keeper={} cause=\"another version has attempts\"", other);
-      others.add(new SupervisorClient(new SupervisorStarter(other, command)));
+      others.add(new SupervisorClient(new SupervisorStarter(other, command), false));
     }
   }
 

@@ -55,7 +55,7 @@ public final class WarmUpEngine implements Engine {
             false,
             false,
             List.of());
-    supervisors.with(key).start(key, fixed, new Renaming(order.key(), listener));
+    supervisors.with(key).start(key, fixed, order.lease(), new Renaming(order.key(), listener));
   }
 
   private record Renaming(AttemptKey original, AttemptListener listener)

@@ -12,7 +12,6 @@ import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Collected;
 import dev.signalbox.worker.engine.Engine;
-import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.ContainerPolicy;
@@ -68,7 +67,6 @@ public final class StagingEngine implements Engine {
   private final AttemptListener listener;
   private final Map<AttemptKey, Attempt> attempts = new ConcurrentHashMap<>();
   private final Engine engine;
-  private final LeaseDeadline lease = new LeaseDeadline();
 
   private StagingEngine(
       Path directory,
@@ -125,10 +123,6 @@ public final class StagingEngine implements Engine {
 
   @Override
   public void renew(long endNs) {
-    if (lease.isOver()) {
-      attempts.values().forEach(attempt -> attempt.leaseLapsed = true);
-    }
-    lease.renew(endNs);
     engine.renew(endNs);
   }
 
@@ -201,7 +195,6 @@ public final class StagingEngine implements Engine {
     private long outputBytes;
     private volatile @Nullable Thread thread;
     private volatile @Nullable UserStaging ofUser;
-    private volatile boolean leaseLapsed;
     private volatile boolean wanted = true;
 
     private Attempt(AttemptKey key, Transfer transfer) {
@@ -268,7 +261,7 @@ public final class StagingEngine implements Engine {
     }
 
     private synchronized void startStaged(AttemptOrder order) {
-      if (leaseLapsed || lease.isOver()) {
+      if (order.lease().isOver()) {
         // Another worker may have the task by now.
         endStaging(
             Outcome.lost("the worker's lease expired while it was fetching the task's files"));

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Message {
   /**
    * Raised with the first change of what is said or journalled since a release; each version has
-   * its golden file. New attempts go to a supervisor of the server's own version only. A supervisor
-   * outlives restarts of its server, so a change in how it runs attempts raises it too.
+   * its golden file. A supervisor outlives restarts of its server, so a change in how it runs
+   * attempts raises it too: a server replaces one of an earlier version as soon as that is idle.
    */
-  int VERSION = 4;
+  int VERSION = 5;
 
   /**
    * The version that had no {@link TaggedFields}; it wants to hear its own number from everybody.
@@ -44,6 +44,12 @@ public sealed interface Message {
 
   /** Of {@link Hello} and {@link Welcome}. */
   int VERSION_TAG = 1;
+
+  /** Of {@link Renew}. */
+  int DEADLINE_TAG = 1;
+
+  /** Why an attempt is lost whose order came too late. */
+  String LEASE_EXPIRED = "the worker's lease expired before the attempt started";
 
   /** No message is longer; a start with all its arguments and variables fits. */
   int BYTES_MAX = 8 * 1024 * 1024;
@@ -76,11 +82,12 @@ public sealed interface Message {
   record Taken(AttemptKey key, InputTaken taken) implements Message {}
 
   /**
-   * Attempts may go on for so long, unless this is said again.
+   * Sets the end of the lease.
    *
-   * @param ms 0 for no end
+   * @param ms what was left of it when this was sent, for versions before 5; 0 for no end
+   * @param endNs a time of {@code BootClock}; 0 for no end, and from versions before 5
    */
-  record Renew(long ms) implements Message {}
+  record Renew(long ms, long endNs) implements Message {}
 
   /**
    * Asks to say something to somebody else when the lease is over, unless the attempt is forgotten
@@ -209,7 +216,11 @@ public sealed interface Message {
           writeKey(taken.key(), out.u8(11))
               .varint(taken.taken().offset())
               .bool(taken.taken().closed());
-      case Renew renew -> out.u8(12).varint(renew.ms());
+      case Renew renew ->
+          TaggedFields.write(
+              DEADLINE_TAG,
+              new ByteWriter(10).varint(renew.endNs()),
+              out.u8(12).varint(renew.ms()));
       case AtLeaseEnd word ->
           writeKey(word.key(), out.u8(13)).string(word.address()).bytes(word.request());
       case Newer newer -> out.u8(newer.kind());
@@ -245,7 +256,10 @@ public sealed interface Message {
       case 9 -> readStatus(in);
       case 10 -> new Input(readKey(in), new InputPart(in.varint(), in.bytes(), in.bool()));
       case 11 -> new Taken(readKey(in), new InputTaken(in.varint(), in.bool()));
-      case 12 -> new Renew(in.varint());
+      case 12 ->
+          new Renew(
+              in.varint(),
+              new TaggedFields(in).get(DEADLINE_TAG).map(ByteReader::varint).orElse(0L));
       case 13 -> new AtLeaseEnd(readKey(in), in.string(), in.bytes());
       default -> new Newer(kind);
     };

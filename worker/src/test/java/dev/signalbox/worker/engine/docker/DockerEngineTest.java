@@ -18,6 +18,7 @@ import dev.signalbox.worker.engine.process.SupervisorFixture;
 import dev.signalbox.worker.engine.process.Supervisors;
 import dev.signalbox.worker.engine.tck.ProgramContract;
 import dev.signalbox.worker.engine.tck.Recorder;
+import dev.signalbox.worker.posix.BootClock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -370,7 +371,7 @@ final class DockerEngineTest extends ProgramContract {
         .recover(Set.of());
     engine.start(order(KEY, hangs()));
     first.awaitBytes(KEY, 1);
-    engine.renew(System.nanoTime() + 1_000_000_000);
+    engine.renew(BootClock.nanos() + 1_000_000_000);
     engine.close();
     own.close();
     recorder.await(() -> isGone(KEY));
@@ -382,6 +383,18 @@ final class DockerEngineTest extends ProgramContract {
     }
     own.close();
     SupervisorFixture.clean(worker);
+  }
+
+  @Test
+  void aNewLeaseEndsTheContainersOfAnExpiredOneThoughNoSupervisorRuns() {
+    try (Supervisors down = Supervisors.of(directory.resolve("down"), List.of("false"));
+        Engine engine = new DockerEngine(config("down"), down, recorder)) {
+      engine.start(order(KEY, hangs()));
+      recorder.awaitBytes(KEY, 1);
+      engine.renew(BootClock.nanos());
+      engine.renew(Long.MAX_VALUE);
+      assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
+    }
   }
 
   @Test

@@ -8,7 +8,11 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.engine.LeaseDeadline;
+import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.worker.engine.tck.Recorder;
+import dev.signalbox.worker.posix.BootClock;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,7 +62,7 @@ final class LeaseTest {
   }
 
   private static long in(long ms) {
-    return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+    return BootClock.nanos() + TimeUnit.MILLISECONDS.toNanos(ms);
   }
 
   @Test
@@ -66,7 +71,7 @@ final class LeaseTest {
     long endNs = in(1_000);
     engine.renew(endNs);
     supervisors.close();
-    while (System.nanoTime() - endNs < 0 || !SupervisorFixture.workingIn(worker).isEmpty()) {
+    while (BootClock.nanos() - endNs < 0 || !SupervisorFixture.workingIn(worker).isEmpty()) {
       Thread.onSpinWait();
     }
 
@@ -88,30 +93,89 @@ final class LeaseTest {
     assertThat(next.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
   }
 
+  private AttemptOrder touching(AttemptKey key) {
+    TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("touch", worker + "/ran")));
+    return new AttemptOrder(key, "job", task, Map.of(), output);
+  }
+
+  private void letALeaseExpire() {
+    long endNs = in(50);
+    engine.renew(endNs);
+    while (BootClock.nanos() - endNs < 0) {
+      Thread.onSpinWait();
+    }
+  }
+
+  private void signalSupervisor(String signal) {
+    HostPrograms.run(List.of("sh", "-c", "kill -" + signal + " " + supervisors.pid()));
+  }
+
   @Test
   void whatIsOrderedAfterTheLeaseDoesNotStart() {
-    // The supervisor counts from when it reads a renewal, so only it can show that the lease is
-    // over.
-    start();
-    engine.renew(in(50));
+    letALeaseExpire();
+    engine.start(touching(KEY));
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
-
-    AttemptKey second = new AttemptKey(new RunId(2), "task", 1, 2);
-    TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("touch", worker + "/ran")));
-    engine.start(new AttemptOrder(second, "job", task, Map.of(), output));
-    assertThat(recorder.awaitEnd(second).state()).isEqualTo(AttemptState.LOST);
     assertThat(worker.resolve("ran")).doesNotExist();
   }
 
   @Test
-  void whatWaitsForRoomWhenTheLeaseEndsDoesNotStart() {
+  void aRenewalThatIsReadLateDoesNotLengthenTheLease() {
+    signalSupervisor("STOP");
+    letALeaseExpire();
+    engine.start(touching(KEY));
+    signalSupervisor("CONT");
+    assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
+    assertThat(worker.resolve("ran")).doesNotExist();
+  }
+
+  @Test
+  void aNewLeaseEndsTheAttemptsOfAnExpiredOneAndRunsLaterOnes() {
+    start();
+    signalSupervisor("STOP");
+    letALeaseExpire();
+    engine.renew(in(60_000));
+    AttemptKey second = new AttemptKey(new RunId(2), "task", 1, 2);
+    engine.start(touching(second));
+    signalSupervisor("CONT");
+    assertThat(recorder.awaitEnd(second).state()).isEqualTo(AttemptState.SUCCEEDED);
+    assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
+  }
+
+  @Test
+  void anOrderOfAnExpiredLeaseDoesNotStartUnderTheNext() {
+    LeaseDeadline lease = new LeaseDeadline(() -> 0);
+    AttemptOrder order = touching(KEY).withLease(lease.period());
+    lease.renew(0);
+    lease.renew(Long.MAX_VALUE);
+    engine.start(order);
+    assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.LOST);
+    assertThat(worker.resolve("ran")).doesNotExist();
+  }
+
+  @Test
+  @Tag("root")
+  void aSupervisorInAnotherTimeNamespaceHasTheSameDeadline() {
+    HostPrograms.requireAsRoot("unshare");
+    HostPrograms.require(Files.exists(Path.of("/proc/self/ns/time")), "no time namespaces");
+    restartSupervisorWith("unshare", "--time", "--boottime=90000", "--monotonic=5000", "--fork");
+    engine.renew(in(60_000));
+    engine.start(touching(KEY));
+    assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
+  }
+
+  private void restartSupervisorWith(String... prefix) {
     supervisors.close();
     SupervisorFixture.clean(worker);
-    List<String> small = new ArrayList<>(List.of("sh", "-c", "ulimit -n 70; exec \"$@\"", "sh"));
-    small.addAll(SupervisorFixture.supervisorCommand());
-    supervisors = Supervisors.of(worker, small).begin();
+    List<String> command = new ArrayList<>(List.of(prefix));
+    command.addAll(SupervisorFixture.supervisorCommand());
+    supervisors = Supervisors.of(worker, command).begin();
     engine = engine(recorder);
     assertThat(engine.recover(Set.of())).isEmpty();
+  }
+
+  @Test
+  void whatWaitsForRoomWhenTheLeaseEndsDoesNotStart() {
+    restartSupervisorWith("sh", "-c", "ulimit -n 70; exec \"$@\"", "sh");
     start();
     AttemptKey second = new AttemptKey(new RunId(2), "task", 1, 2);
     TaskSpec task = TaskSpec.of("task", new Action.Command(List.of("touch", worker + "/ran")));
@@ -130,7 +194,7 @@ final class LeaseTest {
     engine.renew(in(300));
     engine.renew(Long.MAX_VALUE);
     long later = in(900);
-    while (System.nanoTime() - later < 0) {
+    while (BootClock.nanos() - later < 0) {
       assertThat(SupervisorFixture.workingIn(worker)).isNotEmpty();
     }
   }

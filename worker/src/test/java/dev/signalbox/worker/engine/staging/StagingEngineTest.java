@@ -15,6 +15,7 @@ import dev.signalbox.files.BlobPort;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
+import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.Transfer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,9 +140,11 @@ class StagingEngineTest {
   @Test
   void nothingStartsAfterTheLeaseHasLapsedEvenIfItIsRenewed() throws Exception {
     Engine staging = expecting(Optional.empty());
-    staging.renew(System.nanoTime());
-    staging.renew(Long.MAX_VALUE);
-    staging.start(order());
+    LeaseDeadline lease = new LeaseDeadline(() -> 0);
+    AttemptOrder order = order().withLease(lease.period());
+    lease.renew(0);
+    lease.renew(Long.MAX_VALUE);
+    staging.start(order);
     assertThat(end.get().state()).isEqualTo(AttemptState.LOST);
     assertThat(started).isNotDone();
   }

@@ -1,0 +1,33 @@
+package dev.signalbox.worker.engine;
+
+import java.util.function.LongSupplier;
+
+/**
+ * A lease with the renewals that arrived in time. Once it is over it stays over, because the leader
+ * may have given its tasks to another worker. Thread-safe.
+ */
+public final class LeasePeriod {
+  /** For an order that no lease limits. */
+  static final LeasePeriod ENDLESS = new LeasePeriod(() -> 0, Long.MAX_VALUE);
+
+  private final LongSupplier clock;
+  private long endNs;
+
+  LeasePeriod(LongSupplier clock, long endNs) {
+    this.clock = clock;
+    this.endNs = endNs;
+  }
+
+  public synchronized boolean isOver() {
+    return endNs != Long.MAX_VALUE && clock.getAsLong() - endNs >= 0;
+  }
+
+  /** Returns false if it is too late. Renewals may arrive out of order. */
+  synchronized boolean extend(long newEndNs) {
+    if (isOver()) {
+      return false;
+    }
+    endNs = endNs == Long.MAX_VALUE ? newEndNs : Math.max(endNs, newEndNs);
+    return true;
+  }
+}

@@ -1,0 +1,76 @@
+package dev.signalbox.worker.engine.process;
+
+import dev.signalbox.worker.posix.BootClock;
+import dev.signalbox.worker.supervisor.protocol.Message;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the worker's lease to one supervisor, in the form that its version understands. */
+final class Renewals {
+  /** Earlier versions of the supervisor hang up on a renewal. */
+  private static final int LEASES_SINCE = 3;
+
+  /** Earlier versions count from when they read a renewal, and let it revive an expired lease. */
+  private static final int DEADLINES_SINCE = 5;
+
+  /** A renewal that gains less than this is not worth a message. */
+  private static final long GAIN_NS_MIN = 200_000_000;
+
+  private Consumer<Message> supervisor = _ -> {};
+  private int version = Message.VERSION;
+
+  /** Null until the first renewal: the supervisor keeps the deadline of the previous server. */
+  private @Nullable Long endNs;
+
+  /** Must precede all orders, because a new supervisor has no deadline yet. */
+  synchronized void connected(int newVersion, Consumer<Message> connection) {
+    version = newVersion;
+    supervisor = connection;
+    if (endNs != null) {
+      send(endNs);
+    }
+  }
+
+  /**
+   * @param loseAll stops all attempts, for a supervisor that would let them outlive their lease
+   */
+  synchronized void renew(long newEndNs, Runnable loseAll) {
+    if (endNs != null) {
+      boolean endless = endNs == Long.MAX_VALUE;
+      if (endless ? newEndNs == Long.MAX_VALUE : newEndNs < endNs + GAIN_NS_MIN) {
+        return;
+      }
+      if (!endless && version < DEADLINES_SINCE && BootClock.nanos() >= endNs) {
+        loseAll.run();
+      }
+    }
+    endNs = newEndNs;
+    send(newEndNs);
+  }
+
+  /**
+   * Sends an order unless its lease is over. The lock keeps the next lease from overtaking it.
+   *
+   * @return false if the lease is over
+   */
+  synchronized boolean sendUnless(BooleanSupplier leaseIsOver, Runnable sendOrder) {
+    if (leaseIsOver.getAsBoolean()) {
+      return false;
+    }
+    sendOrder.run();
+    return true;
+  }
+
+  private void send(long deadlineNs) {
+    if (version < LEASES_SINCE) {
+      return;
+    }
+    if (deadlineNs == Long.MAX_VALUE) {
+      supervisor.accept(new Message.Renew(0, 0));
+    } else {
+      long leftMs = Math.max(1, (deadlineNs - BootClock.nanos()) / 1_000_000);
+      supervisor.accept(new Message.Renew(leftMs, deadlineNs));
+    }
+  }
+}
