@@ -42,6 +42,7 @@ import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.Replay;
 import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.StateApplier;
+import dev.signalbox.server.replica.Timers;
 import dev.signalbox.server.replica.Wakeups;
 import dev.signalbox.server.runtime.Closing;
 import dev.signalbox.server.runtime.CompilerPriority;
@@ -149,7 +150,9 @@ final class Server implements AutoCloseable {
     MemberChannels channels = channels();
     HashedState state = new HashedState(loop, config.cluster().compareEvery());
     RatisLog log = log(channels, state);
-    Node node = new Node(loop, log, ports, wakeups, () -> facts(archive, loop, log));
+    Node node =
+        new Node(loop, log, ports, wakeups, Timers.on(blocking), () -> facts(archive, loop, log));
+    listeners.dispatcher().readThrough(node.barrier());
     closing.add("virtual threads", blocking::shutdownNow);
     Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
     node.reach(cluster);

@@ -32,14 +32,20 @@ public enum Bug {
   /** Who was deposed and does not know it goes on renewing leases. */
   DEPOSED_LEADER_RENEWS,
   /** A worker tells of an end before the attempt's output has a copy on another machine. */
-  END_BEFORE_COPY;
+  END_BEFORE_COPY,
+  /** A server resends a forwarded command without its number. */
+  FORWARDED_TWICE,
+  /** A server answers reads without the barrier. */
+  READ_WITHOUT_BARRIER;
 
   /** Whether it takes several members. */
   boolean ofCluster() {
     return this == LEASE_MARGIN_NEGATIVE
         || this == LEASES_FORGOTTEN
         || this == DEPOSED_LEADER_RENEWS
-        || this == END_BEFORE_COPY;
+        || this == END_BEFORE_COPY
+        || this == FORWARDED_TWICE
+        || this == READ_WITHOUT_BARRIER;
   }
 
   /** As it is written on the command line, e.g. {@code fence-off}. */

@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -55,6 +56,8 @@ final class Checker implements SimLog.Witness {
 
   /** The attempts whose outputs have a copy on another machine. */
   private final Set<AttemptKey> copied = new HashSet<>();
+
+  private final Set<String> values = new HashSet<>();
 
   private long index;
 
@@ -122,7 +125,7 @@ final class Checker implements SimLog.Witness {
       if (decision instanceof Decision.Accepted accepted) {
         world.trace("  accepted", new Told(command));
         accepted(accepted, command instanceof Command.LoseWorker);
-        if (hashes != null && command instanceof Command.ReportEnded end) {
+        if (hashes != null && command.unwrapped() instanceof Command.ReportEnded end) {
           Violation.unless(
               copied.contains(end.key()), "copy", end.key(), " ends, and its output has no copy");
         }
@@ -151,7 +154,7 @@ final class Checker implements SimLog.Witness {
 
     @Override
     public String toString() {
-      return command instanceof Command.SubmitRun submit
+      return command.unwrapped() instanceof Command.SubmitRun submit
           ? "SubmitRun " + submit.submission().requestId()
           : command.toString();
     }
@@ -162,6 +165,9 @@ final class Checker implements SimLog.Witness {
     Set<RunId> changed = new LinkedHashSet<>();
     for (Event event : accepted.events()) {
       ticks.happened(event);
+      if (event instanceof Event.ValueShared(SharedValue value)) {
+        Violation.unless(values.add(value.text()), "I13", "a write is applied twice: ", value);
+      }
       if (event instanceof Event.OfRun(RunEvent ofRun)) {
         changed.add(ofRun.run());
         if (ofRun instanceof RunEvent.RunStarted started) {
@@ -219,16 +225,15 @@ final class Checker implements SimLog.Witness {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    acknowledged.forEach(
-        (id, submission) -> {
-          Violation.unless(
-              reference.run(id).isPresent() || ended.containsKey(id),
-              "I1",
-              id,
-              " was acknowledged and is lost");
-          Violation.unless(
-              truth(id).submission().equals(submission), "I1", id, " is another submission now");
-        });
+    acknowledged.forEach((id, submission) -> {
+      Violation.unless(
+          reference.run(id).isPresent() || ended.containsKey(id),
+          "I1",
+          id,
+          " was acknowledged and is lost");
+      Violation.unless(
+          truth(id).submission().equals(submission), "I1", id, " is another submission now");
+    });
   }
 
   @Override
@@ -269,11 +274,10 @@ final class Checker implements SimLog.Witness {
     int task = run.spec().indexOf(key.task());
     boolean assigned =
         run.task(task).attempts().stream()
-            .anyMatch(
-                a ->
-                    a.number() == key.number()
-                        && a.fence() == key.fence()
-                        && a.state() != AttemptState.LOST);
+            .anyMatch(a ->
+                a.number() == key.number()
+                    && a.fence() == key.fence()
+                    && a.state() != AttemptState.LOST);
     Violation.unless(assigned, "I6", key, " starts, and was never assigned or is lost");
   }
 
@@ -306,12 +310,11 @@ final class Checker implements SimLog.Witness {
   /** How many jobs have run within them. */
   int endedSubJobs() {
     return ended.values().stream()
-        .mapToInt(
-            run ->
-                (int)
-                    IntStream.range(0, run.tasks().size())
-                        .filter(task -> RunInvariants.runsJob(run, task))
-                        .count())
+        .mapToInt(run ->
+            (int)
+                IntStream.range(0, run.tasks().size())
+                    .filter(task -> RunInvariants.runsJob(run, task))
+                    .count())
         .sum();
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
@@ -45,6 +46,7 @@ final class Clients {
   private @Nullable RunId spared;
 
   private int requests;
+  private int writes;
   private boolean gone;
 
   Clients(World world, Checker checker, Supplier<? extends Served> node) {
@@ -83,12 +85,12 @@ final class Clients {
   }
 
   private void act() {
-    if (node.get().readable() && world.chance(0.3)) {
-      readOne();
-      readPage();
+    Served server = node.get();
+    if (world.chance(0.3)) {
+      read(server, true);
       return;
     }
-    if (!node.get().ready()) {
+    if (!server.ready()) {
       return;
     }
     switch (world.below(10)) {
@@ -96,12 +98,18 @@ final class Clients {
       case 4 -> again();
       case 5 -> conflict();
       case 6 -> cancel();
-      default -> {
-        if (node.get().readable()) {
-          readOne();
-        }
-      }
+      case 7 -> setVariable();
+      default -> read(server, false);
     }
+  }
+
+  /** Each value is unique, so the checker sees one that is applied twice. */
+  private void setVariable() {
+    String value = Integer.toString(writes++);
+    var _ =
+        node.get()
+            .node()
+            .propose(new Command.ShareValue(SharedValue.Kind.VARIABLE, "v", value, ""));
   }
 
   // ---- submissions ---------------------------------------------------------------------------
@@ -132,14 +140,13 @@ final class Clients {
     node.get()
         .node()
         .submit(submission)
-        .whenComplete(
-            (decision, failure) -> {
-              if (decision != null) {
-                answered(submission, decision, fetched);
-              } else {
-                world.trace("submission failed");
-              }
-            });
+        .whenComplete((decision, failure) -> {
+          if (decision != null) {
+            answered(submission, decision, fetched);
+          } else {
+            world.trace("submission failed");
+          }
+        });
   }
 
   private void answered(Submission submission, Decision decision, boolean fetched) {
@@ -203,17 +210,16 @@ final class Clients {
     node.get()
         .node()
         .submit(other)
-        .thenAccept(
-            decision ->
-                Violation.unless(
-                    decision instanceof Decision.Rejected(Reason reason, String detail)
-                        && reason == Reason.REQUEST_CONFLICT
-                        && detail.equals(first.requestId()),
-                    "I2",
-                    "another body under ",
-                    first.requestId(),
-                    " gives ",
-                    decision));
+        .thenAccept(decision ->
+            Violation.unless(
+                decision instanceof Decision.Rejected(Reason reason, String detail)
+                    && reason == Reason.REQUEST_CONFLICT
+                    && detail.equals(first.requestId()),
+                "I2",
+                "another body under ",
+                first.requestId(),
+                " gives ",
+                decision));
   }
 
   private void cancel() {
@@ -243,26 +249,33 @@ final class Clients {
             checker.fetched(id);
             node.get().node().fetched(id);
           }
-          boolean ended =
-              node.get().readable()
-                  && node.get().node().find(id).filter(run -> run.state().terminal()).isPresent();
-          if (!ended) {
+          Served server = node.get();
+          if (!server.ready()
+              || server.node().find(id).filter(run -> run.state().terminal()).isEmpty()) {
             fetch(id, everyMs);
           }
         });
   }
 
-  private void readOne() {
-    if (!known.isEmpty()) {
-      RunId id = world.pick(known);
-      Optional<Run> run = node.get().node().find(id);
-      Violation.unless(run.isPresent(), "I1", id, " was acknowledged and cannot be found");
-      read(run.orElseThrow());
+  /** A read must include all that was acknowledged or read before it began. */
+  private void read(Served server, boolean withPage) {
+    if (known.isEmpty()) {
+      return;
     }
+    RunId id = world.pick(known);
+    Map<RunId, Run> before = new HashMap<>(read);
+    server.read(() -> {
+      Optional<Run> run = server.node().find(id);
+      Violation.unless(run.isPresent(), "I1", id, " was acknowledged and cannot be found");
+      check(server, run.orElseThrow(), before);
+      if (withPage) {
+        readPage(server, before);
+      }
+    });
   }
 
-  private void readPage() {
-    Node now = node.get().node();
+  private void readPage(Served server, Map<RunId, Run> before) {
+    Node now = server.node();
     List<RunId> page = now.list(RunQuery.newest(PAGE));
     for (int i = 0; i < page.size(); i++) {
       RunId id = page.get(i);
@@ -271,16 +284,17 @@ final class Clients {
       if (world.chance(0.1)) {
         Optional<Run> run = now.find(id);
         Violation.unless(run.isPresent(), "I11", id, " was listed and cannot be found");
-        read(run.orElseThrow());
+        check(server, run.orElseThrow(), before);
       }
     }
   }
 
-  private void read(Run run) {
-    Run before = read.put(run.id(), run);
-    if (before != null) {
-      RunInvariants.grown(before, run);
+  private void check(Served server, Run run, Map<RunId, Run> before) {
+    Run earlier = before.get(run.id());
+    if (earlier != null) {
+      RunInvariants.grown(earlier, run);
     }
-    checker.outputs().check(node.get().output(), run);
+    read.put(run.id(), run);
+    checker.outputs().check(server.output(), run);
   }
 }

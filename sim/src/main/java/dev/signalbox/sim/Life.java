@@ -1,10 +1,11 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.server.replica.Timers;
 import java.util.ArrayList;
 import java.util.List;
 
 /** One life of a process: what it has still to do, until it dies. While it is stopped it waits. */
-final class Life {
+final class Life implements Timers {
   private final World world;
   private final List<Runnable> due = new ArrayList<>();
   private long lastOrderNs;
@@ -51,6 +52,16 @@ final class Life {
 
   void later(long ms, Runnable what) {
     world.after(ms, () -> run(what));
+  }
+
+  @Override
+  public void later(Runnable task, long delayMs) {
+    later(delayMs, task);
+  }
+
+  @Override
+  public long nanos() {
+    return world.nanos();
   }
 
   void every(long ms, Runnable what) {

@@ -2,6 +2,7 @@ package dev.signalbox.sim;
 
 import dev.signalbox.server.log.Applier;
 import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.LeadershipChecks;
 import dev.signalbox.server.log.Log;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The log of a {@link SimGroup} as one life of a member has it. */
 final class MemberLog implements Log, Group {
+  private static final long HEARTBEAT_MS = 200;
+
   private record Pending(byte[] entry, @Nullable Object local, CompletableFuture<Void> done) {
     void fail(Kind kind) {
       done.completeExceptionally(new LogException(kind, kind.name()));
@@ -35,6 +38,7 @@ final class MemberLog implements Log, Group {
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
   private final List<Pending> handedOver = new ArrayList<>();
   private final Map<Long, Pending> committed = new HashMap<>();
+  private final LeadershipChecks checks;
   private long applied;
   private boolean leading;
   private boolean committing;
@@ -45,6 +49,8 @@ final class MemberLog implements Log, Group {
     this.group = shared.group();
     this.checker = shared.checker();
     this.applier = applier;
+    List<String> voters = SimGroup.all().all().map(Member::id).toList();
+    this.checks = new LeadershipChecks(SimMember.name(member.number()), () -> List.of(voters));
   }
 
   // ---- entries -------------------------------------------------------------------------------
@@ -95,6 +101,7 @@ final class MemberLog implements Log, Group {
       if (own != null) {
         own.done.complete(null);
       }
+      checks.applied(applied);
     }
   }
 
@@ -120,6 +127,8 @@ final class MemberLog implements Log, Group {
               if (group.leads(member) && !leading) {
                 apply(group.committed());
                 leading = true;
+                checks.applied(applied);
+                checks.lead(term);
                 world.trace("leading", member.number(), applied);
                 checker.leads(false);
                 checker.leads(true);
@@ -133,6 +142,7 @@ final class MemberLog implements Log, Group {
   void follow() {
     world.trace("following", member.number());
     leading = false;
+    checks.stepDown();
     applier.following();
     if (group.leads(member)) {
       checker.leads(false);
@@ -208,10 +218,37 @@ final class MemberLog implements Log, Group {
   }
 
   @Override
-  public boolean confirmed() {
-    return leading
-        && (member.bug() == Bug.DEPOSED_LEADER_RENEWS
-            || group.answered(member.number(), CONFIRMED_NS));
+  public CompletionStage<Void> confirmLeadership() {
+    if (leading && member.bug() == Bug.DEPOSED_LEADER_RENEWS) {
+      return CompletableFuture.completedStage(null);
+    }
+    CompletionStage<Void> confirmed = checks.start(group.termOf(member.number()), applied);
+    heartbeat(checks.latest());
+    return confirmed;
+  }
+
+  /** Repeated while the check is pending, unless a later check has its own. */
+  private void heartbeat(long check) {
+    if (check != checks.latest() || !checks.startedAfter(check - 1)) {
+      return;
+    }
+    int self = member.number();
+    long term = group.termOf(self);
+    for (int other = 0; other < SimGroup.SIZE; other++) {
+      String name = SimMember.name(other);
+      if (other != self) {
+        group.send(
+            self,
+            other,
+            follower -> {
+              if (group.termOf(follower.number()) <= term) {
+                group.send(
+                    follower.number(), self, me -> me.log().checks.accepted(name, term, check));
+              }
+            });
+      }
+    }
+    member.life().later(HEARTBEAT_MS, () -> heartbeat(check));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.signalbox.sim;
 
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.ReadBarrier;
 
 /** One life of a server, as clients and checkers see it. */
 interface Served {
@@ -14,6 +15,14 @@ interface Served {
   /** Whether clients can ask it for something. */
   boolean ready();
 
-  /** Whether who reads here sees all that anybody has seen. */
-  boolean readable();
+  /** Runs a client's read as the dispatcher would, unless its response would be stale. */
+  default void read(Runnable read) {
+    var _ =
+        node()
+            .barrier()
+            .pass(ReadBarrier.READ_TIMEOUT)
+            .thenAccept(passed -> life().later(0, passed ? read : () -> {}));
+  }
+
+  Life life();
 }

@@ -99,7 +99,7 @@ final class SimGroup {
   }
 
   /** Whether most have answered this member within that time. */
-  boolean answered(int number, long withinNs) {
+  private boolean answered(int number, long withinNs) {
     look();
     int count = 0;
     for (long atNs : answeredNs[number]) {
@@ -152,6 +152,10 @@ final class SimGroup {
       }
     }
     return false;
+  }
+
+  long termOf(int number) {
+    return terms[number];
   }
 
   boolean leads(SimMember member) {

@@ -349,10 +349,6 @@ final class SimLog implements Log {
     return leading;
   }
 
-  boolean ledOnce() {
-    return term > 0;
-  }
-
   @Override
   public long appliedIndex() {
     return applied;

@@ -83,7 +83,7 @@ final class SimMember implements Served {
     StateApplier.Ports ports = new StateApplier.Ports(archive, worker, clocks, run -> {}, settings);
     StateApplier loop = new StateApplier(ports);
     log = new MemberLog(this, shared, loop);
-    node = new Node(loop, log, ports, new Wakeups(), SimMember::facts);
+    node = new Node(loop, log, ports, new Wakeups(), life, SimMember::facts);
     node.reach(new SimOthers(this, shared));
   }
 
@@ -158,10 +158,14 @@ final class SimMember implements Served {
         number(),
         leader,
         to -> {
-          if (to.node.renew(settings.worker(), true)) {
-            long index = to.node.index();
-            group.send(leader, number(), me -> me.mayWork(index, untilNs));
-          }
+          CompletionStage<Duration> granted = to.node.renew(settings.worker(), true);
+          long index = to.node.index();
+          var _ =
+              granted.thenAccept(lease -> {
+                if (lease.isPositive()) {
+                  group.send(leader, number(), me -> me.mayWork(index, untilNs));
+                }
+              });
         });
   }
 
@@ -190,7 +194,17 @@ final class SimMember implements Served {
     return machine.number();
   }
 
-  Life life() {
+  @Override
+  public void read(Runnable read) {
+    if (bug() == Bug.READ_WITHOUT_BARRIER) {
+      read.run();
+    } else {
+      Served.super.read(read);
+    }
+  }
+
+  @Override
+  public Life life() {
     return life;
   }
 
@@ -220,10 +234,5 @@ final class SimMember implements Served {
   @Override
   public boolean ready() {
     return life.awake();
-  }
-
-  @Override
-  public boolean readable() {
-    return life.awake() && node.current();
   }
 }

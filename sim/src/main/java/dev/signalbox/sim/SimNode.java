@@ -88,7 +88,7 @@ final class SimNode implements Served {
     StateApplier.Ports ports = new StateApplier.Ports(archive, worker, clock, run -> {}, SETTINGS);
     StateApplier loop = new StateApplier(ports);
     log = new SimLog(world, lasting.disk(), faults, bug, new SimLog.Parts(loop, checker));
-    node = new Node(loop, log, ports, new Wakeups(), SimNode::facts);
+    node = new Node(loop, log, ports, new Wakeups(), life, SimNode::facts);
     RetentionClock.Seen seen = disk.clock;
     retentionClock =
         new RetentionClock(
@@ -164,10 +164,9 @@ final class SimNode implements Served {
     return life.alive() && log.leading();
   }
 
-  /** Whether clients can read: a node that reads its log for the first time is not open yet. */
   @Override
-  public boolean readable() {
-    return life.alive() && log.ledOnce();
+  public Life life() {
+    return life;
   }
 
   /** Between the worker and the log: slow, lossy, and sometimes it stutters. */
@@ -184,14 +183,13 @@ final class SimNode implements Served {
           delayMs(),
           () -> {
             node.report(bugged(command))
-                .whenComplete(
-                    (decision, failure) -> {
-                      if (failure != null || answerLost) {
-                        answer.completeExceptionally(unknown());
-                      } else {
-                        answer.complete(decision);
-                      }
-                    });
+                .whenComplete((decision, failure) -> {
+                  if (failure != null || answerLost) {
+                    answer.completeExceptionally(unknown());
+                  } else {
+                    answer.complete(decision);
+                  }
+                });
           });
       if (world.fault(faults.lateReport())) {
         life.later(delayMs() + world.below(1_000), () -> node.report(bugged(command)));

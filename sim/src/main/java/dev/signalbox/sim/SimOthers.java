@@ -11,114 +11,87 @@ import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
+import dev.signalbox.server.replica.Forwarder;
+import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.OtherMembers;
 import dev.signalbox.server.replica.RunQuery;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** The other members as one of them reaches them: by messages that may be late or lost. */
 final class SimOthers implements OtherMembers {
-  private static final long PATIENCE_NS = 10_000_000_000L;
-  private static final long CALL_MS_MAX = 5_000;
-  private static final long PAUSE_MS = 25;
+  /** Shorter than the product's, so that a copy is often still in flight when the next is sent. */
+  private static final long CALL_MS_MAX = 1_000;
 
   private final SimMember self;
-  private final World world;
   private final SimGroup group;
+  private final Forwarder forwarder;
 
   SimOthers(SimMember self, ClusterSimulation.Shared shared) {
     this.self = self;
-    this.world = shared.world();
     this.group = shared.group();
+    long sender = shared.world().below(Integer.MAX_VALUE);
+    this.forwarder = new Forwarder(sender, () -> self.node().level(), this::send, self.life());
   }
-
-  /** A command on its way to whoever leads. */
-  private record Sent(
-      Command command, Origin origin, CompletableFuture<Decision> outcome, long untilNs) {}
 
   @Override
   public List<CompletableFuture<Decision>> propose(List<Command> commands, Origin origin) {
+    return forwarder.propose(commands, origin);
+  }
+
+  private List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
     return commands.stream()
-        .map(
-            command -> {
-              CompletableFuture<Decision> outcome = new CompletableFuture<>();
-              send(new Sent(command, origin, outcome, world.nanos() + PATIENCE_NS));
-              return outcome;
-            })
+        .map(command -> self.bug() == Bug.FORWARDED_TWICE ? command.unwrapped() : command)
+        .map(command -> call(leader -> leader.proposeHere(List.of(command), origin).getFirst()))
         .toList();
   }
 
-  private void send(Sent sent) {
+  @Override
+  public CompletionStage<Long> readIndex() {
+    return call(Node::readIndex);
+  }
+
+  private <T> CompletableFuture<T> call(Function<Node, CompletionStage<T>> handler) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
     int leader = group.leaderFor(self.number());
     if (leader < 0) {
-      failed(sent, Kind.NOT_LEADER);
-      return;
+      fail(answer, Kind.NOT_LEADER);
+      return answer;
     }
-    CompletableFuture<Decision> answer = new CompletableFuture<>();
     self.life().later(CALL_MS_MAX, () -> fail(answer, Kind.OUTCOME_UNKNOWN));
-    var _ =
-        answer.whenComplete(
-            (decision, failure) -> {
-              if (failure == null) {
-                sent.outcome.complete(decision);
-              } else {
-                failed(sent, LogException.of(failure).kind());
-              }
-            });
-    group.send(self.number(), leader, to -> decide(to, sent, answer));
+    group.send(self.number(), leader, to -> respond(leader, handler.apply(to.node()), answer));
+    return answer;
   }
 
-  private void decide(SimMember leader, Sent sent, CompletableFuture<Decision> answer) {
-    CompletableFuture<Decision> decided =
-        leader.node().proposeHere(List.of(sent.command), sent.origin).getFirst();
+  private <T> void respond(int leader, CompletionStage<T> handled, CompletableFuture<T> answer) {
     var _ =
-        decided.whenComplete(
-            (decision, failure) ->
-                group.send(
-                    leader.number(),
-                    self.number(),
-                    me -> {
-                      if (failure == null) {
-                        answer.complete(decision);
-                      } else {
-                        fail(answer, LogException.of(failure).kind());
-                      }
-                    }));
+        handled.whenComplete((result, failure) ->
+            group.send(
+                leader,
+                self.number(),
+                me -> {
+                  // A later life of this member has not made the call.
+                  if (me != self) {
+                    return;
+                  }
+                  if (failure == null) {
+                    answer.complete(result);
+                  } else {
+                    fail(answer, LogException.of(failure).kind());
+                  }
+                }));
   }
 
-  private static void fail(CompletableFuture<Decision> answer, Kind kind) {
+  private static void fail(CompletableFuture<?> answer, Kind kind) {
     answer.completeExceptionally(new LogException(kind, kind.name()));
-  }
-
-  /** As the product does: asks again where that can do no harm. */
-  private void failed(Sent sent, Kind kind) {
-    boolean repeatable =
-        !(sent.command instanceof Command.SubmitRun submit)
-            || !submit.submission().requestId().isEmpty();
-    boolean harmless = kind == Kind.NOT_LEADER || (kind == Kind.OUTCOME_UNKNOWN && repeatable);
-    if (harmless && world.nanos() < sent.untilNs) {
-      self.life().later(PAUSE_MS, () -> send(sent));
-    } else {
-      fail(sent.outcome, kind);
-    }
   }
 
   @Override
   public CompletionStage<InputTaken> input(WorkerId worker, AttemptKey attempt, InputPart part) {
     return CompletableFuture.completedStage(part.notTaken());
-  }
-
-  @Override
-  public boolean catchUp(Duration max) {
-    return false;
-  }
-
-  @Override
-  public boolean led() {
-    return true;
   }
 
   @Override

@@ -38,7 +38,10 @@ public enum Feature {
   /** Entries that name the workers to skip, and longer intervals between lease renewals. */
   LARGE_CLUSTERS(FeatureLevel.L3, "placement and lease renewal for many workers"),
   /** See {@link FeatureLevel#wording}. */
-  REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks");
+  REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks"),
+
+  /** Before, a server could not resend a command without the risk of applying it twice. */
+  FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once");
 
   private final FeatureLevel since;
   private final String description;

@@ -28,6 +28,35 @@ import org.jspecify.annotations.Nullable;
  * alike.
  */
 public sealed interface Command {
+  /** The command inside a {@link Forwarded}; any other command is returned as it is. */
+  default Command unwrapped() {
+    return this;
+  }
+
+  /**
+   * A command that a server has sent to the leader. It takes effect once, however often it is sent.
+   *
+   * @param sender identifies one process of that server
+   * @param sequence numbers the sender's commands
+   * @param oldestPending the sender no longer waits for any command with a lower number
+   */
+  record Forwarded(long sender, long sequence, long oldestPending, Command command)
+      implements Command {
+    /** The most that the wrapper adds to the encoded command. */
+    public static final int OVERHEAD_BYTES = 32;
+
+    public Forwarded {
+      if (command instanceof Forwarded || oldestPending < 0 || sequence < oldestPending) {
+        throw new IllegalArgumentException("an invalid forwarded command");
+      }
+    }
+
+    @Override
+    public Command unwrapped() {
+      return command;
+    }
+  }
+
   /** A client wants a run. */
   record SubmitRun(Submission submission) implements Command {
     public SubmitRun {

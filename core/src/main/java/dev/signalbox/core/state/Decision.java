@@ -75,6 +75,8 @@ public sealed interface Decision {
     /** The command needs a higher feature level; the detail says which. */
     FEATURE_LEVEL,
     AUTH_CHANGED,
-    TOO_MANY_AUTH_RECORDS
+    TOO_MANY_AUTH_RECORDS,
+    /** A late copy of a forwarded command, which its sender no longer waits for. */
+    ABANDONED
   }
 }

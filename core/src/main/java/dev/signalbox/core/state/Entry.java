@@ -70,6 +70,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int CHANGE_AUTH = 37;
   private static final int REENCRYPT_VALUE = 38;
   private static final int FILL_EXCEPT = 39;
+  private static final int FORWARDED = 40;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -160,6 +161,7 @@ public record Entry(long timeMs, List<Command> commands) {
 
   private static void write(Command command, ByteWriter out) {
     switch (command) {
+      case Command.Forwarded c -> writeForwarded(c, out);
       case Command.SubmitRun c -> RunCodec.writeSubmission(c.submission(), out.u8(SUBMIT));
       case Command.MarkTask c -> writeMark(c, out);
       case Command.CancelRun c ->
@@ -207,6 +209,11 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
+  }
+
+  private static void writeForwarded(Command.Forwarded c, ByteWriter out) {
+    out.uses(Feature.FORWARDED_COMMANDS).u8(FORWARDED).i64(c.sender());
+    write(c.command(), out.varint(c.sequence()).varint(c.oldestPending()));
   }
 
   private static void writeEnd(Command.ReportEnded c, ByteWriter out) {
@@ -261,6 +268,12 @@ public record Entry(long timeMs, List<Command> commands) {
 
   private static Command read(ByteReader in) {
     int kind = in.u8();
+    return kind == FORWARDED
+        ? new Command.Forwarded(in.i64(), in.varint(), in.varint(), read(in.u8(), in))
+        : read(kind, in);
+  }
+
+  private static Command read(int kind, ByteReader in) {
     return switch (kind) {
       case SUBMIT -> new Command.SubmitRun(RunCodec.readSubmission(in));
       case CANCEL ->

@@ -27,24 +27,27 @@ final class SnapshotHead {
       new Extensions.Field(3, Feature.SERVER_ALERTS);
   private static final Extensions.Field AUTH = new Extensions.Field(4, Feature.AUTH);
   private static final Extensions.Field RESULTS = new Extensions.Field(5, Feature.JOB_RESULTS);
+  private static final Extensions.Field FORWARDED =
+      new Extensions.Field(6, Feature.FORWARDED_COMMANDS);
 
   private SnapshotHead() {}
 
   static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields = Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH, RESULTS));
+    Extensions fields =
+        Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH, RESULTS, FORWARDED));
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
     state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
     fields
         .get(SERVERS_DOWN)
-        .ifPresent(
-            ids ->
-                state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
+        .ifPresent(ids ->
+            state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
     fields
         .get(AUTH)
         .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));
     fields.get(RESULTS).ifPresent(state.results()::read);
+    fields.get(FORWARDED).ifPresent(state.forwarded()::read);
     return state;
   }
 
@@ -65,6 +68,9 @@ final class SnapshotHead {
       }
       if (!state.results().isEmpty()) {
         fields.put(RESULTS, state.results()::write);
+      }
+      if (!state.forwarded().isEmpty()) {
+        fields.put(FORWARDED, state.forwarded()::write);
       }
       fields.write(out);
     }

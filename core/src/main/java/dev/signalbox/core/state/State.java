@@ -56,6 +56,7 @@ public final class State {
   private final Lines lines = new Lines();
   private final TreeSet<Timer> timers = new TreeSet<>();
   private final Requests requests = new Requests();
+  private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans = new Plans(runs.all()::containsKey);
   private final JobResults results = new JobResults();
   private volatile JobRegistry jobs = JobRegistry.NONE;
@@ -98,11 +99,6 @@ public final class State {
     index = entryIndex;
     timeMs = Math.max(timeMs, entryMs);
     return StateMachine.decide(this, command);
-  }
-
-  /** What the world must be told now, all of it: for a leader that has just begun. */
-  public List<Effect> effectsDue() {
-    return Effect.due(this);
   }
 
   /** The active feature level. May be read by any thread, like {@link #levels}. */
@@ -459,6 +455,10 @@ public final class State {
 
   Requests requests() {
     return requests;
+  }
+
+  ForwardedOutcomes forwarded() {
+    return forwarded;
   }
 
   public long nextRun() {

@@ -7,6 +7,7 @@ final class StateMachine {
   static Decision decide(State state, Command command) {
     Step step = new Step(state);
     return switch (command) {
+      case Command.Forwarded c -> state.forwarded().once(c, () -> decide(state, c.command()));
       case Command.SubmitRun c -> ClientCommands.submit(step, c.submission());
       case Command.CancelRun c -> ClientCommands.cancel(step, c);
       case Command.MarkTask c -> ClientCommands.mark(step, c);

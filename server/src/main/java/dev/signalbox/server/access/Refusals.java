@@ -274,7 +274,7 @@ public final class Refusals {
       case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
       case NO_VARIABLE -> ServiceException.of(Kind.NOT_FOUND, rejected.detail());
       // Nothing that a client asks for can be refused for these.
-      case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE ->
+      case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE, ABANDONED ->
           internal(new IllegalStateException(rejected.toString()));
     };
   }
@@ -351,16 +351,19 @@ public final class Refusals {
     return new ServiceException(Kind.CONFLICT, "SB-BACKFILL-409", why);
   }
 
+  public static ServiceException noLeader() {
+    return new ServiceException(
+        Kind.UNAVAILABLE,
+        "SB-NODE-503",
+        "the cluster has no leader, so it rejects changes; retry in a moment. If this"
+            + " persists, it has lost quorum: `signalbox cluster status` shows which servers"
+            + " are down");
+  }
+
   static ServiceException unavailable(StateUnavailable e) {
     String text = String.valueOf(e.getMessage());
     return switch (e.kind()) {
-      case NOT_LEADER ->
-          new ServiceException(
-              Kind.UNAVAILABLE,
-              "SB-NODE-503",
-              "the cluster has no leader, so it rejects changes; retry in a moment. If this"
-                  + " persists, it has lost quorum: `signalbox cluster status` shows which servers"
-                  + " are down");
+      case NOT_LEADER -> noLeader();
       case DISK_FULL ->
           text.startsWith("SB-")
               ? ServiceException.of(Kind.DISK_FULL, text)
@@ -371,8 +374,8 @@ public final class Refusals {
           new ServiceException(
               Kind.OUTCOME_UNKNOWN,
               "SB-NODE-504",
-              "the request may have succeeded or failed; to find out, retry with the same request"
-                  + " id");
+              "the request may have succeeded or failed; check its effect, or retry a"
+                  + " submission with the same request id");
       case CLOSED ->
           new ServiceException(
               Kind.UNAVAILABLE, "SB-NODE-503", "this server is stopping; retry in a moment");

@@ -6,7 +6,6 @@ import dev.signalbox.core.auth.AuditSettings;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.auth.AuthStore;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.metrics.Scrape;
 import dev.signalbox.server.operation.CallObserver;
 import dev.signalbox.server.operation.ClientAddresses;
@@ -117,7 +116,7 @@ public final class AuditLog implements AutoCloseable {
   private boolean expire(long doubtAgoMs) throws IOException {
     store.open(); // Creates the directory for the clock's file.
     // A server that is behind may not know that the retention has been raised.
-    if (!settings.replica().catchUp(RunLookup.CATCH_UP_MAX) || settings.replica().stale()) {
+    if (!settings.replica().barrier().await()) {
       return false;
     }
     long nowMs = doubtAgoMs + CLOCK_DOUBT.toMillis();

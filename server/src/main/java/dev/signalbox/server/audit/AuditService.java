@@ -87,7 +87,7 @@ record AuditService(AuditLog log, AuthStore settings) {
     var response = AuditRetention.newBuilder();
     response
         .getRetentionBuilder()
-        .setSeconds(AuditSettings.of(settings.current()).retentionMs() / 1_000);
+        .setSeconds(AuditSettings.of(settings.now()).retentionMs() / 1_000);
     return response.build();
   }
 

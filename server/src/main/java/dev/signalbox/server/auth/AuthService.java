@@ -90,7 +90,7 @@ public record AuthService(AuthStore store, NodeSecurity node) {
   }
 
   private AuthStatus status() {
-    AuthState state = store.current();
+    AuthState state = store.now();
     AuthStatus.Builder status = AuthStatus.newBuilder().setEnforced(state.enforced());
     state.authority().ifPresent(authority -> status.setCaCertificate(authority.certificate()));
     if (state.authority().isPresent() && !state.enforced()) {
@@ -109,7 +109,7 @@ public record AuthService(AuthStore store, NodeSecurity node) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     List<NodeIdentity> found =
         store
-            .current()
+            .now()
             .all(NodeIdentity.KIND)
             .filter(each -> each.id().compareTo(request.getPageToken()) > 0)
             .limit(size + 1L)
@@ -136,12 +136,11 @@ public record AuthService(AuthStore store, NodeSecurity node) {
     return info(
         store
             .update(NodeIdentity.KIND, id, found -> found.map(NodeIdentity::revoke))
-            .orElseThrow(
-                () ->
-                    AuthErrors.notFound(
-                        "node "
-                            + Quoting.quote(id)
-                            + " does not exist; see: signalbox auth node list")));
+            .orElseThrow(() ->
+                AuthErrors.notFound(
+                    "node "
+                        + Quoting.quote(id)
+                        + " does not exist; see: signalbox auth node list")));
   }
 
   private boolean isUp(ClusterInfo.Member member) {

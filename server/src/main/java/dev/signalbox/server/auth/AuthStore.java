@@ -7,38 +7,32 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Reads and changes the replicated security settings. All methods but {@link #now} may block. */
+/** Reads and changes the replicated security settings. */
 public record AuthStore(ReplicatedState replica) {
   private static final int TRIES_MAX = 5;
 
-  /** What this server knows, without waiting. */
+  /** This server's copy. A handler's call has passed the read barrier already. */
   public AuthState now() {
     return replica.state().auth();
   }
 
-  /** Includes every acknowledged change, if the leader can be reached. */
-  public AuthState current() {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return now();
-  }
-
   /**
-   * Changes one record, and returns its new value once this server has applied it.
+   * Changes one record, and returns its new value once this server has applied it. Blocks.
    *
    * @param change from the present value to the new one, with empty for none; may be called again
    */
   public <T extends AuthRecord> Optional<T> update(
       AuthRecord.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
     for (int tries = 1; ; tries++) {
-      Optional<T> before = current().get(kind, key);
+      boolean fresh = replica.barrier().await();
+      Optional<T> before = now().get(kind, key);
       Optional<T> after = change.apply(before);
-      if (after.equals(before) && !replica.stale()) {
+      if (after.equals(before) && fresh) {
         return after;
       }
       Decision decision =
@@ -47,7 +41,7 @@ public record AuthStore(ReplicatedState replica) {
               .toCompletableFuture()
               .join();
       if (!(decision instanceof Decision.Rejected rejected)) {
-        var _ = current();
+        replica.barrier().await();
         return after;
       }
       if (rejected.reason() != Decision.Reason.AUTH_CHANGED || tries == TRIES_MAX) {
@@ -58,12 +52,10 @@ public record AuthStore(ReplicatedState replica) {
 
   /** Throws unless {@code auth init} has run. */
   public Authority authority() {
-    return current()
+    return now()
         .authority()
-        .orElseThrow(
-            () ->
-                AuthErrors.conflict(
-                    "the cluster has no authentication yet; run: signalbox auth init"));
+        .orElseThrow(() ->
+            AuthErrors.conflict("the cluster has no authentication yet; run: signalbox auth init"));
   }
 
   private static List<AuthRecord> list(Optional<? extends AuthRecord> record) {

@@ -64,6 +64,11 @@ public final class ClusterAuthenticator implements Authenticator {
   }
 
   @Override
+  public boolean checksCredentials() {
+    return enforced() || nodes.node().certified().isPresent();
+  }
+
+  @Override
   public Optional<Caller> identify(Operation operation, Arrival arrival, boolean mayBlock) {
     if (rules.ownUserOnly() && !LocalPeers.admit(arrival.connection(), mayBlock)) {
       return Optional.empty();
@@ -87,10 +92,8 @@ public final class ClusterAuthenticator implements Authenticator {
       String tokenId =
           jobIds
               .tokenId(jobId.get())
-              .orElseThrow(
-                  () ->
-                      AuthErrors.unauthenticated(
-                          "the job id is forged, or is from another cluster"));
+              .orElseThrow(() ->
+                  AuthErrors.unauthenticated("the job id is forged, or is from another cluster"));
       return tokens.holderOf(tokenId, arrival.connection(), mayBlock);
     }
     Optional<String> token = PresentedToken.of(operation, arrival);

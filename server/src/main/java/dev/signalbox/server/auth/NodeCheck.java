@@ -34,10 +34,11 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
       if (!mayBlock) {
         return Optional.empty();
       }
-      if (store.current().get(NodeIdentity.KIND, name.id()).isEmpty()) {
-        throw store.replica().stale()
-            ? Refusals.cutOff()
-            : AuthErrors.unauthenticated(name + " has never joined this cluster");
+      boolean fresh = store.replica().barrier().await();
+      if (store.now().get(NodeIdentity.KIND, name.id()).isEmpty()) {
+        throw fresh
+            ? AuthErrors.unauthenticated(name + " has never joined this cluster")
+            : Refusals.cutOff();
       }
     }
     Optional<String> problem = problem(name, peer.publicKey());
@@ -70,15 +71,14 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
     return store
         .now()
         .get(NodeIdentity.KIND, name.id())
-        .flatMap(
-            known ->
-                known.revoked()
-                    ? Optional.of(revoked(name))
-                    : Optional.of(
-                            "the certificate of "
-                                + name
-                                + " has a key other than the one with which it joined")
-                        .filter(_ -> !known.publicKey().equals(publicKey)));
+        .flatMap(known ->
+            known.revoked()
+                ? Optional.of(revoked(name))
+                : Optional.of(
+                        "the certificate of "
+                            + name
+                            + " has a key other than the one with which it joined")
+                    .filter(_ -> !known.publicKey().equals(publicKey)));
   }
 
   Optional<ServiceException> lapsed(Caller caller) {

@@ -61,7 +61,7 @@ public record PolicyService(AuthStore store) {
   private Policy get(Caller caller, GetPolicyRequest request) {
     caller.require(Role.VIEWER, request.getNamespace());
     return message(
-        NamespacePolicy.stored(store.current(), request.getNamespace())
+        NamespacePolicy.stored(store.now(), request.getNamespace())
             .orElseThrow(() -> notFound(request.getNamespace())));
   }
 
@@ -69,7 +69,7 @@ public record PolicyService(AuthStore store) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     List<NamespacePolicy> found =
         store
-            .current()
+            .now()
             .all(NamespacePolicy.KIND)
             .filter(each -> each.namespace().compareTo(request.getPageToken()) > 0)
             .limit(size + 1L)
@@ -82,14 +82,14 @@ public record PolicyService(AuthStore store) {
 
   private Policy delete(String namespace) {
     NamespacePolicy before =
-        store.current().get(NamespacePolicy.KIND, namespace).orElseThrow(() -> notFound(namespace));
+        store.now().get(NamespacePolicy.KIND, namespace).orElseThrow(() -> notFound(namespace));
     store.update(NamespacePolicy.KIND, namespace, _ -> Optional.empty());
     return message(before).toBuilder().clearWarnings().build();
   }
 
   /** Gives an unrestricted policy to each namespace that has jobs or live runs, but no policy. */
   void admitNamespacesInUse() {
-    var _ = store.current();
+    store.replica().barrier().await();
     for (String namespace : store.replica().read(PolicyService::namespacesInUse)) {
       if (NamespacePolicy.stored(store.now(), namespace).isEmpty()) {
         store.update(
@@ -141,9 +141,8 @@ public record PolicyService(AuthStore store) {
             || store
                 .now()
                 .all(NamespacePolicy.KIND)
-                .anyMatch(
-                    other ->
-                        other.user().equals(policy.user()) && !other.key().equals(policy.key()));
+                .anyMatch(other ->
+                    other.user().equals(policy.user()) && !other.key().equals(policy.key()));
     return shared
         ? List.of("namespaces that share an OS user can read each other's secrets and files")
         : List.of();

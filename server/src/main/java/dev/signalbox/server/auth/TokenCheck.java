@@ -63,10 +63,16 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
 
   private Optional<ApiToken> find(String id, boolean mayBlock) {
     Optional<ApiToken> stored = store.now().get(ApiToken.KIND, id);
-    return stored.isPresent() || !mayBlock
-        ? stored
-        : Optional.of(
-            store.current().get(ApiToken.KIND, id).orElseThrow(() -> unknown().withToken(id, "")));
+    if (stored.isPresent() || !mayBlock) {
+      return stored;
+    }
+    // The client must not discard a token that this server has only not heard of.
+    boolean fresh = store.replica().barrier().await();
+    return Optional.of(
+        store
+            .now()
+            .get(ApiToken.KIND, id)
+            .orElseThrow(() -> (fresh ? unknown() : Refusals.cutOff()).withToken(id, "")));
   }
 
   private Caller holder(ApiToken token) {
@@ -87,10 +93,8 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     BootstrapDirectory bootstrap =
         node.bootstrap()
             .filter(files -> files.has(joiner))
-            .orElseThrow(
-                () ->
-                    rejected(
-                        "this server has no bootstrap secret for such a node; use --join-token"));
+            .orElseThrow(() ->
+                rejected("this server has no bootstrap secret for such a node; use --join-token"));
     try {
       if (!matches(given, bootstrap.joinToken(joiner).hash())) {
         throw rejected("the node's bootstrap secret differs from this server's")
@@ -126,11 +130,9 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
         given.hash().getBytes(StandardCharsets.US_ASCII), hash.getBytes(StandardCharsets.US_ASCII));
   }
 
-  private ServiceException unknown() {
-    return store.replica().stale()
-        ? Refusals.cutOff()
-        : rejected(
-            "the token is unknown: it is forged or mistyped, or it ended more than 7 days ago");
+  private static ServiceException unknown() {
+    return rejected(
+        "the token is unknown: it is forged or mistyped, or it ended more than 7 days ago");
   }
 
   /** Why a caller that was admitted with a token would not be admitted now. */

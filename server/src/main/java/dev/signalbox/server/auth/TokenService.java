@@ -49,12 +49,11 @@ public record TokenService(Tokens tokens) {
         .now()
         .get(ApiToken.KIND, caller.tokenId())
         .map(tokens::info)
-        .orElseGet(
-            () ->
-                TokenInfo.newBuilder()
-                    .setName(caller.name())
-                    .addAllGrants(GrantMessages.messages(caller.grants()))
-                    .build());
+        .orElseGet(() ->
+            TokenInfo.newBuilder()
+                .setName(caller.name())
+                .addAllGrants(GrantMessages.messages(caller.grants()))
+                .build());
   }
 
   /** The dispatcher has verified the token, unless the cluster still admits anonymous calls. */
@@ -135,13 +134,12 @@ public record TokenService(Tokens tokens) {
     if (!namespace.isEmpty()) {
       caller.require(Role.ADMIN, namespace);
     }
-    AuthState state = tokens.store().current();
+    AuthState state = tokens.store().now();
     List<ApiToken> found =
         state
             .all(ApiToken.KIND)
-            .filter(
-                token ->
-                    token.id().compareTo(request.getPageToken()) > 0 && mayRevoke(caller, token))
+            .filter(token ->
+                token.id().compareTo(request.getPageToken()) > 0 && mayRevoke(caller, token))
             .filter(
                 token -> namespace.isEmpty() || token.grants(state).allows(Role.VIEWER, namespace))
             .limit(size + 1L)
@@ -160,7 +158,7 @@ public record TokenService(Tokens tokens) {
     }
     if (tokens
         .store()
-        .current()
+        .now()
         .get(ApiToken.KIND, id)
         .filter(token -> mayRevoke(caller, token))
         .isEmpty()) {

@@ -15,7 +15,6 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -23,7 +22,6 @@ import java.util.function.Predicate;
 
 /** Serves backups. The server that has the default database writes them; others relay. */
 public final class Backups {
-  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
   private static final String WRITER = "a SQL program that writes to the default database";
 
   private final String self;
@@ -43,7 +41,8 @@ public final class Backups {
 
   /** Blocks until the last chunk has been sent, or {@code client} returns false. */
   public void write(BackupRequest request, Predicate<BackupChunk> client) throws IOException {
-    node.catchUp(CATCH_UP_MAX);
+    // Also for a relayed call, which the dispatcher treats as a server's.
+    node.barrier().await();
     Optional<Group.Member> other = request.getWithoutDatabase() ? Optional.empty() : otherHolder();
     if (other.isPresent()) {
       relay(other.get(), request, client);
@@ -88,16 +87,15 @@ public final class Backups {
   private void relay(Group.Member holder, BackupRequest request, Predicate<BackupChunk> client) {
     // Closing the context cancels the call, so that the other server releases its lock.
     try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
-      call.run(
-          () -> {
-            Channel channel = channels.channel(holder.address());
-            // Releases without authentication have only the users' call.
-            Iterator<BackupChunk> chunks =
-                node.state().auth().authority().isPresent()
-                    ? MemberBackupsGrpc.newBlockingStub(channel).backup(request)
-                    : MaintenanceGrpc.newBlockingStub(channel).backup(request);
-            while (chunks.hasNext() && client.test(chunks.next())) {}
-          });
+      call.run(() -> {
+        Channel channel = channels.channel(holder.address());
+        // Releases without authentication have only the users' call.
+        Iterator<BackupChunk> chunks =
+            node.state().auth().authority().isPresent()
+                ? MemberBackupsGrpc.newBlockingStub(channel).backup(request)
+                : MaintenanceGrpc.newBlockingStub(channel).backup(request);
+        while (chunks.hasNext() && client.test(chunks.next())) {}
+      });
     } catch (StatusRuntimeException e) {
       String reason = String.valueOf(e.getStatus().getDescription());
       if (reason.startsWith("SB-")) {

@@ -107,11 +107,10 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
     node.state()
         .auth()
         .get(NodeIdentity.KIND, id)
-        .ifPresent(
-            known ->
-                node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
-                    .toCompletableFuture()
-                    .join());
+        .ifPresent(known ->
+            node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
+                .toCompletableFuture()
+                .join());
     return node.policy().drained().contains(id) ? drain(id, false) : error;
   }
 
@@ -157,7 +156,6 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
 
   @Override
   public Optional<String> drain(String id, boolean drained) {
-    node.catchUp(CHANGE_TIMEOUT);
     TreeSet<String> known = new TreeSet<>(node.policy().drained());
     cluster.group().members().all().map(Member::id).forEach(known::add);
     node.workers(0).stream().map(WorkerStatus::id).map(WorkerId::value).forEach(known::add);

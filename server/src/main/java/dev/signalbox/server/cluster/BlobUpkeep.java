@@ -9,7 +9,6 @@ import dev.signalbox.server.blob.BlobStore;
 import dev.signalbox.server.replica.Node;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BlobUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(BlobUpkeep.class);
-  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
   private static final long ROUND_MS = 2_000;
   private static final long RETRY_MS_MAX = 60_000;
 
@@ -91,7 +89,7 @@ public final class BlobUpkeep {
     blobs.forgetFinished();
     List<Path> candidates = store.unusedSince(beforeMs);
     // An old state may lack the job that refers to a blob.
-    boolean deletes = !candidates.isEmpty() && node.catchUp(CATCH_UP_MAX);
+    boolean deletes = !candidates.isEmpty() && node.barrier().await();
     Set<Blob> used = new HashSet<>();
     if (deletes) {
       node.copyState().forEachBlob(used::add);

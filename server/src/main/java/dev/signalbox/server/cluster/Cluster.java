@@ -3,11 +3,12 @@ package dev.signalbox.server.cluster;
 import dev.signalbox.api.members.v1.InputRequest;
 import dev.signalbox.api.members.v1.InputResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
-import dev.signalbox.api.members.v1.PositionRequest;
+import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
@@ -21,9 +22,11 @@ import dev.signalbox.server.log.Group;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.replica.ClusterAdmin;
+import dev.signalbox.server.replica.Forwarder;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.OtherMembers;
 import dev.signalbox.server.replica.RunQuery;
+import dev.signalbox.server.replica.Timers;
 import dev.signalbox.server.search.RunFilter;
 import dev.signalbox.server.search.RunTally;
 import dev.signalbox.worker.posix.BootClock;
@@ -36,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +76,7 @@ public final class Cluster implements OtherMembers {
   private final Node node;
   private final MemberChannels channels;
   private final LeaderCalls leader;
+  private final Forwarder forwarder;
   private final OtherHistories histories;
   private final InputRelay inputs;
   private final Upgrades upgrades;
@@ -97,6 +102,9 @@ public final class Cluster implements OtherMembers {
     this.admin = new Administration(this, node, channels, conditions);
     this.histories = new OtherHistories(self.id(), group, node, channels);
     this.leader = new LeaderCalls(self.id(), group::leader, channels, node::proposeHere, blocking);
+    // Not a SecureRandom, which would slow the start of every server.
+    long sender = ThreadLocalRandom.current().nextLong() ^ self.id().hashCode();
+    this.forwarder = new Forwarder(sender, node::level, leader::send, Timers.on(blocking));
   }
 
   Group group() {
@@ -210,7 +218,7 @@ public final class Cluster implements OtherMembers {
     Optional<Member> leader = group.leader().filter(member -> !member.id().equals(self.id()));
     RenewResponse answer = RenewResponse.getDefaultInstance();
     if (node.leads()) {
-      answer = renew(request.build());
+      answer = renew(request.build()).toCompletableFuture().join();
     } else if (leader.isPresent()) {
       node.takeFetched().forEach(run -> request.addFetched(run.value()));
       try {
@@ -226,22 +234,23 @@ public final class Cluster implements OtherMembers {
             .thenApply(applied -> applied ? Optional.of(lease) : Optional.empty());
   }
 
-  RenewResponse renew(RenewRequest request) {
+  /** Takes the state's lock. The response follows when a quorum has confirmed this leader. */
+  CompletionStage<RenewResponse> renew(RenewRequest request) {
     request.getFetchedList().forEach(run -> node.fetched(new RunId(run)));
     conditions.tell(request);
     WorkerId id = new WorkerId(request.getWorker());
-    boolean may =
+    CompletionStage<Duration> lease =
         upgrades.report(request.getWorker(), request.getBuild())
-            && node.renew(
+            ? node.renew(
                 new Command.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
-                request.getRefusal().isEmpty() && !request.getStopping());
+                request.getRefusal().isEmpty() && !request.getStopping())
+            : CompletableFuture.completedStage(Duration.ZERO);
     if (request.getStopping()) {
       node.signOff(id);
     }
-    return RenewResponse.newBuilder()
-        .setLeaseMs(may ? node.lease().toMillis() : 0)
-        .setIndex(node.index())
-        .build();
+    long index = node.index();
+    return lease.thenApply(granted ->
+        RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
   }
 
   @Override
@@ -278,19 +287,21 @@ public final class Cluster implements OtherMembers {
 
   @Override
   public List<CompletableFuture<Decision>> propose(List<Command> commands, Origin origin) {
-    return leader.propose(commands, origin);
+    return forwarder.propose(commands, origin);
   }
 
   List<CompletableFuture<Decision>> decide(List<Command> commands, Origin origin) {
     return node.proposeHere(commands, origin);
   }
 
-  /** Who has applied this entry knows all that any reader can have seen. */
-  long position() throws IOException {
-    if (!group.confirmed()) {
-      throw new IOException("this server is not the leader");
-    }
-    return node.index();
+  CompletionStage<PositionResponse> position() {
+    return node.readIndex()
+        .thenApply(index -> PositionResponse.newBuilder().setIndex(index).build());
+  }
+
+  @Override
+  public CompletionStage<Long> readIndex() {
+    return leader.readIndex(node.level().has(Feature.FORWARDED_COMMANDS));
   }
 
   /** Whether there is no other member. */
@@ -303,7 +314,7 @@ public final class Cluster implements OtherMembers {
     return group.members().find(self.id()).isPresent();
   }
 
-  @Override
+  /** Whether this server knows a leader. */
   public boolean led() {
     return group.leader().isPresent();
   }
@@ -312,27 +323,6 @@ public final class Cluster implements OtherMembers {
   public boolean follows() {
     return isMember()
         && group.leader().filter(member -> !member.id().equals(self.id())).isPresent()
-        && catchUp(Duration.ofMillis(CALL_MS_MAX));
-  }
-
-  @Override
-  public boolean catchUp(Duration max) {
-    Optional<Member> leads = group.leader();
-    if (group.confirmed()) {
-      return true;
-    }
-    if (leads.isEmpty() || leads.get().id().equals(self.id())) {
-      return false;
-    }
-    try {
-      long index =
-          channels
-              .member(leads.get().address(), max.toMillis())
-              .position(PositionRequest.getDefaultInstance())
-              .getIndex();
-      return node.awaitApplied(index, max).toCompletableFuture().join();
-    } catch (StatusRuntimeException e) {
-      return false;
-    }
+        && node.barrier().await();
   }
 }

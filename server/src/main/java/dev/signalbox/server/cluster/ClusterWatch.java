@@ -74,7 +74,7 @@ public final class ClusterWatch {
   private void watchLeader() {
     String leader = cluster.group().leader().map(Group.Member::id).orElse("");
     if (leader.isEmpty()) {
-      if (!leaderless && node.cutOff()) {
+      if (!leaderless && node.barrier().cutOff()) {
         leaderless = true;
         LOG.warn("event=no-leader reason=\"this server cannot reach a quorum\" writes=rejected");
       }

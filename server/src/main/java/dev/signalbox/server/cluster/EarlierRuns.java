@@ -8,7 +8,6 @@ import dev.signalbox.server.output.OutputAway;
 import dev.signalbox.server.replica.Node;
 import dev.signalbox.server.replica.RunQuery;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +29,6 @@ public final class EarlierRuns {
   /** Each run takes several round trips and syncs. */
   private static final int AT_ONCE = 8;
 
-  private static final Duration CATCH_UP_MAX = Duration.ofSeconds(5);
   private static final long ROUND_MS = 2_000;
   private static final long ROUND_MS_MAX = 600_000;
 
@@ -57,7 +55,7 @@ public final class EarlierRuns {
    */
   public long fetch() throws IOException {
     int gaps = archive.gaps();
-    if (node.knowsAll() || !node.catchUp(CATCH_UP_MAX)) {
+    if (node.knowsAll() || !node.barrier().await()) {
       return ROUND_MS;
     }
     if (fetchedAll()) {
@@ -79,7 +77,7 @@ public final class EarlierRuns {
         return false;
       }
       // The page may name runs that were submitted a moment ago.
-      all &= node.catchUp(CATCH_UP_MAX) && fetched(page.get());
+      all &= node.barrier().await() && fetched(page.get());
       before = page.get().isEmpty() ? 0 : page.get().getLast().value();
     }
     return all;

@@ -8,7 +8,6 @@ import dev.signalbox.api.members.v1.LinkRequest;
 import dev.signalbox.api.members.v1.LinkResponse;
 import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
-import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.ProposeRequest;
 import dev.signalbox.api.members.v1.ProposeResponse;
 import dev.signalbox.api.members.v1.RaftMessage;
@@ -71,13 +70,16 @@ public final class MembersCalls implements AutoCloseable {
     add(
         table,
         MembersGrpc.getPositionMethod(),
-        request -> PositionResponse.newBuilder().setIndex(cluster.position()).build());
+        _ -> cluster.position().toCompletableFuture().join());
     add(
         table,
         MembersGrpc.getStateHashesMethod(),
         request -> StateHashesResponse.newBuilder().addAllHashes(states.hashes(request)).build());
     add(table, MembersGrpc.getDescribeMethod(), request -> cluster.described());
-    add(table, MembersGrpc.getRenewMethod(), cluster::renew);
+    add(
+        table,
+        MembersGrpc.getRenewMethod(),
+        request -> cluster.renew(request).toCompletableFuture().join());
     add(table, MembersGrpc.getReadOutputMethod(), outputs::read);
     add(table, MemberOutputsGrpc.getQueryOutputMethod(), outputs::answer);
     add(
@@ -147,7 +149,11 @@ public final class MembersCalls implements AutoCloseable {
               .orElseGet(() -> offload(this::raft, request.getRaft()))
               .thenApply(response::setRaft);
       case PROPOSE -> propose(request.getPropose()).thenApply(response::setPropose);
-      case RENEW -> offload(cluster::renew, request.getRenew()).thenApply(response::setRenew);
+      case RENEW ->
+          offload(cluster::renew, request.getRenew())
+              .thenCompose(renewed -> renewed)
+              .thenApply(response::setRenew);
+      case POSITION -> cluster.position().thenApply(response::setPosition);
       case CALL_NOT_SET -> CompletableFuture.completedStage(response.setError("unknown call"));
     };
   }
@@ -177,12 +183,11 @@ public final class MembersCalls implements AutoCloseable {
     Origin origin = request.getInternal() ? Origin.INTERNAL : Origin.CLIENT;
     List<CompletableFuture<Decision>> decisions = cluster.decide(commands, origin);
     return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
-        .handle(
-            (all, failure) -> {
-              ProposeResponse.Builder response = ProposeResponse.newBuilder();
-              decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
-              return response.build();
-            });
+        .handle((all, failure) -> {
+          ProposeResponse.Builder response = ProposeResponse.newBuilder();
+          decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
+          return response.build();
+        });
   }
 
   private static ProposeResponse.Outcome outcome(CompletableFuture<Decision> decided) {

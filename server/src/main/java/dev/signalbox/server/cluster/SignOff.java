@@ -44,7 +44,7 @@ public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
               .toCompletableFuture()
               .handle((decision, failure) -> true)
               .join();
-      node.catchUp(TASKS_TIMEOUT);
+      node.barrier().await();
       long startNs = System.nanoTime();
       while (hasTasks() && System.nanoTime() - startNs < TASKS_TIMEOUT.toNanos()) {
         TimeUnit.MILLISECONDS.sleep(POLL_MS);

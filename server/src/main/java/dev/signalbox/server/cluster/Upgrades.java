@@ -85,13 +85,12 @@ public final class Upgrades {
             node.workers(0).stream()
                 .filter(worker -> !worker.labels().contains(Labels.SERVER))
                 .map(worker -> worker.id().value()))
-        .forEach(
-            id ->
-                builds.put(
-                    id,
-                    Optional.ofNullable(reports.get(id))
-                        .filter(report -> report.atNs() - reportedSinceNs >= 0)
-                        .map(Report::build)));
+        .forEach(id ->
+            builds.put(
+                id,
+                Optional.ofNullable(reports.get(id))
+                    .filter(report -> report.atNs() - reportedSinceNs >= 0)
+                    .map(Report::build)));
     builds.put(self, Optional.of(Builds.OWN));
     return new UpgradePlan(node.level().number(), builds);
   }
@@ -148,7 +147,7 @@ public final class Upgrades {
               .raiseLevel(RaiseLevelRequest.getDefaultInstance())
               .getRefusal();
       // The caller's next request to this server may need the new level.
-      node.catchUp(REPORT_TIMEOUT);
+      node.barrier().await();
       return Optional.of(refusal).filter(text -> !text.isEmpty());
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED

@@ -122,7 +122,7 @@ public record DoctorService(Self self, Node node, Group group, MemberChannels ch
   }
 
   private List<Check> checkState() {
-    if (node.stale()) {
+    if (!node.barrier().await()) {
       return List.of(
           Checks.unknown(
               "state",

@@ -10,6 +10,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceLimits;
 import dev.signalbox.server.output.OutputSource;
+import dev.signalbox.server.replica.ReadBarrier;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.Wakeups;
 import java.time.Duration;
@@ -55,9 +56,9 @@ public final class Fetching {
     return replica.wakeups().closed();
   }
 
-  /** See {@link ReplicatedState#cutOff}. */
+  /** See {@link ReadBarrier#cutOff}. */
   public boolean cutOff() {
-    return replica.cutOff();
+    return replica.barrier().cutOff();
   }
 
   public FetchResponse fetch(FetchRequest request, Presence client, Sizing sizing)

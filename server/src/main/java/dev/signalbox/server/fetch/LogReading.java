@@ -133,7 +133,7 @@ public final class LogReading {
           Kind.UNAVAILABLE, "SB-NODE-503", "this server is stopping; the log is incomplete");
     }
     // Not at once: if no server has a leader, a client would read the log again and again.
-    if (replica.cutOff() && System.nanoTime() - openedNs > PATIENCE.toNanos()) {
+    if (replica.barrier().cutOff() && System.nanoTime() - openedNs > PATIENCE.toNanos()) {
       throw Refusals.cutOff();
     }
   }

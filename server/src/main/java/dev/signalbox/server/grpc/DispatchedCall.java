@@ -11,7 +11,6 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reports a gRPC call's request and outcome to the dispatcher, and marks stale responses. */
@@ -43,15 +42,13 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
   }
 
   private final Dispatcher.Call call;
-  private final BooleanSupplier stale;
   private boolean headersSent;
   private boolean closed;
   private volatile boolean interrupted;
 
-  DispatchedCall(ServerCall<A, B> grpc, Dispatcher.Call call, BooleanSupplier stale) {
+  DispatchedCall(ServerCall<A, B> grpc, Dispatcher.Call call) {
     super(grpc);
     this.call = call;
-    this.stale = stale;
   }
 
   Dispatcher.Call call() {
@@ -84,7 +81,7 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     if (interrupted) {
       return;
     }
-    if (stale.getAsBoolean()) {
+    if (call.stale()) {
       headers.put(STALE, "true");
     }
     headersSent = true;
@@ -98,8 +95,13 @@ final class DispatchedCall<A, B> extends SimpleForwardingServerCall<A, B> {
     }
     closed = true;
     // An error usually has no headers, but "not found" can be out of date too.
-    if (!headersSent && status.getCode() == Status.Code.NOT_FOUND && stale.getAsBoolean()) {
-      sendHeaders(new Metadata());
+    if (!headersSent && call.stale()) {
+      if (status.getCode() == Status.Code.NOT_FOUND) {
+        sendHeaders(new Metadata());
+      } else {
+        // Headers would keep gRPC's clients from retrying.
+        trailers.put(STALE, "true");
+      }
     }
     if (status.getCause() instanceof ServiceException e && e.retryAfterMs() > 0) {
       trailers.put(RETRY_AFTER, e.retryAfterSeconds());

@@ -32,16 +32,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the operation table over gRPC, with each call through the dispatcher.
  *
- * @param stale whether this server's state may be out of date
  * @param blocking runs what may block
  */
-record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocking) {
+record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
   /** The table's entries, grouped by service as reflection needs them. */
   List<ServerServiceDefinition> services(OperationTable table) {
     Map<String, List<ServerMethodDefinition<?, ?>>> byService = new LinkedHashMap<>();
@@ -51,18 +49,16 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
           .add(bind(entry));
     }
     List<ServerServiceDefinition> services = new ArrayList<>();
-    byService.forEach(
-        (name, methods) -> {
-          // A generated method's schema also describes its service.
-          var descriptor =
-              ServiceDescriptor.newBuilder(name)
-                  .setSchemaDescriptor(
-                      methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
-          methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-          var service = ServerServiceDefinition.builder(descriptor.build());
-          methods.forEach(service::addMethod);
-          services.add(service.build());
-        });
+    byService.forEach((name, methods) -> {
+      // A generated method's schema also describes its service.
+      var descriptor =
+          ServiceDescriptor.newBuilder(name)
+              .setSchemaDescriptor(methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
+      methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+      var service = ServerServiceDefinition.builder(descriptor.build());
+      methods.forEach(service::addMethod);
+      services.add(service.build());
+    });
     return services;
   }
 
@@ -108,8 +104,7 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
             Objects.requireNonNull(grpc.getAttributes().get(PeerFilter.CONNECTION)),
             name -> name.equals(RequestTokens.HEADER) ? requestToken : header(headers, name));
     Dispatcher.Call call = dispatcher.begin(operation, arrival);
-    boolean readsState = operation.isForUsers() && !(entry.handler() instanceof Handler.Raw);
-    var dispatched = new DispatchedCall<>(grpc, call, readsState ? stale : () -> false);
+    var dispatched = new DispatchedCall<>(grpc, call);
     return admit(entry, dispatched, headers, false);
   }
 
@@ -119,9 +114,11 @@ record GrpcBinding(Dispatcher dispatcher, BooleanSupplier stale, Executor blocki
     try {
       if (!call.admit(mayBlock)) {
         HeldCall<A> held = new HeldCall<>();
-        blocking.execute(
-            Context.current()
-                .wrap(() -> held.begin(() -> admit(entry, dispatched, headers, true))));
+        Context context = Context.current();
+        call.resume(
+            blocking,
+            blocks ->
+                context.run(() -> held.begin(() -> admit(entry, dispatched, headers, blocks))));
         return held;
       }
       call.onLapse(dispatched::interrupt);

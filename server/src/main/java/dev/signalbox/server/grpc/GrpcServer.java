@@ -82,7 +82,7 @@ public final class GrpcServer implements AutoCloseable {
       throws IOException {
     Gate gate = dispatcher.gate();
     HealthStatusManager health = new HealthStatusManager();
-    GrpcBinding binding = new GrpcBinding(dispatcher, api.services().cluster()::stale, blocking);
+    GrpcBinding binding = new GrpcBinding(dispatcher, blocking);
     // Everything that is answered from memory runs on the event loops; what may block leaves them.
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(

@@ -5,7 +5,6 @@ import dev.signalbox.api.v1.Error;
 import dev.signalbox.server.access.ServiceException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -14,16 +13,6 @@ import org.eclipse.jetty.util.Callback;
 /** How answers and errors look in HTTP. */
 final class Answers {
   static final String JSON = "application/json";
-  private static final String STALE = "Signalbox-Stale";
-
-  private final BooleanSupplier stale;
-
-  /**
-   * @param stale whether what is read may be old
-   */
-  Answers(BooleanSupplier stale) {
-    this.stale = stale;
-  }
 
   /** The message in one line of JSON. */
   String json(MessageOrBuilder message) {
@@ -81,7 +70,7 @@ final class Answers {
         .getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Headers that every answer has: it is not kept, not guessed about, not framed, maybe old. */
+  /** Headers that every answer has: it is not kept, not guessed about, not framed. */
   void guard(Exchange response) {
     response.setHeader("Cache-Control", "no-store");
     response.setHeader("X-Content-Type-Options", "nosniff");
@@ -89,9 +78,6 @@ final class Answers {
     response.setHeader("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
     response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
     response.setHeader("Referrer-Policy", "no-referrer");
-    if (stale.getAsBoolean()) {
-      response.setHeader(STALE, "true");
-    }
   }
 
   /** Responds to a request that never reached a route. Jetty's own text may reveal too much. */

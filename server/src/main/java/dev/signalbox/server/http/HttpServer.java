@@ -81,7 +81,7 @@ public final class HttpServer implements AutoCloseable {
       throws IOException {
     Gate gate = dispatcher.gate();
     Supplier<Services> services = () -> served.api().get().services();
-    Answers answers = new Answers(() -> gate.isOpen() && services.get().cluster().stale());
+    Answers answers = new Answers();
     // The routes need all protobuf descriptors, so they wait for the first request.
     Supplier<List<Route>> routes = Suppliers.memoize(() -> routes(served, answers, gate.limits()));
     Router router =

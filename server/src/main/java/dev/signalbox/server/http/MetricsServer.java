@@ -68,7 +68,7 @@ public final class MetricsServer implements AutoCloseable {
     connector.open();
     jetty.addConnector(connector);
     jetty.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, connector));
-    jetty.setErrorHandler(new Answers(() -> false)::rejectedByJetty);
+    jetty.setErrorHandler(new Answers()::rejectedByJetty);
     jetty.setHandler(
         new Handler.Abstract() {
           @Override

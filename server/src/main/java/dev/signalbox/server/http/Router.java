@@ -69,7 +69,7 @@ final class Router {
       if (!routed) {
         throw Gate.starting();
       }
-      call.admit(true);
+      admit(call, exchange);
       serve(route.orElseThrow(() -> noRoute(exchange)), call, exchange);
       call.end(Status.Code.OK);
     } catch (Exchange.Aborted e) {
@@ -82,13 +82,22 @@ final class Router {
     }
   }
 
+  private static void admit(Dispatcher.Call call, Exchange exchange) {
+    try {
+      call.admit(true);
+    } finally {
+      if (call.stale()) {
+        exchange.setHeader("Signalbox-Stale", "true");
+      }
+    }
+  }
+
   private void serve(Route route, Dispatcher.Call call, Exchange exchange) throws Exception {
     Presence client = exchange.client();
-    call.onLapse(
-        reason -> {
-          exchange.interrupt(reason);
-          client.leave();
-        });
+    call.onLapse(reason -> {
+      exchange.interrupt(reason);
+      client.leave();
+    });
     try (PageShare.Call _ = pages.get().open()) {
       Message request = route.isWebPage() ? route.prototype() : requests.read(route, exchange);
       call.received(request);

@@ -59,7 +59,7 @@ public final class KeyRotation {
 
   private RotateSecretKeyResponse rotate() {
     // Until then, anyone can register as a server and would receive the key.
-    if (!store.current().enforced()) {
+    if (!store.now().enforced()) {
       throw AuthErrors.conflict(
           "the key can be rotated only in a cluster that requires credentials; run: signalbox auth "
               + (store.now().authority().isEmpty() ? "init" : "enforce"));
@@ -80,7 +80,7 @@ public final class KeyRotation {
             .orElseThrow();
     LOG.info("event=secret-key-rotated generation={}", ring.generation());
     while (reencrypt(store.replica().values(), ring.generation())) {
-      var _ = store.current();
+      store.replica().barrier().await();
     }
     return RotateSecretKeyResponse.newBuilder()
         .setGeneration(ring.generation())
@@ -107,17 +107,16 @@ public final class KeyRotation {
           SecretKeyRing.KIND,
           "",
           before ->
-              before.map(
-                  ring ->
-                      ring.with(
-                          publicKey, Envelopes.seal(keys.require(ring).toByteArray(), publicKey))));
+              before.map(ring ->
+                  ring.with(
+                      publicKey, Envelopes.seal(keys.require(ring).toByteArray(), publicKey))));
     }
   }
 
   /** Completes what a crash, or a change at the moment of a rotation, has left undone. Blocks. */
   public void round() {
     Optional<SecretKeyRing> ring = keys.ring();
-    if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || store.replica().stale()) {
+    if (ring.isEmpty() || keys.open(ring.get()).isEmpty() || group.leader().isEmpty()) {
       return;
     }
     // Not only the leader, because the leader may be the one that lacks the keys.

@@ -62,6 +62,9 @@ public final class Leader {
   /** The jobs whose next ticks are on their way into the state. */
   private final Set<String> finding = new HashSet<>();
 
+  /** Workers whose loss is proposed. A new lease would let one start attempts that others get. */
+  private final Set<WorkerId> losing = new HashSet<>();
+
   /**
    * @param lost is told of commands that may not have made it; hands them to {@link #lost} with the
    *     lock held
@@ -108,6 +111,7 @@ public final class Leader {
       case Command.SetClock set -> settingClock = false;
       case Command.SetLease set -> settingLease = false;
       case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
+      case Command.LoseWorker loss -> losing.remove(loss.worker());
       case Command.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case Command.PlanTicks plan -> finding.remove(plan.job());
       case Command.SubmitRun submitted -> {
@@ -138,12 +142,11 @@ public final class Leader {
   private void propose(Command command) {
     proposer
         .propose(command, Origin.INTERNAL)
-        .whenComplete(
-            (decision, failure) -> {
-              if (failure != null) {
-                lost.accept(command);
-              }
-            });
+        .whenComplete((decision, failure) -> {
+          if (failure != null) {
+            lost.accept(command);
+          }
+        });
   }
 
   /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */
@@ -155,7 +158,10 @@ public final class Leader {
       case Command.SetLease set -> settingLease = false;
       // The lease told of its end only once: it begins anew, and tells again.
       case Command.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
-      case Command.LoseWorker worker -> workerLeases.renew(worker.worker(), true, clock.nanos());
+      case Command.LoseWorker worker -> {
+        losing.remove(worker.worker());
+        workerLeases.renew(worker.worker(), true, clock.nanos());
+      }
       case Command.RegisterWorker registered -> configured = false;
       case Command.ConfigureQueue configure -> configured = false;
       case Command.ConfigureEngines configure -> configured = false;
@@ -197,6 +203,7 @@ public final class Leader {
     }
     for (WorkerId worker : workerLeases.over(nowNs)) {
       if (state.worker(worker).isPresent()) {
+        losing.add(worker);
         propose(new Command.LoseWorker(worker, 0.5, true));
       }
     }
@@ -283,9 +290,13 @@ public final class Leader {
   /**
    * Lets a worker go on for another lease.
    *
-   * @return false if it is not registered yet: it asks again in a moment
+   * @return false if it is not registered yet, or its loss is being recorded: it asks again in a
+   *     moment
    */
   public boolean renew(Command.RegisterWorker worker, boolean takesNew) {
+    if (losing.contains(worker.worker())) {
+      return false;
+    }
     if (!state.registered(worker)) {
       register(worker);
       return false;

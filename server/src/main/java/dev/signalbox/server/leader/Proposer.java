@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class Proposer {
   /** Commands of one entry together: well below the log's limit, and more than any one has. */
-  public static final int ENTRY_BYTES_MAX = 3 * 1024 * 1024;
+  public static final int ENTRY_BYTES_MAX = 3 * 1024 * 1024 + Command.Forwarded.OVERHEAD_BYTES;
 
   private static final int ENTRY_COMMANDS_MAX = 2_000;
   private static final int PIPELINED_COMMANDS_MIN = 64;
@@ -160,11 +160,10 @@ public final class Proposer {
     if (accepting()) {
       closing
           .get()
-          .ifPresent(
-              command -> {
-                commands.add(command);
-                bytes.add(Entry.encode(command));
-              });
+          .ifPresent(command -> {
+            commands.add(command);
+            bytes.add(Entry.encode(command));
+          });
     }
     byte[] entry = Entry.join(clock.millis(), bytes);
     try {

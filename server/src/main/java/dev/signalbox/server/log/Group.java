@@ -9,9 +9,6 @@ import java.util.stream.Stream;
 
 /** The members that share one log, as this one sees them. Thread-safe. */
 public interface Group {
-  /** For so long after {@link #confirmed} no other member can lead. */
-  long CONFIRMED_NS = 200_000_000;
-
   /** Of a log that has one member and will never have more. */
   Group ALONE = new Alone();
 
@@ -71,10 +68,12 @@ public interface Group {
   CompletionStage<Void> handOver(Member next);
 
   /**
-   * Whether most voters have answered this leader so lately that no other can lead. False at a
-   * member that does not lead.
+   * Confirms this member's leadership, without a clock. Completes when a quorum has accepted a
+   * request that was sent after this call, and this member has applied every entry that was
+   * committed before it. Fails with a {@link LogException} if this member is not the leader, or
+   * steps down first. Completes on a thread of the log, which dependents must not block.
    */
-  boolean confirmed();
+  CompletionStage<Void> confirmLeadership();
 
   /** How far each member has the log, this one first. Only the leader knows of the others. */
   List<Progress> progress();
@@ -130,8 +129,8 @@ public interface Group {
     }
 
     @Override
-    public boolean confirmed() {
-      return true;
+    public CompletionStage<Void> confirmLeadership() {
+      return CompletableFuture.completedStage(null);
     }
 
     @Override

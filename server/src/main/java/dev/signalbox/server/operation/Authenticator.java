@@ -16,6 +16,11 @@ public interface Authenticator {
    */
   Optional<Caller> identify(Operation operation, Arrival arrival, boolean mayBlock);
 
+  /** Whether a user's call may carry credentials that the state decides on. Does not block. */
+  default boolean checksCredentials() {
+    return false;
+  }
+
   /** Why a caller's open call must end now, if it must. Does not block. */
   Optional<ServiceException> lapsed(Caller caller);
 

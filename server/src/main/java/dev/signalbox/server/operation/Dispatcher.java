@@ -10,14 +10,18 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
+import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.SqlFlowJobIds;
+import dev.signalbox.server.replica.ReadBarrier;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -25,16 +29,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every call passes here, whatever its protocol. The dispatcher identifies the caller, checks the
- * operation's permission, and reports the call when it has ended.
+ * Every call passes here, whatever its protocol. The dispatcher passes the read barrier, identifies
+ * the caller, checks the operation's permission, and reports the call when it has ended.
  */
 public final class Dispatcher {
+  private static final CompletableFuture<Boolean> PASSED = CompletableFuture.completedFuture(true);
+
   private final Gate gate;
   private final Supplier<Authenticator> authenticator;
   private final Consumer<Call> ended;
   private final Map<Call, Consumer<ServiceException>> open = new ConcurrentHashMap<>();
   private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
   private volatile Throttle throttle = Throttle.NONE;
+  private volatile ReadBarrier barrier = _ -> PASSED;
 
   /**
    * @param authenticator may wait until the server is wired
@@ -56,6 +63,11 @@ public final class Dispatcher {
 
   public void limit(Throttle limits) {
     throttle = limits;
+  }
+
+  /** Must be called before the authenticator is available. */
+  public void readThrough(ReadBarrier reads) {
+    barrier = reads;
   }
 
   /** Starts a call. The transport then admits it, and ends it in any case. */
@@ -85,6 +97,8 @@ public final class Dispatcher {
     private volatile @Nullable Object request;
     private volatile @Nullable Object response;
     private volatile @Nullable ServiceException denial;
+    private volatile @Nullable CompletableFuture<Boolean> passed;
+    private volatile boolean awaitsBarrier;
     private volatile boolean awaitsHandler;
     private Status outcome = Status.UNKNOWN;
     private long durationNs;
@@ -99,7 +113,7 @@ public final class Dispatcher {
      * Checks the caller, before the request is read.
      *
      * @param mayBlock false on an event loop
-     * @return false if it must be called again on a thread that may block
+     * @return false if it must be called again, through {@link #resume}
      * @throws ServiceException if the call is rejected
      */
     public boolean admit(boolean mayBlock) {
@@ -114,13 +128,60 @@ public final class Dispatcher {
       if (operation.isForUsers()) {
         gate.enter();
       }
+      CompletableFuture<Boolean> fresh = passBarrier();
+      if (!mayBlock && !fresh.isDone()) {
+        awaitsBarrier = true;
+        return false;
+      }
+      boolean stale = !fresh.join();
       Optional<Caller> identified = identify(mayBlock);
       if (identified.isPresent()) {
         caller = identified.get();
         throttle.admit(this);
         authorize();
+        if (stale && !mayBeStale()) {
+          throw Refusals.noLeader();
+        }
       }
       return identified.isPresent();
+    }
+
+    /**
+     * Continues after {@link #admit} has returned false.
+     *
+     * @param admit receives whether its thread may block
+     */
+    public void resume(Executor blocking, Consumer<Boolean> admit) {
+      if (awaitsBarrier) {
+        awaitsBarrier = false;
+        var _ = passBarrier().thenRun(() -> admit.accept(false));
+      } else {
+        blocking.execute(() -> admit.accept(true));
+      }
+    }
+
+    /** One barrier serves both the check of the credentials and the handler's reads. */
+    private CompletableFuture<Boolean> passBarrier() {
+      CompletableFuture<Boolean> started = passed;
+      if (started == null) {
+        Authenticator wired = authenticator.get();
+        started =
+            operation.needsBarrier(wired::checksCredentials)
+                ? barrier.pass(mayBeStale() ? ReadBarrier.READ_TIMEOUT : ReadBarrier.WRITE_TIMEOUT)
+                : PASSED;
+        passed = started;
+      }
+      return started;
+    }
+
+    private boolean mayBeStale() {
+      return !kind.mayChange() || operation.rule().getAllowsStale();
+    }
+
+    /** Whether the barrier has failed, so that the response may be based on an old state. */
+    public boolean stale() {
+      CompletableFuture<Boolean> started = passed;
+      return started != null && !started.getNow(true);
     }
 
     /** A denial waits for the request if the audit log can learn the namespace from it. */

@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.OperationRule;
 import dev.signalbox.api.v1.Permission;
 import dev.signalbox.core.auth.Role;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,16 @@ public record Operation(
   public boolean isProbe() {
     return rule.getPermission() == Permission.PERMISSION_PUBLIC
         && (name.startsWith("grpc.health.") || name.equals("/healthz") || name.equals("/readyz"));
+  }
+
+  /** Whether a call must wait until this server's state is up to date. */
+  boolean needsBarrier(BooleanSupplier checksCredentials) {
+    Permission permission = rule.getPermission();
+    if (!isForUsers() && permission != Permission.PERMISSION_JOIN) {
+      return false;
+    }
+    return (rpc != null && !rule.getIgnoresState())
+        || (permission != Permission.PERMISSION_PUBLIC && checksCredentials.getAsBoolean());
   }
 
   /** The role that a caller needs; empty if the permission is not a role. */

@@ -31,7 +31,7 @@ public record RateLimitService(AuthStore store) {
   }
 
   private ListRateLimitsResponse list() {
-    AuthState state = store.current();
+    AuthState state = store.now();
     var response = ListRateLimitsResponse.newBuilder().addLimits(limits(state, RateLimit.DEFAULT));
     state
         .all(RateLimit.KIND)
@@ -73,8 +73,7 @@ public record RateLimitService(AuthStore store) {
 
   private CallerLimits reset(String name) {
     String caller = checked(name);
-    if (!caller.equals(RateLimit.DEFAULT)
-        && store.current().get(RateLimit.KIND, caller).isEmpty()) {
+    if (!caller.equals(RateLimit.DEFAULT) && store.now().get(RateLimit.KIND, caller).isEmpty()) {
       throw AuthErrors.notFound(
           Quoting.quote(caller)
               + " has no rate limit of its own; see: signalbox auth rate-limit list");

@@ -47,8 +47,7 @@ public final class Node implements ReplicatedState {
   private static final long MEBIBYTE = 1024 * 1024;
   private static final long QUEUED_BYTES_MAX = 64 * MEBIBYTE;
   private static final int ENTRIES_UNDER_WAY = 2;
-  private static final long BEHIND_NS = 1_000_000_000;
-  private static final long CUT_OFF_NS = 5_000_000_000L;
+  private static final long OWN_RENEWAL_NS = 500_000_000;
 
   private final StateApplier loop;
   private final Log log;
@@ -58,16 +57,14 @@ public final class Node implements ReplicatedState {
   private final Proposer proposer;
   private final Supplier<ServerFacts> facts;
   private final NodeSettings settings;
+  private final Timers timers;
+  private final ReadRounds barrier;
   private volatile OtherMembers others = OtherMembers.NONE;
 
-  /** Until when no other member can know more than this one, monotonic time. */
-  private volatile long currentUntilNs;
+  /** Whether this server has led since it became the only member. It then has every change. */
+  private volatile boolean ledAlone;
 
-  /** So long after a reader's wait in vain this member is taken to be behind, monotonic time. */
-  private volatile long behindUntilNs;
-
-  /** When a leader was last known, monotonic time. */
-  private volatile long ledNs;
+  private volatile long ownRenewalDueNs;
 
   /** What the leader does not know yet of who fetches here. */
   private final Set<RunId> fetched = ConcurrentHashMap.newKeySet();
@@ -78,14 +75,21 @@ public final class Node implements ReplicatedState {
       Log log,
       StateApplier.Ports ports,
       Wakeups wakeups,
+      Timers timers,
       Supplier<ServerFacts> facts) {
     this.loop = loop;
     this.log = log;
     this.archive = ports.archive();
     this.clock = ports.clock();
-    this.currentUntilNs = clock.nanos();
-    this.behindUntilNs = currentUntilNs;
-    this.ledNs = currentUntilNs;
+    this.timers = timers;
+    this.ownRenewalDueNs = clock.nanos();
+    this.barrier =
+        new ReadRounds(
+            log.group(),
+            this::isOnlyServer,
+            () -> leads() ? readIndex() : others.readIndex(),
+            loop.applied(),
+            timers);
     this.wakeups = wakeups;
     this.facts = facts;
     this.settings = ports.settings();
@@ -115,14 +119,46 @@ public final class Node implements ReplicatedState {
   /** Called a few times a second, and when something is due. */
   public void tick() {
     loop.tick();
-    ledNs = others.led() ? clock.nanos() : ledNs;
-    confirmLeadership();
+    var _ = barrier.leaderlessNs();
+    if (!isOnlyServer() && leads()) {
+      renewOwnLease();
+    }
   }
 
-  private void confirmLeadership() {
-    if (loop.leadingNow() && log.group().confirmed()) {
-      currentUntilNs = clock.nanos() + Group.CONFIRMED_NS;
+  private boolean isOnlyServer() {
+    Group.Members members = log.group().members();
+    boolean only =
+        members.voters().size() == 1 && members.learners().isEmpty() && (ledAlone || leads());
+    if (only != ledAlone) {
+      ledAlone = only;
     }
+    return only;
+  }
+
+  private void renewOwnLease() {
+    long nowNs = clock.nanos();
+    if (nowNs - ownRenewalDueNs < 0) {
+      return;
+    }
+    ownRenewalDueNs = nowNs + OWN_RENEWAL_NS;
+    long askedNs = clock.leaseNanos();
+    var _ =
+        renew(settings.worker(), !loop.stopping())
+            .thenAccept(lease -> {
+              if (lease.isZero()) {
+                ownRenewalDueNs = nowNs;
+              } else {
+                timers.later(() -> mayWork(askedNs + lease.toNanos()), 0);
+              }
+            });
+  }
+
+  /**
+   * As the leader, an index that includes every change that any server has acknowledged or shown so
+   * far. See {@link Group#confirmLeadership} for failures and threads.
+   */
+  public CompletionStage<Long> readIndex() {
+    return log.group().confirmLeadership().thenApply(_ -> index());
   }
 
   /** A worker's report; fails if it is not sure that it was decided. */
@@ -146,17 +182,19 @@ public final class Node implements ReplicatedState {
   }
 
   /**
-   * Another member's worker asks to go on; false if this member cannot allow it now.
+   * Renews a worker's lease. A quorum confirms each renewal, so no later leader was elected before
+   * the worker asked. Completes on a thread of the log, which dependents must not block.
    *
    * @param takesNew whether it has room for what new tasks write
+   * @return the lease, from before the worker asked; zero if this member cannot grant one now
    */
-  public boolean renew(Command.RegisterWorker worker, boolean takesNew) {
-    return log.group().confirmed() && loop.renew(worker, takesNew);
-  }
-
-  /** The lease that this member grants now; zero if it does not lead. */
-  public Duration lease() {
-    return loop.lease();
+  public CompletionStage<Duration> renew(Command.RegisterWorker worker, boolean takesNew) {
+    Duration lease = loop.renew(worker, takesNew);
+    return lease.isZero()
+        ? CompletableFuture.completedStage(lease)
+        : log.group()
+            .confirmLeadership()
+            .handle((_, failure) -> failure == null ? lease : Duration.ZERO);
   }
 
   /** As the leader, gives a stopping worker no new tasks. */
@@ -193,9 +231,9 @@ public final class Node implements ReplicatedState {
     return state().level();
   }
 
-  /** The last entry that is applied here. */
+  @Override
   public long index() {
-    return state().index();
+    return loop.applied().get();
   }
 
   /** This member's worker may go on until then, as the leader says; see {@link StateApplier}. */
@@ -368,9 +406,13 @@ public final class Node implements ReplicatedState {
     return found.stream().limit(query.limit()).toList();
   }
 
-  @Override
+  /** Completes with true once the log entry is applied here, or with false after the time. */
   public CompletionStage<Boolean> awaitApplied(long index, Duration max) {
-    return loop.awaitApplied(index).completeOnTimeout(false, max.toMillis(), TimeUnit.MILLISECONDS);
+    return loop.applied()
+        .await(index)
+        .thenApply(_ -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, max.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override
@@ -409,23 +451,8 @@ public final class Node implements ReplicatedState {
   }
 
   @Override
-  public boolean current() {
-    return clock.nanos() - currentUntilNs < 0;
-  }
-
-  @Override
-  public boolean catchUp(Duration max) {
-    if (!current()) {
-      confirmLeadership();
-    }
-    boolean caughtUp = current() || others.catchUp(max);
-    behindUntilNs = clock.nanos() + (caughtUp ? 0 : BEHIND_NS);
-    return caughtUp;
-  }
-
-  @Override
-  public boolean stale() {
-    return !current() && (!others.led() || clock.nanos() - behindUntilNs < 0);
+  public ReadBarrier barrier() {
+    return barrier;
   }
 
   @Override
@@ -445,15 +472,10 @@ public final class Node implements ReplicatedState {
     return others.admin();
   }
 
-  @Override
-  public boolean cutOff() {
-    return clock.nanos() - ledNs > CUT_OFF_NS && !others.led();
-  }
-
   /** Where another member leads, its disk counts. */
   @Override
   public Optional<String> refusal() {
-    return !leads() && others.led() ? Optional.empty() : refusalHere();
+    return !leads() && log.group().leader().isPresent() ? Optional.empty() : refusalHere();
   }
 
   /** Why this member's own disk takes nothing new, if so. */
@@ -462,13 +484,12 @@ public final class Node implements ReplicatedState {
   }
 
   private static CompletionStage<Decision> translated(CompletionStage<Decision> stage) {
-    return stage.exceptionally(
-        failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-          throw cause instanceof LogException e
-              ? new StateUnavailable(StateUnavailable.Kind.valueOf(e.kind().name()), message(e))
-              : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
-        });
+    return stage.exceptionally(failure -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      throw cause instanceof LogException e
+          ? new StateUnavailable(StateUnavailable.Kind.valueOf(e.kind().name()), message(e))
+          : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
+    });
   }
 
   private static String message(LogException e) {

@@ -13,7 +13,6 @@ import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.search.RunFilter;
 import dev.signalbox.server.search.RunTally;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +21,8 @@ import java.util.concurrent.CompletionStage;
 /** What this member needs of the others. */
 public interface OtherMembers {
   /**
-   * Has commands decided by whoever leads. Waits a while for a leader, and asks again where that
-   * can do no harm.
+   * Has commands decided by whoever leads. Waits a while for a leader. Each takes effect at most
+   * once.
    *
    * @return in the order of the commands; each fails with {@link LogException} only
    */
@@ -32,15 +31,8 @@ public interface OtherMembers {
   /** Gives a part of its input to an attempt that runs with another member's worker. */
   CompletionStage<InputTaken> input(WorkerId worker, AttemptKey attempt, InputPart part);
 
-  /**
-   * Waits until this member knows all that the leader knows now; may block.
-   *
-   * @return false if there is no leader, or it is too far ahead
-   */
-  boolean catchUp(Duration max);
-
-  /** Whether any member leads, as far as this one knows; cheap. */
-  boolean led();
+  /** Asks another member, which leads, for its {@link Node#readIndex}. Does not block. */
+  CompletionStage<Long> readIndex();
 
   default ClusterAdmin admin() {
     return new ClusterAdmin.Fixed(ClusterInfo.getDefaultInstance());
@@ -79,13 +71,9 @@ public interface OtherMembers {
         }
 
         @Override
-        public boolean catchUp(Duration max) {
-          return true;
-        }
-
-        @Override
-        public boolean led() {
-          return true;
+        public CompletionStage<Long> readIndex() {
+          return CompletableFuture.failedStage(
+              new LogException(LogException.Kind.NOT_LEADER, "the log is being opened"));
         }
 
         @Override

@@ -19,7 +19,6 @@ import dev.signalbox.server.leader.Proposer;
 import dev.signalbox.server.search.RunFilter;
 import dev.signalbox.server.search.RunSearch;
 import dev.signalbox.server.search.RunTally;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +30,7 @@ import java.util.function.Function;
  */
 public interface ReplicatedState {
   /** The log takes no longer command. */
-  int COMMAND_BYTES_MAX = Proposer.ENTRY_BYTES_MAX;
+  int COMMAND_BYTES_MAX = Proposer.ENTRY_BYTES_MAX - Command.Forwarded.OVERHEAD_BYTES;
 
   /** Completes once the submission is durable and applied. */
   CompletionStage<Decision> submit(Submission submission);
@@ -105,8 +104,10 @@ public interface ReplicatedState {
     return complete;
   }
 
-  /** Completes with true once the log entry is applied here, or with false after the time. */
-  CompletionStage<Boolean> awaitApplied(long index, Duration max);
+  /** The last log entry that is applied here. */
+  long index();
+
+  ReadBarrier barrier();
 
   /**
    * Where readers wait. The node calls {@link Wakeups#wake} after a change of a run is visible in
@@ -128,25 +129,6 @@ public interface ReplicatedState {
 
   ClusterAdmin admin();
 
-  /** Whether this server has had no leader for longer than an election takes. Cheap. */
-  boolean cutOff();
-
   /** Why submissions are refused just now, as {@code SB-…: message}; empty if they are accepted. */
   Optional<String> refusal();
-
-  /** Whether nobody can have seen anything that is not known here. Cheap. */
-  boolean current();
-
-  /**
-   * Waits until that was so after this call began.
-   *
-   * @return false if it cannot be known: what is read then may be old
-   */
-  boolean catchUp(Duration max);
-
-  /**
-   * Whether what is read here now may be old: no member leads, or this one cannot catch up with it.
-   * Cheap.
-   */
-  boolean stale();
 }

@@ -30,8 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -56,7 +54,7 @@ public final class StateApplier implements Applier {
   static final long ENDLESS = Long.MAX_VALUE;
 
   private final Ports ports;
-  private final TreeMap<Long, List<CompletableFuture<Boolean>>> appliedWaiters = new TreeMap<>();
+  private final AppliedIndex applied = new AppliedIndex();
   private final FeatureLevel first;
   private final ReplayCheck replayCheck;
   private final ChangeLog changes = new ChangeLog();
@@ -113,7 +111,7 @@ public final class StateApplier implements Applier {
     state = restored;
     show();
     changes.skipTo(restored.index());
-    completeWaiters(shown.index());
+    applied.advance(shown.index());
     following();
     attached.values().forEach(AttachedWorker::forgetLease);
   }
@@ -136,7 +134,7 @@ public final class StateApplier implements Applier {
         }
         Leader now = leader;
         if (now != null) {
-          now.applied(command, decision);
+          now.applied(command.unwrapped(), decision);
           if (decision instanceof Decision.Accepted accepted) {
             appliedAsLeader.accept(state, accepted);
             if (command instanceof Command.LoseWorker loss) {
@@ -152,7 +150,7 @@ public final class StateApplier implements Applier {
       tell(effects);
       show();
       changes.append(state.index(), StateChange.of(state, decisions));
-      completeWaiters(index);
+      applied.advance(shown.index());
     }
     decisions.forEach(this::wake);
     if (batch != null) {
@@ -254,17 +252,16 @@ public final class StateApplier implements Applier {
     return now == null ? maxMs : now.idleMs(maxMs);
   }
 
-  /** The leader's own worker has a lease like any other, as long as no other member can lead. */
+  /** A server without other members needs no lease. In a cluster, {@link Node} renews it. */
   private void keepWorking(Leader now) {
-    NodeSettings settings = ports.settings();
-    boolean alone = group.members().all().count() <= 1;
-    long askedNs = alone ? 0 : ports.clock().leaseNanos();
-    boolean known = now.renew(settings.worker(), !stopping);
-    if (alone) {
+    now.renew(ports.settings().worker(), !stopping);
+    if (group.members().all().count() <= 1) {
       mayWork(ENDLESS);
-    } else if (known && group.confirmed()) {
-      mayWork(askedNs + now.lease().toNanos());
     }
+  }
+
+  synchronized boolean stopping() {
+    return stopping;
   }
 
   /** What goes last into every entry of this leader. May be called by any thread. */
@@ -272,15 +269,10 @@ public final class StateApplier implements Applier {
     return Optional.ofNullable(leader).map(Leader::closing);
   }
 
-  /** Lets a worker go on; false if this member does not lead, or does not know the worker yet. */
-  synchronized boolean renew(Command.RegisterWorker worker, boolean takesNew) {
+  /** The worker's new lease; zero if this member does not lead, or does not know the worker yet. */
+  synchronized Duration renew(Command.RegisterWorker worker, boolean takesNew) {
     Leader now = leader;
-    return now != null && now.renew(worker, takesNew);
-  }
-
-  synchronized Duration lease() {
-    Leader now = leader;
-    return now == null ? Duration.ZERO : now.lease();
+    return now != null && now.renew(worker, takesNew) ? now.lease() : Duration.ZERO;
   }
 
   synchronized void signOff(WorkerId worker) {
@@ -369,18 +361,17 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workers(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(
-            worker ->
-                new WorkerStatus(
-                    worker.id(),
-                    worker.slots(),
-                    List.copyOf(worker.labels()),
-                    worker.held().size(),
-                    worker.held().stream()
-                        .limit(attemptsMax)
-                        .map(ref -> AttachedWorker.held(ref, state).key())
-                        .toList(),
-                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(worker ->
+            new WorkerStatus(
+                worker.id(),
+                worker.slots(),
+                List.copyOf(worker.labels()),
+                worker.held().size(),
+                worker.held().stream()
+                    .limit(attemptsMax)
+                    .map(ref -> AttachedWorker.held(ref, state).key())
+                    .toList(),
+                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 
@@ -432,21 +423,7 @@ public final class StateApplier implements Applier {
     return leader != null;
   }
 
-  synchronized CompletableFuture<Boolean> awaitApplied(long index) {
-    CompletableFuture<Boolean> applied = new CompletableFuture<>();
-    if (shown.index() >= index) {
-      applied.complete(true);
-    } else {
-      appliedWaiters.computeIfAbsent(index, key -> new ArrayList<>()).add(applied);
-    }
+  AppliedIndex applied() {
     return applied;
-  }
-
-  private void completeWaiters(long index) {
-    if (!appliedWaiters.isEmpty()) {
-      var due = appliedWaiters.headMap(index, true);
-      due.values().forEach(waiters -> waiters.forEach(w -> w.complete(true)));
-      due.clear();
-    }
   }
 }

@@ -12,7 +12,6 @@ import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.notify.Answer;
 import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.operation.OperationTable;
@@ -32,7 +31,6 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
   }
 
   public ListAlertChannelsResponse list(Caller caller) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListAlertChannelsResponse.Builder all = ListAlertChannelsResponse.newBuilder();
     for (Outbox box : replica.alerts().outboxes()) {
       if (Roles.sees(caller, box.channel())) {

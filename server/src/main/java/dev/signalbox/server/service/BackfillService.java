@@ -31,7 +31,6 @@ import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -106,27 +105,25 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
             System.currentTimeMillis(),
             beforeStart,
             job -> Roles.has(caller, Role.RUNNER, job))
-        .forEach(
-            (job, ticks) -> {
-              if (ticks.size() > BackfillOrder.TICKS_MAX) {
-                refuse(
-                    job
-                        + " would need too many downstream runs; split the backfill into smaller ranges");
-              }
-              // Each has an id of its own that a repeated call has again.
-              String id =
-                  UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
-                      .toString();
-              orders.add(
-                  new BackfillOrder(
-                      id,
-                      job,
-                      first.queue(),
-                      first.atMost(),
-                      first.goesOn(),
-                      ticks,
-                      first.startedBy()));
-            });
+        .forEach((job, ticks) -> {
+          if (ticks.size() > BackfillOrder.TICKS_MAX) {
+            refuse(
+                job
+                    + " would need too many downstream runs; split the backfill into smaller ranges");
+          }
+          // Each has an id of its own that a repeated call has again.
+          String id =
+              UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8)).toString();
+          orders.add(
+              new BackfillOrder(
+                  id,
+                  job,
+                  first.queue(),
+                  first.atMost(),
+                  first.goesOn(),
+                  ticks,
+                  first.startedBy()));
+        });
     return orders;
   }
 
@@ -233,7 +230,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     if (decision instanceof Decision.Rejected rejected) {
       throw Refusals.rejected(rejected);
     }
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
+    replica.barrier().await();
     return whole(then.get());
   }
 
@@ -244,7 +241,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   }
 
   private Backfill find(Caller caller, String id) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     Backfill found =
         Backfill.parse(id)
             .flatMap(number -> replica.backfills().get(number))
@@ -256,7 +252,6 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   }
 
   public ListBackfillsResponse list(Caller caller, ListBackfillsRequest request) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     Predicate<String> listed =
         Roles.listed(caller, ListQueries.namespace(request.getNamespace()))
             .and(Roles.listed(caller, request.getJob()));

@@ -29,7 +29,6 @@ record ChangeService(ReplicatedState replica) {
   static final int RUNS_MAX = 500;
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
-  private static final Duration CATCH_UP_MAX = Duration.ofMillis(200);
 
   void register(OperationTable table) {
     table.streaming(ChangeServiceGrpc.getWatchMethod(), this::watch);
@@ -47,7 +46,7 @@ record ChangeService(ReplicatedState replica) {
       long heartbeatNs = System.nanoTime();
       while (!call.client().left()) {
         boolean due = System.nanoTime() - heartbeatNs >= 0;
-        Changes changes = next(call.caller(), reader, index, due);
+        Changes changes = next(call.caller(), reader, index);
         index = changes.getIndex();
         if (due || changes.getReset() || changes.getRunsCount() + changes.getTopicsCount() > 0) {
           if (!out.put(changes) || request.getOnce()) {
@@ -68,29 +67,19 @@ record ChangeService(ReplicatedState replica) {
     }
   }
 
-  /**
-   * The changes after an index. The index goes back only with a reset.
-   *
-   * @param mayWait whether to find out why the client is ahead of this server, if it is
-   */
-  private Changes next(Caller caller, ChangeLog.Reader reader, long after, boolean mayWait)
-      throws InterruptedException {
-    boolean otherLog =
-        mayWait && after > replica.changes().index() && !replica.stale() && isNotInLog(after);
+  /** The changes after an index. The index goes back only with a reset. */
+  private Changes next(Caller caller, ChangeLog.Reader reader, long after) {
+    // A stream outlives its call's barrier, so each message has its own.
+    boolean fresh = replica.barrier().await();
+    // An index that the cluster has not reached comes from before a restore.
+    boolean otherLog = fresh && after > replica.changes().index();
     ChangeLog.Slice slice = reader.after(after);
     return visible(caller, slice.changes())
         .setIndex(otherLog ? slice.index() : Math.max(after, slice.index()))
         .setReset(otherLog || !slice.complete())
-        .setStale(replica.stale())
+        .setStale(!fresh)
         .setTime(RunMessages.time(System.currentTimeMillis()))
         .build();
-  }
-
-  /** An index that the cluster has not reached comes from before a restore. */
-  private boolean isNotInLog(long index) throws InterruptedException {
-    // A follower can apply an entry a moment before its leader does.
-    Thread.sleep(CATCH_UP_MAX);
-    return replica.catchUp(CATCH_UP_MAX) && index > replica.changes().index();
   }
 
   static Changes.Builder visible(Caller caller, List<StateChange> changes) {

@@ -38,7 +38,9 @@ public record ClusterService(ReplicatedState replica) {
   public ServerInfo serverInfo(Caller caller) {
     ServerFacts facts = replica.facts();
     Optional<String> refusal =
-        replica.cutOff() ? Optional.ofNullable(Refusals.cutOff().getMessage()) : replica.refusal();
+        replica.barrier().cutOff()
+            ? Optional.ofNullable(Refusals.cutOff().getMessage())
+            : replica.refusal();
     return ServerInfo.newBuilder()
         .setVersion(facts.version())
         .setNode(facts.node())
@@ -57,11 +59,6 @@ public record ClusterService(ReplicatedState replica) {
         .setAccepting(refusal.isEmpty())
         .setRefusal(refusal.orElse(""))
         .build();
-  }
-
-  /** Whether what is read here now may be old; cheap. */
-  public boolean stale() {
-    return replica.stale();
   }
 
   public ClusterInfo describe(Caller caller) {
@@ -93,10 +90,9 @@ public record ClusterService(ReplicatedState replica) {
     replica
         .admin()
         .remove(request.getId())
-        .ifPresent(
-            error -> {
-              throw ServiceException.of(Kind.CONFLICT, error);
-            });
+        .ifPresent(error -> {
+          throw ServiceException.of(Kind.CONFLICT, error);
+        });
     return describe(caller);
   }
 

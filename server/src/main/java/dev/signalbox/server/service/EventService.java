@@ -42,7 +42,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
       throw Refusals.badRequest("id has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
     List<RegisteredJob> starting =
-        jobs.current().startedBy(request.getEvent(), request.getFieldsMap()).stream()
+        jobs.replica().jobs().startedBy(request.getEvent(), request.getFieldsMap()).stream()
             .filter(job -> Roles.has(caller, Role.RUNNER, job.name()))
             .toList();
     SendEventResponse.Builder answer = SendEventResponse.newBuilder();

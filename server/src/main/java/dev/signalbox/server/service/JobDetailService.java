@@ -26,7 +26,6 @@ import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.operation.OperationTable;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -58,12 +57,11 @@ record JobDetailService(JobService jobs) {
         version
             .assets()
             .archive()
-            .map(
-                archive ->
-                    new AssetSource.Rest(
-                        Map.of(),
-                        FileService.refusing(() -> Archives.list(jobs.rules().blobs(), archive)),
-                        Optional.of(archive)))
+            .map(archive ->
+                new AssetSource.Rest(
+                    Map.of(),
+                    FileService.refusing(() -> Archives.list(jobs.rules().blobs(), archive)),
+                    Optional.of(archive)))
             .orElse(AssetSource.Rest.NONE);
     var defaults =
         new JobFile.Defaults(
@@ -109,7 +107,6 @@ record JobDetailService(JobService jobs) {
   ListDataSourcesResponse listDataSources(Caller caller, ListDataSourcesRequest request) {
     String namespace = request.getNamespace().isEmpty() ? FullName.DEFAULT : request.getNamespace();
     Roles.require(caller, Role.VIEWER, ListQueries.namespace(namespace));
-    jobs.replica().catchUp(RunLookup.CATCH_UP_MAX);
     List<String> allowed =
         NamespacePolicy.effective(jobs.replica().state().auth(), namespace).dataSources();
     ListDataSourcesResponse.Builder response = ListDataSourcesResponse.newBuilder();

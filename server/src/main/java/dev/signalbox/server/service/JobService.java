@@ -35,7 +35,6 @@ import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceException.Kind;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -81,7 +80,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
 
   public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
     RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
-    return carryOut(caller, JobPlan.without(caller, job, current()), "");
+    return carryOut(caller, JobPlan.without(caller, job, replica.jobs()), "");
   }
 
   private JobPlan planned(Caller caller, Role role, ApplyJobsRequest request) {
@@ -92,7 +91,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
     if (documents.isEmpty()) {
       throw Refusals.badRequest("the request has no documents; to delete a job, delete it by name");
     }
-    return JobPlan.of(documents, request.getPrune(), current(), submitter(caller), role)
+    return JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role)
         .allowedBy(replica.state().auth(), rules.pinning().engines())
         .warn(replica.values());
   }
@@ -218,10 +217,9 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
               .setHelp(each.help()));
     }
     job.params()
-        .forEach(
-            (name, value) ->
-                all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
-                    .setDefault(value));
+        .forEach((name, value) ->
+            all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
+                .setDefault(value));
     Parameters.required(job)
         .forEach(name -> all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text")));
     if (scheduled) {
@@ -258,7 +256,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
     Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
     String search = request.getSearch().toLowerCase(Locale.ROOT);
     ListJobsResponse.Builder answer = ListJobsResponse.newBuilder();
-    JobRegistry all = current();
+    JobRegistry all = replica.jobs();
     Iterator<RegisteredJob> next = all.after("").iterator();
     while (next.hasNext()) {
       RegisteredJob job = next.next();
@@ -324,7 +322,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
     if (Assets.areWhole(run.spec())) {
       return run;
     }
-    Run whole = run.withAssets(current().knownAssets(run.spec()));
+    Run whole = run.withAssets(replica.jobs().knownAssets(run.spec()));
     if (!Assets.areWhole(whole.spec())) {
       throw new ServiceException(
           Kind.NOT_FOUND,
@@ -340,7 +338,7 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
   /** The job of this name as it is now, if the caller has the role in its namespace. */
   RegisteredJob registered(Caller caller, Role role, String name) {
     Roles.require(caller, role, name);
-    JobRegistry jobs = current();
+    JobRegistry jobs = replica.jobs();
     return jobs.get(name).orElseThrow(() -> noSuchJob(caller, name, jobs));
   }
 
@@ -353,11 +351,5 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
                 .map(RegisteredJob::name)
                 .filter(each -> Roles.sees(caller, each))
                 .toList()));
-  }
-
-  /** As new as anybody can have seen them. */
-  JobRegistry current() {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
-    return replica.jobs();
   }
 }

@@ -24,7 +24,6 @@ import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.util.TreeMap;
@@ -58,7 +57,6 @@ public record LimitService(ReplicatedState replica) {
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       throw refused("the queue \"default\" cannot be deleted, but its limit can be changed");
     }
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     for (RegisteredJob job : replica.jobs().all()) {
       if (job.spec().queue().equals(name)) {
         throw new ServiceException(
@@ -81,7 +79,6 @@ public record LimitService(ReplicatedState replica) {
     Predicate<String> listed =
         Roles.listed(caller, filter)
             .or(name -> filter.isEmpty() && name.equals(JobSpec.QUEUE_DEFAULT));
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListQueuesResponse.Builder answer = ListQueuesResponse.newBuilder();
     for (QueueCounts queue : replica.read(state -> state.lines().queueCounts())) {
       if (queue.name().compareTo(request.getPageToken()) <= 0 || !listed.test(queue.name())) {
@@ -99,10 +96,9 @@ public record LimitService(ReplicatedState replica) {
     String name = request.getName();
     int weight = request.getWeight();
     SpecCheck.name("namespace", name)
-        .ifPresent(
-            problem -> {
-              throw Refusals.badRequest(problem.toString());
-            });
+        .ifPresent(problem -> {
+          throw Refusals.badRequest(problem.toString());
+        });
     if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
       throw Refusals.badRequest(
           "weight " + weight + " must be from 1 to " + NamespaceLine.WEIGHT_MAX);
@@ -112,7 +108,6 @@ public record LimitService(ReplicatedState replica) {
   }
 
   public ListNamespacesResponse listNamespaces(Caller caller) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     TreeMap<String, NamespaceCounts> all = new TreeMap<>();
     replica
         .read(state -> state.lines().namespaceCounts())
@@ -136,7 +131,7 @@ public record LimitService(ReplicatedState replica) {
   }
 
   private Queue queue(String name) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
+    replica.barrier().await();
     return replica.read(state -> state.lines().queueCounts()).stream()
         .filter(queue -> queue.name().equals(name))
         .findFirst()
@@ -154,10 +149,9 @@ public record LimitService(ReplicatedState replica) {
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
-        .ifPresent(
-            problem -> {
-              throw refused(problem.toString());
-            });
+        .ifPresent(problem -> {
+          throw refused(problem.toString());
+        });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       // All namespaces share it.
       caller.require(Role.EDITOR, Grants.EVERY);

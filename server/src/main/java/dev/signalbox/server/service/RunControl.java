@@ -18,6 +18,7 @@ import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -87,8 +88,10 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
     if (decision instanceof Decision.Accepted accepted && accepted.run() != null) {
       return RunMessages.full(accepted.run());
     }
-    // It had ended before, which is what was wanted.
-    return RunMessages.full(found(caller, reference));
+    // It had ended before, which is what was wanted, or this is the outcome of a resent command.
+    return RunMessages.full(
+        runs.findAgain(caller, reference)
+            .orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run())));
   }
 
   /** The run once somebody has decided for one of its tasks. May read a disk. */
@@ -104,10 +107,8 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
     RunReference reference = checked(caller, request.getRun());
     // A mark changes which of a sub-job's tasks run.
     runs.live(caller, reference)
-        .ifPresent(
-            run ->
-                Roles.requireSubJobs(
-                    caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
+        .ifPresent(run ->
+            Roles.requireSubJobs(caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
 
     Command mark =
         new Command.MarkTask(
@@ -158,14 +159,12 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
     if (decision instanceof Decision.Accepted accepted && accepted.run() != null) {
       return RunMessages.full(accepted.run());
     }
-    runs.find(caller, reference)
-        .filter(run -> run.state().terminal())
-        .ifPresent(
-            run -> {
-              throw Refusals.ended(run.id());
-            });
-    throw decision instanceof Decision.Rejected rejected
-        ? Refusals.rejected(rejected)
-        : new IllegalStateException(decision.toString());
+    Optional<Run> run = runs.findAgain(caller, reference);
+    if (!(decision instanceof Decision.Rejected rejected)) {
+      return RunMessages.full(run.orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run())));
+    }
+    throw run.filter(found -> found.state().terminal()).isPresent()
+        ? Refusals.ended(reference.run())
+        : Refusals.rejected(rejected);
   }
 }

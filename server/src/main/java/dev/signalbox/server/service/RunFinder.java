@@ -38,8 +38,13 @@ record RunFinder(ReplicatedState replica, TokenCodec tokens) {
   }
 
   Optional<Run> find(Caller caller, RunReference reference) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     return visible(caller, reference.token());
+  }
+
+  /** The same after the caller's own command, which this server may not have applied yet. */
+  Optional<Run> findAgain(Caller caller, RunReference reference) {
+    replica.barrier().await();
+    return find(caller, reference);
   }
 
   /** A hidden run is an error here, so that the audit log can record the denial. */

@@ -10,7 +10,6 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.fetch.Sizing;
 import dev.signalbox.server.operation.Handler;
@@ -49,7 +48,7 @@ public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns liste
 
   /** The status of a live run, from memory: never blocks. Empty if the run is not live. */
   public Optional<JobStatus> statusNow(Caller caller, GetRequest request) {
-    return runs.replica().current() && !RunReference.isJob(request.getRun())
+    return !RunReference.isJob(request.getRun())
         ? runs.live(caller, runs.reference(caller, request.getRun())).map(RunMessages::status)
         : Optional.empty();
   }
@@ -74,7 +73,7 @@ public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns liste
 
   /** A live run, from memory: never blocks. Empty if the run is not live, or is large. */
   public Optional<dev.signalbox.api.v1.Run> getNow(Caller caller, GetRequest request) {
-    return runs.replica().current() && !RunReference.isJob(request.getRun())
+    return !RunReference.isJob(request.getRun())
         ? runs.live(caller, runs.reference(caller, request.getRun()))
             .filter(RunMessages::isSmall)
             .map(RunMessages::full)
@@ -91,7 +90,6 @@ public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns liste
     RunFilter filter = ListQueries.filter(caller, request);
     long beforeId = ListQueries.before(request.getPageToken());
     int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
-    runs.replica().catchUp(RunLookup.CATCH_UP_MAX);
     MatchingRuns matching = new MatchingRuns(listed, filter, beforeId, pageSize);
     ListResponse.Builder response = ListResponse.newBuilder();
     int bytes = 0;

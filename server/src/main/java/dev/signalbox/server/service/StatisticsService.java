@@ -14,7 +14,6 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -64,20 +63,18 @@ record StatisticsService(ReplicatedState replica) {
   }
 
   private List<RunCounts> counts(RunFilter filter, RunTally tally) {
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     boolean complete = replica.count(filter, tally);
     return IntStream.range(0, tally.buckets())
-        .mapToObj(
-            bucket ->
-                RunCounts.newBuilder()
-                    .setQueued(tally.count(bucket, RunState.QUEUED))
-                    .setRunning(tally.count(bucket, RunState.RUNNING))
-                    .setSucceeded(tally.count(bucket, RunState.SUCCEEDED))
-                    .setFailed(tally.count(bucket, RunState.FAILED))
-                    .setCancelled(tally.count(bucket, RunState.CANCELLED))
-                    .setLate(tally.late())
-                    .setIncomplete(!complete)
-                    .build())
+        .mapToObj(bucket ->
+            RunCounts.newBuilder()
+                .setQueued(tally.count(bucket, RunState.QUEUED))
+                .setRunning(tally.count(bucket, RunState.RUNNING))
+                .setSucceeded(tally.count(bucket, RunState.SUCCEEDED))
+                .setFailed(tally.count(bucket, RunState.FAILED))
+                .setCancelled(tally.count(bucket, RunState.CANCELLED))
+                .setLate(tally.late())
+                .setIncomplete(!complete)
+                .build())
         .toList();
   }
 
@@ -91,7 +88,6 @@ record StatisticsService(ReplicatedState replica) {
     }
     int limit =
         request.getLimit() == 0 ? RECENT_DEFAULT : within("limit", request.getLimit(), RECENT_MAX);
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     Map<String, List<RunRow>> indexed =
         replica.knowsAll() ? replica.search().recent(jobs, limit) : Map.of();
     RecentRunsResponse.Builder response = RecentRunsResponse.newBuilder();

@@ -20,8 +20,8 @@ import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
 import dev.signalbox.server.access.ServiceLimits;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.operation.OperationTable;
+import dev.signalbox.server.replica.ReadBarrier;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -59,14 +59,15 @@ public final class SubmitService {
     table.nonBlocking(
         SignalboxGrpc.getRunMethod(),
         (call, request) ->
-            request.hasSpec()
+            request.hasSpec() && !readsState(request)
                 ? run(call.caller(), request)
                 : call.offload(() -> run(call.caller(), request)).thenCompose(job -> job));
     table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
   }
 
-  /** May block unless the request has a spec. */
+  /** May block unless the request has only a spec. */
   public CompletionStage<Job> run(Caller caller, RunRequest request) {
+    awaitState(List.of(request));
     Submission submission = submission(caller, request);
     refuseIfRefusing();
     return replica.submit(submission).thenCompose(decision -> job(submission, decision));
@@ -83,6 +84,7 @@ public final class SubmitService {
               + count);
     }
     refuseIfRefusing();
+    awaitState(request.getRequestsList());
     List<Submission> sound = new ArrayList<>(count);
     List<CompletableFuture<RunManyResponse.Item>> items = new ArrayList<>(count);
     List<Integer> places = new ArrayList<>(count);
@@ -105,11 +107,22 @@ public final class SubmitService {
           .whenComplete((job, e) -> complete(item, job, e));
     }
     return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done ->
-                RunManyResponse.newBuilder()
-                    .addAllItems(items.stream().map(CompletableFuture::join).toList())
-                    .build());
+        .thenApply(done ->
+            RunManyResponse.newBuilder()
+                .addAllItems(items.stream().map(CompletableFuture::join).toList())
+                .build());
+  }
+
+  /** The dispatcher skips the barrier for submissions, because most carry their whole job. */
+  private void awaitState(List<RunRequest> requests) {
+    if (requests.stream().anyMatch(SubmitService::readsState)
+        && !replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
+      throw Refusals.noLeader();
+    }
+  }
+
+  private static boolean readsState(RunRequest request) {
+    return !request.getJob().isEmpty() || !request.getRetry().isEmpty();
   }
 
   private Submission submission(Caller caller, RunRequest request) {
@@ -178,7 +191,8 @@ public final class SubmitService {
           CompletableFuture.completedStage(job(accepted.run(), false));
       case Decision.Accepted accepted ->
           CompletableFuture.failedStage(new IllegalStateException("accepted without a run"));
-      case Decision.Existing existing -> existing(existing.run());
+      case Decision.Existing existing ->
+          existing(existing.run(), !submission.requestId().isEmpty());
       case Decision.Rejected rejected when rejected.reason() == Decision.Reason.REQUEST_CONFLICT ->
           CompletableFuture.supplyAsync(
               () -> {
@@ -191,7 +205,7 @@ public final class SubmitService {
 
   /** Names the run that has the request id, so that a client that lost the response can find it. */
   private ServiceException conflict(Submission submission, Decision.Rejected rejected) {
-    boolean current = replica.catchUp(RunLookup.CATCH_UP_MAX);
+    boolean current = replica.barrier().await();
     ServiceException refusal = Refusals.rejected(rejected);
     return replica
         .read(state -> RequestLookup.run(state, submission))
@@ -200,22 +214,25 @@ public final class SubmitService {
         .orElseGet(() -> current ? refusal : Refusals.notAppliedYet());
   }
 
-  private CompletionStage<Job> existing(RunId id) {
+  /**
+   * @param repeated false if only this server can have sent the submission twice
+   */
+  private CompletionStage<Job> existing(RunId id, boolean repeated) {
     Optional<Run> live = replica.live(id);
     if (live.isPresent()) {
-      return CompletableFuture.completedStage(job(live.get(), true));
+      return CompletableFuture.completedStage(job(live.get(), repeated));
     }
     return CompletableFuture.supplyAsync(
         () -> {
           // It was found where the leader is, and may not be known here yet.
-          if (!replica.catchUp(RunLookup.CATCH_UP_MAX) && replica.find(id).isEmpty()) {
+          if (!replica.barrier().await() && replica.find(id).isEmpty()) {
             throw Refusals.notAppliedYet();
           }
           // If it has ended its log index is in history. A run of which nothing is left has none.
           return replica
               .find(id)
-              .map(run -> job(run, true))
-              .orElseGet(() -> job(Token.start(id, 0), true));
+              .map(run -> job(run, repeated))
+              .orElseGet(() -> job(Token.start(id, 0), repeated));
         },
         blocking);
   }

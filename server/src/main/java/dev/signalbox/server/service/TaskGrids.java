@@ -12,7 +12,6 @@ import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.replica.ReplicatedState;
 import java.util.ArrayList;
@@ -65,7 +64,6 @@ final class TaskGrids {
             .setPageToken(continues ? token.group(1) : request.getBefore())
             .setPageSize(count + 1)
             .build();
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     List<RunId> ids = MatchingRuns.ids(replica, caller, list);
     TaskGrids page = new TaskGrids(continues ? Integer.parseInt(token.group(2)) : 0);
     ids.stream().limit(count).forEach(id -> replica.find(id).ifPresent(page::add));

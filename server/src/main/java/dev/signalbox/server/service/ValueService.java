@@ -18,7 +18,6 @@ import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Refusals;
 import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.fetch.RunLookup;
 import dev.signalbox.server.fetch.RunMessages;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.ReplicatedState;
@@ -68,14 +67,9 @@ public final class ValueService {
     String value = request.getValue();
     String author = Roles.author(caller, request.getAuthor());
     problem(value)
-        .ifPresent(
-            why -> {
-              throw refused("the value of " + Quoting.quote(name) + " " + why);
-            });
-    if (kind == Kind.SECRET && replica.state().auth().enforced()) {
-      // A server that has not seen a rotation yet would put the value in the log under the old key.
-      replica.catchUp(RunLookup.CATCH_UP_MAX);
-    }
+        .ifPresent(why -> {
+          throw refused("the value of " + Quoting.quote(name) + " " + why);
+        });
     change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
     return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
   }
@@ -105,7 +99,6 @@ public final class ValueService {
   public ListValuesResponse list(Caller caller, ListValuesRequest request) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
-    replica.catchUp(RunLookup.CATCH_UP_MAX);
     ListValuesResponse.Builder answer = ListValuesResponse.newBuilder();
     for (SharedValue value : replica.values().all(kind)) {
       if (value.name().compareTo(request.getPageToken()) <= 0 || !listed.test(value.name())) {
@@ -129,10 +122,9 @@ public final class ValueService {
   private String name(String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("name", name)
-        .ifPresent(
-            problem -> {
-              throw refused(problem.toString());
-            });
+        .ifPresent(problem -> {
+          throw refused(problem.toString());
+        });
     if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
       throw refused(
           Quoting.quote(name)

@@ -39,7 +39,7 @@ record GroupCalls(AuthStore store) {
     int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
     List<GroupBinding> found =
         store
-            .current()
+            .now()
             .all(GroupBinding.KIND)
             .filter(each -> each.group().compareTo(request.getPageToken()) > 0)
             .limit(size + 1L)
@@ -53,14 +53,13 @@ record GroupCalls(AuthStore store) {
   GroupRoles delete(String group) {
     GroupBinding binding =
         store
-            .current()
+            .now()
             .get(GroupBinding.KIND, group)
-            .orElseThrow(
-                () ->
-                    AuthErrors.notFound(
-                        "group "
-                            + Quoting.quote(group)
-                            + " has no roles; see: signalbox auth group list"));
+            .orElseThrow(() ->
+                AuthErrors.notFound(
+                    "group "
+                        + Quoting.quote(group)
+                        + " has no roles; see: signalbox auth group list"));
     store.update(GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }

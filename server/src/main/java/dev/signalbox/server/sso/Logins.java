@@ -131,7 +131,7 @@ record Logins(Providers providers, LoginHandles handles, Tokens tokens) {
 
   private NewToken session(SsoProvider provider, UserClaims user) {
     String name = user.name();
-    AuthState state = tokens.store().current();
+    AuthState state = tokens.store().now();
     List<String> groups = SessionRules.groupsToStore(user.groups(), state);
     if (GroupBinding.grantsOf(groups, state).roles().isEmpty()) {
       throw SsoErrors.noRole(Quoting.quote(name) + " has no role: " + whyNoRole(user));

@@ -26,12 +26,11 @@ final class Providers {
 
   SsoProvider settings() {
     return store
-        .current()
+        .now()
         .get(SsoProvider.KIND, "")
-        .orElseThrow(
-            () ->
-                SsoErrors.notFound(
-                    "the cluster has no identity provider; an admin can add one with: signalbox auth sso set"));
+        .orElseThrow(() ->
+            SsoErrors.notFound(
+                "the cluster has no identity provider; an admin can add one with: signalbox auth sso set"));
   }
 
   /** A provider without a public URL of its own uses this server's setting. */
@@ -59,10 +58,9 @@ final class Providers {
         sealed.isEmpty()
             ? ""
             : seal.open(sealed)
-                .orElseThrow(
-                    () ->
-                        SsoErrors.misconfigured(
-                            "the client secret was encrypted with another server.key; set it again with: signalbox auth sso set --client-secret-file FILE"));
+                .orElseThrow(() ->
+                    SsoErrors.misconfigured(
+                        "the client secret was encrypted with another server.key; set it again with: signalbox auth sso set --client-secret-file FILE"));
     return new OidcClient(provider, secret, limits);
   }
 

@@ -10,6 +10,7 @@ import dev.signalbox.api.members.v1.ProposeResponse;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
@@ -19,6 +20,8 @@ import dev.signalbox.core.state.Entry;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.replica.Forwarder;
+import dev.signalbox.server.replica.Timers;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -103,7 +106,8 @@ class LeaderCallsTest {
             },
             threads);
     Command command = new Command.SubmitRun(SUBMISSION.withRequestId(requestId));
-    return calls.propose(List.of(command), Origin.CLIENT).getFirst();
+    var forwarder = new Forwarder(1, () -> FeatureLevel.L3, calls::send, Timers.on(threads));
+    return forwarder.propose(List.of(command), Origin.CLIENT).getFirst();
   }
 
   @Test

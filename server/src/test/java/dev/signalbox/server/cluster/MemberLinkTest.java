@@ -15,6 +15,7 @@ import dev.signalbox.api.members.v1.RenewResponse;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
@@ -23,6 +24,8 @@ import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.server.log.Group.Member;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
+import dev.signalbox.server.replica.Forwarder;
+import dev.signalbox.server.replica.Timers;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -67,11 +70,10 @@ final class MemberLinkTest {
             .addMethod(MembersGrpc.getLinkMethod(), inbound::start)
             .addMethod(
                 MembersGrpc.getRaftMethod(),
-                ServerCalls.asyncUnaryCall(
-                    (request, out) -> {
-                      out.onNext(message(BY_CALL));
-                      out.onCompleted();
-                    }));
+                ServerCalls.asyncUnaryCall((request, out) -> {
+                  out.onNext(message(BY_CALL));
+                  out.onCompleted();
+                }));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()
@@ -143,7 +145,7 @@ final class MemberLinkTest {
             (_, _) -> List.of(),
             threads);
     var job = JobSpec.of("job", TaskSpec.of("task", new Action.Command(List.of("true"))));
-    return calls
+    return new Forwarder(1, () -> FeatureLevel.L3, calls::send, Timers.on(threads))
         .propose(List.of(new Command.SubmitRun(Submission.of(job))), Origin.CLIENT)
         .getFirst();
   }

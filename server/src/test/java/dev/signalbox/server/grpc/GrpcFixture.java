@@ -55,7 +55,7 @@ abstract class GrpcFixture {
       return GrpcServer.start(
           new Binding(address, new ServerTls()),
           () -> new Api(service, table),
-          calls.dispatcher(at),
+          calls.dispatcher(at, engine.barrier()),
           threads);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -83,6 +83,20 @@ final class GrpcServerTest extends GrpcFixture {
   }
 
   @Test
+  void readContinuesAfterTheBarrierAndSeesWhatWasAppliedMeanwhile() throws Exception {
+    String run = client.run(request("j")).getId();
+    engine.round = new CompletableFuture<>();
+    var status = SignalboxGrpc.newFutureStub(client.getChannel()).status(get(run));
+    while (engine.round.getNumberOfDependents() == 0) {
+      assertThat(status).isNotDone();
+      Thread.yield();
+    }
+    engine.assign(FIRST, 0);
+    engine.round.complete(null);
+    assertThat(status.get().getCode()).isEqualTo(JobStatus.Code.RUNNING);
+  }
+
+  @Test
   void aRunIsSubmittedPolledFetchedAndCancelled() {
     Job job = client.run(request("j"));
     assertThat(job.getId()).isEqualTo("r1");
@@ -289,10 +303,9 @@ final class GrpcServerTest extends GrpcFixture {
       ManagedChannel to = channel(starting);
       try {
         assertThat(health(to, SERVICE)).isEqualTo(ServingStatus.NOT_SERVING);
-        assertThatThrownBy(
-                () ->
-                    SignalboxGrpc.newBlockingStub(to)
-                        .getServerInfo(GetServerInfoRequest.getDefaultInstance()))
+        assertThatThrownBy(() ->
+                SignalboxGrpc.newBlockingStub(to)
+                    .getServerInfo(GetServerInfoRequest.getDefaultInstance()))
             .hasMessageContaining("UNAVAILABLE")
             .hasMessageContaining("SB-NODE-503");
       } finally {

@@ -69,7 +69,7 @@ final class HttpFixture implements AutoCloseable {
           new Binding(address, new ServerTls()),
           List.of("box.example"),
           served,
-          calls.dispatcher(at),
+          calls.dispatcher(at, engine.barrier()),
           limits);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PrintedPageTest {
-  private final Answers answers = new Answers(() -> false);
+  private final Answers answers = new Answers();
   private final PrintedPage printed = new PrintedPage(answers);
 
   private static Response line(String text) {

@@ -105,7 +105,7 @@ final class WebPagesTest {
 
   @Test
   void filesAreNeitherRateLimitedNorAudited() throws Exception {
-    Route route = new WebPages(new Answers(() -> false)).route(ASSETS + "main.js").orElseThrow();
+    Route route = new WebPages(new Answers()).route(ASSETS + "main.js").orElseThrow();
     assertThat(CallKind.of(route.operation())).isEqualTo(CallKind.INTERNAL);
   }
 

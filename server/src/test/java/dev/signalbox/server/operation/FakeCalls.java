@@ -24,6 +24,7 @@ public final class FakeCalls implements Authenticator {
   public Supplier<Caller> caller =
       () -> new Caller(Caller.Kind.USER, "etl-user", "0123456789", Grants.ALL);
 
+  public boolean secured;
   public String peer = "192.0.2.1";
 
   public static Arrival arrival(String peer, Map<String, String> headers) {
@@ -55,6 +56,11 @@ public final class FakeCalls implements Authenticator {
     call.received(request);
     call.responded(response);
     call.end(io.grpc.Status.OK);
+  }
+
+  @Override
+  public boolean checksCredentials() {
+    return secured;
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.access.Gate;
 import dev.signalbox.server.access.ServiceException;
+import dev.signalbox.server.replica.ReadBarrier;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -18,6 +19,12 @@ import java.util.concurrent.TimeUnit;
 /** A dispatcher that records its calls. The key of servers and workers is "right". */
 public final class RecordedCalls implements Authenticator {
   private final BlockingQueue<Dispatcher.Call> ended = new LinkedBlockingQueue<>();
+
+  public Dispatcher dispatcher(Gate gate, ReadBarrier barrier) {
+    Dispatcher dispatcher = dispatcher(gate);
+    dispatcher.readThrough(barrier);
+    return dispatcher;
+  }
 
   public Dispatcher dispatcher(Gate gate) {
     return new Dispatcher(gate, () -> this, ended::add);

@@ -43,8 +43,9 @@ final class StateApplierTest {
 
   private final ThreeMembers group = new ThreeMembers();
   private final OwnWorker worker = new OwnWorker();
+  private final ManualTimers timers = new ManualTimers();
   private final NodeClock clock =
-      new NodeClock(new LeaderClock(InstantSource.system(), System::nanoTime), System::nanoTime);
+      new NodeClock(new LeaderClock(InstantSource.system(), timers::nanos), timers::nanos);
   private final StateApplier.Ports ports =
       new StateApplier.Ports(new NoRuns(), worker, clock, run -> {}, SETTINGS);
   private final StateApplier applier = new StateApplier(ports);
@@ -55,6 +56,7 @@ final class StateApplierTest {
           log,
           ports,
           new Wakeups(),
+          timers,
           () ->
               new ServerFacts(
                   "test", "n1", "test", 0, 0, 0, 0, true, "/", "", ServerFacts.Web.NONE));
@@ -74,15 +76,37 @@ final class StateApplierTest {
     lead();
     node.renew(other, true);
     log.settle();
-    assertThat(node.renew(other, true)).isTrue();
-    node.tick();
+    assertThat(node.renew(other, true)).isCompletedWithValue(SETTINGS.lease());
+    timers.advance(1_000);
     assertThat(worker.renewed).isPositive();
 
     group.confirmed = false;
     int before = worker.renewed;
     node.tick();
+    timers.advance(1_000);
     assertThat(worker.renewed).as("leases of its own worker").isEqualTo(before);
-    assertThat(node.renew(other, true)).as("a lease for another one").isFalse();
+    assertThat(node.renew(other, true))
+        .as("a lease for another one")
+        .isCompletedWithValue(Duration.ZERO);
+  }
+
+  @Test
+  void workerGetsNoLeaseWhileItsLossIsInTheLog() {
+    Command.RegisterWorker other = new Command.RegisterWorker(new WorkerId("w2"), 4);
+    group.confirmed = true;
+    lead();
+    node.renew(other, true);
+    log.settle();
+    assertThat(node.renew(other, true)).isCompletedWithValue(SETTINGS.lease());
+
+    timers.advance(2 * SETTINGS.lease().toMillis());
+    node.tick();
+    assertThat(node.renew(other, true)).isCompletedWithValue(Duration.ZERO);
+
+    log.settle();
+    node.renew(other, true);
+    log.settle();
+    assertThat(node.renew(other, true)).isCompletedWithValue(SETTINGS.lease());
   }
 
   /** As after a full disk: the snapshot is older than what readers have seen. */
@@ -160,6 +184,7 @@ final class StateApplierTest {
   }
 
   static final class ThreeMembers implements Group {
+    String leader = "n1";
     private boolean confirmed;
 
     @Override
@@ -171,7 +196,7 @@ final class StateApplierTest {
 
     @Override
     public Optional<Member> leader() {
-      return members().find("n1");
+      return members().find(leader);
     }
 
     @Override
@@ -186,8 +211,8 @@ final class StateApplierTest {
     }
 
     @Override
-    public boolean confirmed() {
-      return confirmed;
+    public CompletionStage<Void> confirmLeadership() {
+      return confirmed ? CompletableFuture.completedStage(null) : change(members());
     }
 
     @Override

@@ -35,6 +35,7 @@ import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputSource;
 import dev.signalbox.server.replica.ChangeLog;
 import dev.signalbox.server.replica.ClusterAdmin;
+import dev.signalbox.server.replica.ReadBarrier;
 import dev.signalbox.server.replica.ReplicatedState;
 import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.replica.ServerFacts;
@@ -85,6 +86,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   public volatile @Nullable String refusal;
   public volatile @Nullable RuntimeException submitFailure;
   public volatile boolean stale;
+  public volatile CompletableFuture<?> round = CompletableFuture.completedFuture(null);
   public volatile long appliedIndex = Long.MAX_VALUE;
   private long clockMs = 1_000;
 
@@ -197,18 +199,18 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   // --------------------------------------------------------------------------------
 
   @Override
-  public boolean current() {
-    return true;
-  }
+  public ReadBarrier barrier() {
+    return new ReadBarrier() {
+      @Override
+      public CompletableFuture<Boolean> pass(Duration timeout) {
+        return round.thenApply(_ -> !stale);
+      }
 
-  @Override
-  public boolean catchUp(Duration max) {
-    return true;
-  }
-
-  @Override
-  public boolean stale() {
-    return stale;
+      @Override
+      public boolean cutOff() {
+        return cutOff;
+      }
+    };
   }
 
   @Override
@@ -315,8 +317,8 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   }
 
   @Override
-  public CompletionStage<Boolean> awaitApplied(long index, Duration max) {
-    return CompletableFuture.completedStage(index <= appliedIndex);
+  public long index() {
+    return appliedIndex;
   }
 
   @Override
@@ -368,11 +370,6 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   @Override
   public LevelHistory levels() {
     return new LevelHistory(FeatureLevel.CURRENT, List.of());
-  }
-
-  @Override
-  public boolean cutOff() {
-    return cutOff;
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.signalbox.server.log.ratis;
 
+import dev.signalbox.server.log.Group;
+import dev.signalbox.server.log.LeadershipChecks;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -30,9 +33,15 @@ final class Followers {
 
   private final Map<RaftPeerId, Position> positions = new ConcurrentHashMap<>();
 
-  private final Map<RaftPeerId, Long> recognizedNs = new ConcurrentHashMap<>();
+  /** The latest leadership check when each follower was last sent a request. */
+  private final Map<RaftPeerId, Long> asked = new ConcurrentHashMap<>();
 
+  private final LeadershipChecks checks;
   private volatile long applied = -1;
+
+  Followers(LeadershipChecks checks) {
+    this.checks = checks;
+  }
 
   /** Each new leadership has new ones; those of an older one are idle. */
   LogAppender add(LogAppender appender) {
@@ -81,36 +90,29 @@ final class Followers {
     }
   }
 
-  /** Whether this server is replicating to the follower, and had a response within the time. */
-  boolean answeredWithin(RaftPeerId follower, long ms) {
-    LogAppender appender = appenders.get(follower);
-    return appender != null
-        && appender.isRunning()
-        && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < ms
-        && stillFollows(follower, System.nanoTime());
+  /** See {@link Group#confirmLeadership}. */
+  CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
+    CompletionStage<Void> confirmed = checks.start(term, commitIndex);
+    appenders.values().forEach(this::heartbeatIfDue);
+    return confirmed;
   }
 
-  /**
-   * The follower has accepted this server as its leader, in a request that was sent at this time.
-   */
-  void recognized(RaftPeerId follower, long sentNs) {
-    recognizedNs.put(follower, sentNs);
+  /** Called before each request is sent. Returns its number for {@link #accepted}. */
+  long sending(RaftPeerId follower) {
+    long number = checks.latest();
+    asked.put(follower, number);
+    return number;
   }
 
-  /**
-   * The time of a response proves nothing by itself: after a pause of this process, it may be an
-   * old one from the socket's buffer, or a rejection because another server leads.
-   */
-  boolean stillFollows(RaftPeerId follower, long nowNs) {
-    Long sentNs = recognizedNs.get(follower);
-    return sentNs != null && nowNs - sentNs < Settings.ELECTION_MIN.toLong(TimeUnit.NANOSECONDS);
+  void accepted(RaftPeerId follower, long term, long number) {
+    checks.accepted(follower.toString(), term, number);
   }
 
   void applied(long index) {
     applied = index;
     for (LogAppender appender : appenders.values()) {
       if (index == appender.getRaftLog().getLastCommittedIndex()) {
-        notifyCommit(appender);
+        heartbeatIfDue(appender);
       }
     }
   }
@@ -122,14 +124,19 @@ final class Followers {
     if (appender != null && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
       long has = sent.getPreviousLog().getIndex() + sent.getEntriesCount();
       positions.put(follower, new Position(has, Math.min(has, sent.getLeaderCommit())));
-      notifyCommit(appender);
+      heartbeatIfDue(appender);
     }
   }
 
-  private void notifyCommit(LogAppender appender) {
-    Position known = positions.get(appender.getFollowerId());
+  /**
+   * Sends a heartbeat for a commit notice or a leadership check, unless entries are about to carry
+   * it. Ratis sends a triggered heartbeat instead of entries, so constant reads would block writes.
+   */
+  private void heartbeatIfDue(LogAppender appender) {
+    RaftPeerId follower = appender.getFollowerId();
+    Position known = positions.get(follower);
     if (known != null
-        && known.commit < applied
+        && (known.commit < applied || checks.startedAfter(asked.getOrDefault(follower, 0L)))
         && known.last + 1 >= appender.getRaftLog().getNextIndex()) {
       appender.triggerHeartbeat();
     }

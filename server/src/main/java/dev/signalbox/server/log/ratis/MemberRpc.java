@@ -68,8 +68,8 @@ public final class MemberRpc implements RpcType {
   }
 
   /** Answers what another member's {@link Rpc} has sent. */
-  static byte[] answer(RaftServer server, SnapshotReceiver receiver, byte[] request)
-      throws IOException {
+  static byte[] answer(RatisNode node, byte[] request) throws IOException {
+    RaftServer server = node.server();
     if (request.length == 0 || request[0] < 0 || request[0] >= Kind.values().length) {
       throw new IOException("no message of Raft");
     }
@@ -81,11 +81,14 @@ public final class MemberRpc implements RpcType {
           }
           case APPEND -> {
             var entries = read(AppendEntriesRequestProto.parser(), request);
-            yield addressed(server, entries.getServerRequest()).appendEntries(entries);
+            addressed(server, entries.getServerRequest());
+            yield node.appends().append(entries);
           }
           case SNAPSHOT -> {
             var snapshot = read(InstallSnapshotRequestProto.parser(), request);
-            yield receiver.receive(addressed(server, snapshot.getServerRequest()), snapshot);
+            yield node.bridge()
+                .receiver()
+                .receive(addressed(server, snapshot.getServerRequest()), snapshot);
           }
           case ELECTION -> {
             var election = read(StartLeaderElectionRequestProto.parser(), request);
@@ -99,21 +102,18 @@ public final class MemberRpc implements RpcType {
    * Answers the usual message: an append in the current term. Ratis handles it in memory, and
    * writes the entries on its own threads. Empty for any other message.
    */
-  static Optional<CompletionStage<byte[]>> appendWithoutBlocking(
-      RaftServer server, RaftServer.Division division, byte[] request) {
+  static Optional<CompletionStage<byte[]>> appendWithoutBlocking(RatisNode node, byte[] request) {
     if (request.length == 0 || request[0] != Kind.APPEND.ordinal()) {
       return Optional.empty();
     }
     try {
       var entries = read(AppendEntriesRequestProto.parser(), request);
-      DivisionInfo info = division.getInfo();
+      DivisionInfo info = node.division().getInfo();
       if (!info.isFollower() || info.getCurrentTerm() != entries.getLeaderTerm()) {
         return Optional.empty();
       }
-      return Optional.of(
-          addressed(server, entries.getServerRequest())
-              .appendEntriesAsync(entries)
-              .thenApply(Message::toByteArray));
+      addressed(node.server(), entries.getServerRequest());
+      return node.appends().tryAppend(entries).map(reply -> reply.thenApply(Message::toByteArray));
     } catch (IOException e) {
       return Optional.of(CompletableFuture.failedStage(e));
     }
@@ -219,10 +219,10 @@ public final class MemberRpc implements RpcType {
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
         throws IOException {
       RaftRpcRequestProto to = request.getServerRequest();
-      long sentNs = System.nanoTime();
+      long check = followers.sending(RaftPeerId.valueOf(to.getReplyId()));
       var reply = call(Kind.APPEND, to, request, AppendEntriesReplyProto.parser());
       if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
-        followers.recognized(RaftPeerId.valueOf(to.getReplyId()), sentNs);
+        followers.accepted(RaftPeerId.valueOf(to.getReplyId()), request.getLeaderTerm(), check);
       }
       followers.appended(RaftPeerId.valueOf(to.getReplyId()), request, reply);
       return reply;
@@ -232,7 +232,7 @@ public final class MemberRpc implements RpcType {
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
         throws IOException {
       RaftRpcRequestProto to = request.getServerRequest();
-      long sentNs = System.nanoTime();
+      long check = followers.sending(RaftPeerId.valueOf(to.getReplyId()));
       try {
         InstallSnapshotReplyProto reply =
             call(
@@ -241,7 +241,7 @@ public final class MemberRpc implements RpcType {
                 withNormalizedPaths(request),
                 InstallSnapshotReplyProto.parser());
         if (reply.getResult() != InstallSnapshotResult.NOT_LEADER) {
-          followers.recognized(RaftPeerId.valueOf(to.getReplyId()), sentNs);
+          followers.accepted(RaftPeerId.valueOf(to.getReplyId()), request.getLeaderTerm(), check);
         }
         followers.chunkSent(
             RaftPeerId.valueOf(to.getReplyId()),

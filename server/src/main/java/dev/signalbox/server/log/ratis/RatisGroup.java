@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -25,14 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The members as Ratis has them. */
 final class RatisGroup implements Group {
-  /**
-   * No other member stands for election before it has been silent to them for so much longer that
-   * {@link Group#CONFIRMED_NS} is left.
-   */
-  private static final long CONFIRMED_MS =
-      Settings.ELECTION_MIN.toLong(TimeUnit.MILLISECONDS)
-          - TimeUnit.NANOSECONDS.toMillis(CONFIRMED_NS);
-
   private static final Members NOBODY = new Members(List.of(), List.of());
 
   private final Relocations relocations = new Relocations();
@@ -175,23 +166,14 @@ final class RatisGroup implements Group {
   }
 
   @Override
-  public boolean confirmed() {
+  public CompletionStage<Void> confirmLeadership() {
     RatisNode open = node.get();
     if (open == null || !open.division().getInfo().isLeader()) {
-      return false;
+      return CompletableFuture.failedStage(
+          new LogException(Kind.NOT_LEADER, "this server is not the leader"));
     }
-    Collection<RaftPeer> voters = open.division().getRaftConf().getCurrentPeers();
-    if (voters.size() <= 1) {
-      return true;
-    }
-    int heard = 0;
-    for (RaftPeer voter : voters) {
-      if (voter.getId().equals(open.division().getId())
-          || open.bridge().followers().answeredWithin(voter.getId(), CONFIRMED_MS)) {
-        heard++;
-      }
-    }
-    return 2 * heard > voters.size();
+    Position now = position();
+    return open.bridge().followers().confirmLeadership(now.term(), now.commitIndex());
   }
 
   @Override
@@ -238,7 +220,7 @@ final class RatisGroup implements Group {
     }
     blockingCalls.incrementAndGet();
     try {
-      return MemberRpc.answer(open.server(), open.bridge().receiver(), request);
+      return MemberRpc.answer(open, request);
     } finally {
       blockingCalls.decrementAndGet();
     }
@@ -249,6 +231,6 @@ final class RatisGroup implements Group {
     RatisNode open = node.get();
     return open == null || blockingCalls.get() > 0
         ? Optional.empty()
-        : MemberRpc.appendWithoutBlocking(open.server(), open.division(), request);
+        : MemberRpc.appendWithoutBlocking(open, request);
   }
 }

@@ -55,6 +55,7 @@ final class RatisNode {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final StateMachineBridge bridge;
+  private final FollowerAppends appends;
   private final RaftThreads threads;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
@@ -68,6 +69,7 @@ final class RatisNode {
     this.server = server;
     this.division = server.getDivision(GROUP);
     this.bridge = bridge;
+    this.appends = new FollowerAppends(server, division);
   }
 
   /** What an opening needs beside the files. */
@@ -121,11 +123,10 @@ final class RatisNode {
   /** Restores the newest snapshot and starts the server; replay goes on afterwards. */
   void start() throws IOException {
     try {
-      threads.call(
-          () -> {
-            server.start();
-            return server;
-          });
+      threads.call(() -> {
+        server.start();
+        return server;
+      });
     } catch (IOException | RuntimeException e) {
       close();
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -233,6 +234,10 @@ final class RatisNode {
             client, server.getId(), GROUP, calls.incrementAndGet(), next, HAND_OVER_MS_MAX));
   }
 
+  FollowerAppends appends() {
+    return appends;
+  }
+
   StateMachineBridge bridge() {
     return bridge;
   }
@@ -299,12 +304,11 @@ final class RatisNode {
         division
             .getRaftLog()
             .purge(Math.min(index, bridge.followers().purgeLimit()))
-            .whenComplete(
-                (purged, failure) -> {
-                  if (failure != null) {
-                    LOG.warn("event=purge_failed index={}", index, failure);
-                  }
-                });
+            .whenComplete((purged, failure) -> {
+              if (failure != null) {
+                LOG.warn("event=purge_failed index={}", index, failure);
+              }
+            });
   }
 
   /** Stops calling the applier, closes the server and fails what is under way. */

@@ -27,7 +27,7 @@ final class Settings {
    * dead leader is replaced sooner; a pause of the leader's process must not be taken for its
    * death.
    */
-  static final TimeDuration ELECTION_MIN = millis(400);
+  private static final TimeDuration ELECTION_MIN = millis(400);
 
   private static final TimeDuration ELECTION_MAX = millis(800);
   private static final TimeDuration STEP_DOWN = millis(2_000);
@@ -79,6 +79,8 @@ final class Settings {
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // One sync for whatever has queued up while the last one ran.
     RaftServerConfigKeys.Log.setForceSyncNum(properties, 1024);
+    // It acknowledges entries that it has dropped; see FollowerAppends.
+    RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Never go on over a hole. SegmentCheck has cut a torn tail before Ratis reads it.
     RaftServerConfigKeys.Log.setCorruptionPolicy(
         properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);

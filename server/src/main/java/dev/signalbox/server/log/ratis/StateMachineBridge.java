@@ -1,9 +1,11 @@
 package dev.signalbox.server.log.ratis;
 
 import dev.signalbox.server.log.Applier;
+import dev.signalbox.server.log.LeadershipChecks;
 import dev.signalbox.server.log.SnapshotWriter;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -11,6 +13,8 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -51,8 +55,8 @@ final class StateMachineBridge extends BaseStateMachine {
   /** The state after a log entry, ready to be written as a snapshot. */
   record StateCopy(TermIndex at, SnapshotWriter writer) {}
 
-  private final Followers followers = new Followers();
-
+  private final LeadershipChecks checks;
+  private final Followers followers;
   private final Applier applier;
   private final GroupFile group;
   private final SnapshotStore snapshots;
@@ -69,6 +73,8 @@ final class StateMachineBridge extends BaseStateMachine {
   private volatile long deposedTerm = -1;
 
   StateMachineBridge(RatisNode.Wiring wiring, GroupFile group, Opened opened) {
+    this.checks = new LeadershipChecks(wiring.config().membership().self(), this::voterSets);
+    this.followers = new Followers(checks);
     this.applier = wiring.applier();
     this.snapshots = wiring.store();
     this.events = wiring.events();
@@ -83,6 +89,22 @@ final class StateMachineBridge extends BaseStateMachine {
       throws IOException {
     super.initialize(server, group, storage);
     getLifeCycle().startAndTransition(this::restore, IOException.class);
+  }
+
+  private List<List<String>> voterSets() {
+    RaftConfiguration configuration;
+    try {
+      configuration = getServer().join().getDivision(getGroupId()).getRaftConf();
+    } catch (IOException closed) {
+      return List.of(List.of());
+    }
+    List<String> current = ids(configuration.getCurrentPeers());
+    List<String> previous = ids(configuration.getPreviousPeers());
+    return previous.isEmpty() ? List.of(current) : List.of(current, previous);
+  }
+
+  private static List<String> ids(Collection<RaftPeer> peers) {
+    return peers.stream().map(peer -> peer.getId().toString()).toList();
   }
 
   private synchronized void restore() throws IOException {
@@ -155,6 +177,7 @@ final class StateMachineBridge extends BaseStateMachine {
   /** Returns when no call of the applier is under way, and lets none begin. */
   synchronized void detach() {
     detached = true;
+    checks.stepDown();
   }
 
   @Override
@@ -186,6 +209,7 @@ final class StateMachineBridge extends BaseStateMachine {
       if (proposal != null) {
         proposal.applied();
       }
+      checks.applied(entry.getIndex());
       // Last, because the proposer may have appended the next entry, which carries the notice.
       followers.applied(entry.getIndex());
     }
@@ -246,6 +270,9 @@ final class StateMachineBridge extends BaseStateMachine {
   @Override
   public synchronized void notifyTermIndexUpdated(long term, long index) {
     super.notifyTermIndexUpdated(term, index);
+    if (!detached) {
+      checks.applied(index);
+    }
     events.applied(index);
   }
 
@@ -269,6 +296,7 @@ final class StateMachineBridge extends BaseStateMachine {
     if (detached || term <= deposedTerm) {
       return;
     }
+    checks.lead(term);
     events.leading(true);
     try {
       applier.leading(term);
@@ -294,6 +322,7 @@ final class StateMachineBridge extends BaseStateMachine {
   }
 
   private void stopLeading() {
+    checks.stepDown();
     if (!detached) {
       events.leading(false);
       applier.following();

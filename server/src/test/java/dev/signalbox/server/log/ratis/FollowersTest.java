@@ -2,9 +2,10 @@ package dev.signalbox.server.log.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.server.log.LeadershipChecks;
 import java.lang.reflect.Proxy;
 import java.util.Collections;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -19,7 +20,9 @@ import org.junit.jupiter.api.Test;
 final class FollowersTest {
   private static final RaftPeerId FOLLOWER = RaftPeerId.valueOf("n2");
 
-  private final Followers followers = new Followers();
+  private final LeadershipChecks checks =
+      new LeadershipChecks("n1", () -> List.of(List.of("n1", "n2")));
+  private final Followers followers = new Followers(checks);
   private long lastIndex;
   private long commitIndex;
   private int notices;
@@ -87,12 +90,27 @@ final class FollowersTest {
   }
 
   @Test
-  void followerCountsOnlyUntilItCouldHaveStartedAnElection() {
-    assertThat(followers.stillFollows(FOLLOWER, 0)).isFalse();
-    followers.recognized(FOLLOWER, 0);
-    long timeoutNs = Settings.ELECTION_MIN.toLong(TimeUnit.NANOSECONDS);
-    assertThat(followers.stillFollows(FOLLOWER, timeoutNs - 1)).isTrue();
-    assertThat(followers.stillFollows(FOLLOWER, timeoutNs)).isFalse();
+  void leadershipCheckTriggersOneHeartbeat() {
+    checks.lead(1);
+    var confirmed = followers.confirmLeadership(1, 0);
+    assertThat(notices).isOne();
+    followers.accepted(FOLLOWER, 1, followers.sending(FOLLOWER));
+    acknowledge(0, 0, 0);
+    assertThat(confirmed).isCompleted();
+    assertThat(notices).isOne();
+  }
+
+  @Test
+  void leadershipCheckDoesNotDisplaceWaitingEntries() {
+    checks.lead(1);
+    long inFlight = followers.sending(FOLLOWER);
+    lastIndex = 1;
+    var confirmed = followers.confirmLeadership(1, 0);
+    assertThat(notices).isZero();
+    followers.accepted(FOLLOWER, 1, inFlight);
+    acknowledge(0, 1, 0);
+    assertThat(confirmed).isNotDone();
+    assertThat(notices).as("heartbeats once the entries are stored").isOne();
   }
 
   @Test

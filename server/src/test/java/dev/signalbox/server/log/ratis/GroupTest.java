@@ -124,14 +124,21 @@ final class GroupTest {
     }
   }
 
+  private static boolean confirmed(RatisLog log) {
+    return log.group()
+        .confirmLeadership()
+        .handle((_, failure) -> failure == null)
+        .toCompletableFuture()
+        .join();
+  }
+
   private RatisLog leader() throws InterruptedException {
     List<RatisLog> leading = new ArrayList<>();
-    await(
-        () -> {
-          leading.clear();
-          logs.values().stream().filter(RatisLog::leading).forEach(leading::add);
-          return leading.size() == 1 && leading.getFirst().group().confirmed();
-        });
+    await(() -> {
+      leading.clear();
+      logs.values().stream().filter(RatisLog::leading).forEach(leading::add);
+      return leading.size() == 1 && confirmed(leading.getFirst());
+    });
     return leading.getFirst();
   }
 
@@ -158,7 +165,7 @@ final class GroupTest {
   void aLeaderThatIsCutOffIsNotConfirmedAndTakesNothing() throws Exception {
     groupOfThree();
     cutOff.add("n1");
-    await(() -> !log("n1").group().confirmed());
+    assertThat(confirmed(log("n1"))).isFalse();
     await(() -> log("n2").leading() || log("n3").leading());
     RatisLog next = log("n2").leading() ? log("n2") : log("n3");
     append(next, 101, 200);
