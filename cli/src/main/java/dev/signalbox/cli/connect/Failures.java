@@ -86,6 +86,15 @@ public final class Failures {
         last);
   }
 
+  static CliException changeUnknown(StatusRuntimeException failure, String server) {
+    return new CliException(
+        ExitCode.UNREACHABLE,
+        "SB-CLI-505: outcome unknown: the response from "
+            + server
+            + " was lost, and the change may have been made; check before you repeat the command",
+        failure);
+  }
+
   /** The error that ends the command. */
   public static CliException explain(StatusRuntimeException failure, String server) {
     Status status = failure.getStatus();
@@ -139,11 +148,10 @@ public final class Failures {
       }
     }
     return ClusterTrust.rejection(failure)
-        .or(
-            () ->
-                Optional.of(
-                        "this is not a gRPC port; use the server's listen address, not its http address")
-                    .filter(_ -> description(failure.getStatus()).contains("ALPN")));
+        .or(() ->
+            Optional.of(
+                    "this is not a gRPC port; use the server's listen address, not its http address")
+                .filter(_ -> description(failure.getStatus()).contains("ALPN")));
   }
 
   /** Why a call is tried again, for people. */

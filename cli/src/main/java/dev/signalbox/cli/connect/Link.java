@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The way to a server. A lost connection is made again, to the next server if there are several,
- * for as long as the caller's patience lasts, and once to each in any case; so only calls that may
- * be repeated go through it.
+ * for as long as the caller's patience lasts, and once to each in any case; a change is sent again
+ * only if it has certainly not taken effect, or is idempotent.
  */
 public final class Link implements AutoCloseable {
   private static final Duration CALL_TIME = Duration.ofSeconds(30);
@@ -128,11 +128,12 @@ public final class Link implements AutoCloseable {
 
   private <T> T once(Duration deadline, Function<SignalboxGrpc.SignalboxBlockingStub, T> call) {
     ManagedChannel used = connected();
+    SentChanges sent = new SentChanges();
     try {
       T answer =
           call.apply(
               SignalboxGrpc.newBlockingStub(used)
-                  .withInterceptors(stale, new OldServer())
+                  .withInterceptors(stale, new OldServer(), sent)
                   .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
       answered();
       if (stale.takeSeen()) {
@@ -142,6 +143,9 @@ public final class Link implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       if (Failures.isConnection(e)) {
         disconnect(used);
+        if (Failures.leavesOpen(e) && !sent.mayRepeat()) {
+          throw Failures.changeUnknown(e, describe());
+        }
       } else if (OldServer.refusedAsInvalid(e, used)) {
         throw OldServer.tooOld(describe(), Failures.reason(e, describe()), e);
       }
