@@ -22,10 +22,12 @@ final class BenchCluster implements AutoCloseable {
   private final List<Path> dataDirs = new ArrayList<>();
   private final List<String> ports = new ArrayList<>();
   private final List<BenchServer> servers = new ArrayList<>();
+  private final Path checkout;
   private final String options;
   private final List<String> more;
 
-  private BenchCluster(String options, List<String> more) {
+  private BenchCluster(Path checkout, String options, List<String> more) {
+    this.checkout = checkout;
     this.options = options;
     this.more = more;
   }
@@ -41,7 +43,12 @@ final class BenchCluster implements AutoCloseable {
 
   /** The same with more options for their JVMs. */
   static BenchCluster startWith(String options, String... more) throws IOException {
-    BenchCluster cluster = new BenchCluster(options, List.of(more));
+    return startFrom(BenchServer.root(), options, more);
+  }
+
+  /** The same for the build of another checkout. */
+  static BenchCluster startFrom(Path checkout, String options, String... more) throws IOException {
+    BenchCluster cluster = new BenchCluster(checkout, options, List.of(more));
     for (int i = 0; i < SERVERS; i++) {
       cluster.ports.add("127.0.0.1:" + freePorts(1).getFirst());
       cluster.dataDirs.add(BenchServer.newDataDir());
@@ -68,7 +75,8 @@ final class BenchCluster implements AutoCloseable {
       arguments.addAll(List.of("--join", ports.getFirst()));
     }
     arguments.addAll(more);
-    return BenchServer.startWith(options, dataDirs.get(index), arguments.toArray(String[]::new));
+    return BenchServer.startFrom(
+        checkout, options, dataDirs.get(index), arguments.toArray(String[]::new));
   }
 
   /** Kills all, as a power cut does, and starts them at once; until each has said it is ready. */

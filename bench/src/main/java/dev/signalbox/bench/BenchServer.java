@@ -67,8 +67,14 @@ final class BenchServer implements AutoCloseable {
 
   /** The same with more options for its JVM. */
   static BenchServer startWith(String options, Path dataDir, String... more) throws IOException {
+    return startFrom(root(), options, dataDir, more);
+  }
+
+  /** The same for the build of another checkout. */
+  static BenchServer startFrom(Path checkout, String options, Path dataDir, String... more)
+      throws IOException {
     List<String> command = new ArrayList<>();
-    command.addAll(List.of(root().resolve("bin/signalbox").toString(), "server"));
+    command.addAll(List.of(checkout.resolve("bin/signalbox").toString(), "server"));
     command.addAll(List.of("--data-dir", dataDir.toString(), "--listen", "127.0.0.1:0"));
     command.addAll(List.of("--http", "127.0.0.1:0"));
     command.addAll(List.of(more));
@@ -240,10 +246,9 @@ final class BenchServer implements AutoCloseable {
    */
   private static void endWhatRuns(Path directory) {
     processesOf(directory)
-        .forEach(
-            keeper -> {
-              keeper.descendants().forEach(ProcessHandle::destroyForcibly);
-              keeper.destroyForcibly();
-            });
+        .forEach(keeper -> {
+          keeper.descendants().forEach(ProcessHandle::destroyForcibly);
+          keeper.destroyForcibly();
+        });
   }
 }

@@ -88,6 +88,7 @@ public final class Main {
     all.put("flat", Runs::flat);
     all.put("cluster_failover", Clusters::failover);
     all.put("cluster_runs", Clusters::runs);
+    all.put("release", PreviousRelease::compare);
     all.put("cluster_live_runs", Clusters::liveRuns);
     all.put("workers", ManyWorkers::all);
     all.put("firing_lag", Schedules::lag);

@@ -55,7 +55,7 @@ final class Runs {
   }
 
   /** Submits in batches and waits until none is live any more; runs a second. */
-  private static double endToEnd(BenchServer server, int count) {
+  static double endToEnd(BenchServer server, int count) {
     long beganNs = System.nanoTime();
     Map<String, String> tokens = new HashMap<>();
     submit(server, count).forEach(job -> tokens.put(job.getId(), job.getToken()));
