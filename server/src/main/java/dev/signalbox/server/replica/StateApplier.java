@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's loop without its threads: entries go in, the state changes, readers are told, and on
- * the leader what follows is proposed and the worker told. One lock guards the state; nothing is
- * waited for while it is held.
+ * the leader what follows is proposed and the worker told. One lock guards the state. While it is
+ * held, the only wait for a disk is that for a history writer whose backlog is full.
  */
 public final class StateApplier implements Applier {
   /** What the loop needs from outside. Wired once, before the log opens. */
@@ -361,17 +361,18 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workers(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(worker ->
-            new WorkerStatus(
-                worker.id(),
-                worker.slots(),
-                List.copyOf(worker.labels()),
-                worker.held().size(),
-                worker.held().stream()
-                    .limit(attemptsMax)
-                    .map(ref -> AttachedWorker.held(ref, state).key())
-                    .toList(),
-                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(
+            worker ->
+                new WorkerStatus(
+                    worker.id(),
+                    worker.slots(),
+                    List.copyOf(worker.labels()),
+                    worker.held().size(),
+                    worker.held().stream()
+                        .limit(attemptsMax)
+                        .map(ref -> AttachedWorker.held(ref, state).key())
+                        .toList(),
+                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 
