@@ -109,7 +109,7 @@ final class StateKeeper implements AutoCloseable {
       }
       write(sets);
       failing = false;
-    } catch (SQLException e) {
+    } catch (SQLException | RuntimeException e) {
       if (!failing) {
         LOG.warn("event=armada-states-not-written action=retry", e);
       }

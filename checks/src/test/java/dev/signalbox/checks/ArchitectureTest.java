@@ -9,6 +9,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -23,6 +24,8 @@ import dev.signalbox.core.canary.TouchesFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +254,41 @@ final class ArchitectureTest {
             resideInAnyPackage(own)
                 .or(resideInAnyPackage(ROOT + "core..", "java..", "org.jspecify..")))
         .check(product());
+  }
+
+  private static ArchRule schedulersReportFailures() {
+    DescribedPredicate<JavaAccess<?>> createsOne =
+        DescribedPredicate.describe(
+            "a scheduled executor of the JDK is created",
+            access ->
+                access.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class)
+                    ? access.getName().equals("<init>")
+                    : access.getTargetOwner().isEquivalentTo(Executors.class)
+                        && access.getName().contains("Scheduled"));
+    return noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            ROOT + "worker.background", ROOT + "armada.scripted", ROOT + "ml..")
+        .should()
+        .accessTargetWhere(createsOne)
+        .because("it hides what its tasks throw; use Scheduler or Ticker");
+  }
+
+  @Test
+  void noSchedulerHidesFailures() {
+    schedulersReportFailures().check(product());
+  }
+
+  private static final class HidesFailures {
+    private HidesFailures() {
+      Executors.newSingleThreadScheduledExecutor().close();
+    }
+  }
+
+  @Test
+  void canaryOfSchedulersTrips() {
+    JavaClasses one = new ClassFileImporter().importClasses(HidesFailures.class);
+    assertThat(schedulersReportFailures().evaluate(one).hasViolation()).isTrue();
   }
 
   @ParameterizedTest

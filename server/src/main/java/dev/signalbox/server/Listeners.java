@@ -16,6 +16,7 @@ import dev.signalbox.server.operation.AccessLog;
 import dev.signalbox.server.operation.Dispatcher;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.runtime.CannotListenException;
+import dev.signalbox.server.runtime.FatalErrors;
 import dev.signalbox.server.service.Api;
 import dev.signalbox.server.tls.Binding;
 import dev.signalbox.server.tls.ServerTls;
@@ -84,7 +85,11 @@ final class Listeners implements AutoCloseable {
                     config.grpc(),
                     "listen",
                     socket ->
-                        GrpcServer.start(new Binding(socket, tls), api, dispatcher, blocking)));
+                        GrpcServer.start(
+                            new Binding(socket, tls),
+                            api,
+                            dispatcher,
+                            FatalErrors.exempt(blocking))));
   }
 
   private Optional<MetricsServer> listenForMetrics(HttpServer.Served served, Gate gate) {

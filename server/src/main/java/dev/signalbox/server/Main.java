@@ -9,6 +9,7 @@ import dev.signalbox.server.doctor.MachineCheck;
 import dev.signalbox.server.logging.EscapingOutput;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
+import dev.signalbox.server.runtime.FatalErrors;
 import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.worker.LocalWorker;
 import java.util.ArrayList;
@@ -78,6 +79,7 @@ public final class Main {
 
   private static int serve(ConfigResult.Loaded loaded) throws Exception {
     SystemdService service = SystemdService.start();
+    FatalErrors.install(service);
     CountDownLatch ended = new CountDownLatch(1);
     try (Server server = Server.start(loaded.config(), loaded.local(), service, LocalWorker::new)) {
       Runtime.getRuntime()

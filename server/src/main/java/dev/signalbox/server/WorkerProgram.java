@@ -12,6 +12,7 @@ import dev.signalbox.server.datadir.StartException;
 import dev.signalbox.server.datadir.WorkerCredentials;
 import dev.signalbox.server.logging.LogProvider;
 import dev.signalbox.server.logging.Logging;
+import dev.signalbox.server.runtime.FatalErrors;
 import dev.signalbox.server.runtime.SystemdService;
 import dev.signalbox.server.session.ServerSession;
 import dev.signalbox.server.worker.Containers;
@@ -66,6 +67,7 @@ final class WorkerProgram {
       return Main.BAD_USAGE;
     }
     SystemdService service = SystemdService.start();
+    FatalErrors.install(service);
     service.status(() -> "Waiting for a server at " + config.cluster().join());
     try (DataDir dataDir = DataDir.take(config.dataDir())) {
       new WorkerProgram(config, dataDir, service).work();

@@ -3,6 +3,7 @@ package dev.signalbox.server.audit;
 import dev.signalbox.api.members.v1.MemberAuditGrpc;
 import dev.signalbox.api.members.v1.PullAuditRequest;
 import dev.signalbox.api.members.v1.PullAuditResponse;
+import dev.signalbox.worker.background.Uncaught;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -45,7 +46,8 @@ final class AuditCopies {
         .forEach(
             (id, channel) -> {
               if (copying.add(id)) {
-                var _ = start(id, channel, false).whenComplete((_, _) -> copying.remove(id));
+                Uncaught.watch(
+                    start(id, channel, false).whenComplete((_, _) -> copying.remove(id)));
               }
             });
   }

@@ -44,10 +44,6 @@ final class StructuredLog {
 
     Logger stray = context.getLogger("stderr");
     System.setErr(new PrintStream(new LineOutput(stray::warn), true, StandardCharsets.UTF_8));
-    Logger threads = context.getLogger("dev.signalbox.server.Main");
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, e) ->
-            threads.error("event=uncaught-exception thread=\"{}\"", thread.getName(), e));
   }
 
   private static Layout<ILoggingEvent> text(LoggerContext context) {

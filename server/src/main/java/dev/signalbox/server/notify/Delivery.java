@@ -3,6 +3,7 @@ package dev.signalbox.server.notify;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Outbox;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,13 @@ final class Delivery {
   }
 
   Answer send(Receivers receivers) throws InterruptedException {
-    return receivers.send(channel, message(receivers.uiUrl()), recipients);
+    try {
+      return receivers.send(channel, message(receivers.uiUrl()), recipients);
+    } catch (RuntimeException e) {
+      // Without its message, which may contain the channel's secret URL.
+      LOG.error("event=alert-failed channel={} at={}", channel, Arrays.toString(e.getStackTrace()));
+      return Answer.failed("internal error: " + e.getClass().getName(), recipients);
+    }
   }
 
   private AlertMessage message(String uiUrl) {

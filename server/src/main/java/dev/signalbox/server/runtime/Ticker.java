@@ -1,7 +1,7 @@
 package dev.signalbox.server.runtime;
 
+import dev.signalbox.worker.background.Scheduler;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A thread for what is done again and again, or after a while, and never takes long. A failure of
- * one round does not end the rounds.
+ * one round does not end the rounds, but an {@link Error} stops the program ({@link FatalErrors}).
  */
 public final class Ticker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
@@ -24,9 +24,7 @@ public final class Ticker implements AutoCloseable {
   private final ScheduledExecutorService thread;
 
   public Ticker(String name) {
-    thread =
-        Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name(name).daemon().factory());
+    thread = new Scheduler(name);
   }
 
   public void every(long periodMs, Round round) {
@@ -41,8 +39,11 @@ public final class Ticker implements AutoCloseable {
   private void every(long firstMs, long periodMs, Round round) {
     later(
         () -> {
-          safely(round);
-          every(aligned(periodMs), periodMs, round);
+          try {
+            safely(round);
+          } finally {
+            every(aligned(periodMs), periodMs, round);
+          }
         },
         firstMs);
   }
@@ -69,8 +70,9 @@ public final class Ticker implements AutoCloseable {
             afterMs = round.call();
           } catch (Exception e) {
             report(e);
+          } finally {
+            again(round, afterMs, periodMs);
           }
-          again(round, afterMs, periodMs);
         },
         nextMs);
   }

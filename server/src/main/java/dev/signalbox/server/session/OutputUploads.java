@@ -2,6 +2,7 @@ package dev.signalbox.server.session;
 
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.server.disk.Disk;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.session.WorkerContext;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -87,6 +88,9 @@ final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
           awaitMore(sent);
         } catch (IOException e) {
           LOG.debug("event=output-not-sent attempt={} reason=\"{}\"", key, e.toString());
+          pause();
+        } catch (RuntimeException e) {
+          Uncaught.report(e);
           pause();
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();

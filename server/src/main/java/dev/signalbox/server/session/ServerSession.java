@@ -22,6 +22,7 @@ import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.wire.ClusterTrust;
 import dev.signalbox.wire.RemoteBlobs;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
 import dev.signalbox.worker.session.Reports;
 import dev.signalbox.worker.session.WorkerContext;
@@ -176,6 +177,8 @@ public final class ServerSession implements Reports, AutoCloseable {
   }
 
   private void end(Throwable reason) {
+    // gRPC turns a failure of its callbacks into the end of the call.
+    Uncaught.reportErrorIn(reason);
     Status status = Status.fromThrowable(reason);
     if (status.getCode() == Status.Code.UNAUTHENTICATED) {
       mismatch = String.valueOf(status.getDescription());

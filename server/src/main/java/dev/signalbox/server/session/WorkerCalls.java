@@ -33,6 +33,7 @@ import dev.signalbox.server.operation.Handler;
 import dev.signalbox.server.operation.OperationTable;
 import dev.signalbox.server.replica.AttachedWorker;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -229,7 +230,7 @@ public final class WorkerCalls implements AutoCloseable {
 
   private void renew(Session session, GoOnRequest request) {
     long askedNs = BootClock.nanos();
-    var _ =
+    Uncaught.watch(
         parts
             .cluster()
             .mayGoOn(session.worker().worker(), session.build(), request.getIndex())
@@ -242,7 +243,7 @@ public final class WorkerCalls implements AutoCloseable {
                               .worker()
                               .leaseEnds(endNs, request.getAskedNs() + allowed.toNanos());
                           parts.node().mayWork(session.attached(), endNs);
-                        }));
+                        })));
   }
 
   private CompletionStage<TakeInputResponse> takeInput(CallContext call, TakeInputRequest request)

@@ -218,7 +218,9 @@ public final class LocalWorker implements AutoCloseable {
 
   /** Whoever waits for the keeper when the room is closed is interrupted. */
   private void failed(Thread thread, Throwable e) {
-    if (!orders.isShutdown()) {
+    if (e instanceof Error) {
+      thread.getThreadGroup().uncaughtException(thread, e);
+    } else if (!orders.isShutdown()) {
       LOG.error("event=order_failed", e);
     }
   }

@@ -19,6 +19,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.core.validation.Engines;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -263,13 +264,13 @@ public final class Worker implements WorkerPort, AttemptListener {
         .compiling()
         .files(attempt.run(), attempt.task())
         .exceptionally(e -> new TaskFiles(Map.of(), "SB-TEMPLATE-500: " + e))
-        .thenAcceptAsync(
-            files -> {
-              if (delayed.remove(attempt.key())) {
-                startNow(attempt, period, files);
-              }
-            },
-            context.orders());
+        .thenAccept(files -> context.orders().execute(() -> compiled(attempt, period, files)));
+  }
+
+  private void compiled(Held attempt, LeasePeriod period, TaskFiles files) {
+    if (delayed.remove(attempt.key())) {
+      startNow(attempt, period, files);
+    }
   }
 
   private void startNow(Held attempt, LeasePeriod period, TaskFiles files) {
@@ -394,7 +395,8 @@ public final class Worker implements WorkerPort, AttemptListener {
       Outcome told = silent ? outcome.silently() : outcome;
       Command.ReportEnded end =
           new Command.ReportEnded(key, told, started, context.random().getAsDouble());
-      context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end));
+      Uncaught.watch(
+          context.copies().copied(key, outputBytes).whenComplete((done, e) -> reportEnded(end)));
     }
   }
 
@@ -402,30 +404,32 @@ public final class Worker implements WorkerPort, AttemptListener {
     if (!why.equals(waits.get(key)) || startedMs.containsKey(key)) {
       return;
     }
-    reports
-        .report(new Command.ReportWaiting(key, why))
-        .whenComplete(
-            (decision, failure) -> {
-              if (failure != null) {
-                context.later().run(() -> reportWaiting(key, why), RETRY_MS);
-              }
-            });
+    Uncaught.watch(
+        reports
+            .report(new Command.ReportWaiting(key, why))
+            .whenComplete(
+                (decision, failure) -> {
+                  if (failure != null) {
+                    context.later().run(() -> reportWaiting(key, why), RETRY_MS);
+                  }
+                }));
   }
 
   private void reportStarted(AttemptKey key, long startedAtMs) {
     if (toldByItsEnd(key)) {
       return;
     }
-    reports
-        .report(new Command.ReportStarted(key, startedAtMs))
-        .whenComplete(
-            (decision, failure) -> {
-              if (failure != null) {
-                context.later().run(() -> reportStarted(key, startedAtMs), RETRY_MS);
-              } else if (decision instanceof Decision.Rejected && !toldByItsEnd(key)) {
-                stopStranger(key);
-              }
-            });
+    Uncaught.watch(
+        reports
+            .report(new Command.ReportStarted(key, startedAtMs))
+            .whenComplete(
+                (decision, failure) -> {
+                  if (failure != null) {
+                    context.later().run(() -> reportStarted(key, startedAtMs), RETRY_MS);
+                  } else if (decision instanceof Decision.Rejected && !toldByItsEnd(key)) {
+                    stopStranger(key);
+                  }
+                }));
   }
 
   /**
@@ -451,18 +455,19 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void reportEnded(Command.ReportEnded end) {
-    reports
-        .report(end)
-        .whenComplete(
-            (decision, failure) -> {
-              if (failure != null) {
-                context.later().run(() -> reportEnded(end), RETRY_MS);
-              } else if (decision instanceof Decision.Rejected rejected) {
-                LOG.info(
-                    "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());
-                drop(end.key(), Engine::release);
-              }
-            });
+    Uncaught.watch(
+        reports
+            .report(end)
+            .whenComplete(
+                (decision, failure) -> {
+                  if (failure != null) {
+                    context.later().run(() -> reportEnded(end), RETRY_MS);
+                  } else if (decision instanceof Decision.Rejected rejected) {
+                    LOG.info(
+                        "event=report-rejected attempt={} reason={}", end.key(), rejected.reason());
+                    drop(end.key(), Engine::release);
+                  }
+                }));
   }
 
   /** Closes the engines, without ending what runs. */

@@ -60,12 +60,6 @@ final class BlockingThreads {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      done.add(
-          () -> {
-            throw e;
-          });
-      wake.run();
     }
   }
 }

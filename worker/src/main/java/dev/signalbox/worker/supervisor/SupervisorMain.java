@@ -63,7 +63,23 @@ public final class SupervisorMain {
       System.exit(2);
     }
     long idleMs = args.length == 3 ? Long.parseLong(args[2]) : IDLE_MS_DEFAULT;
+    Thread.setDefaultUncaughtExceptionHandler(SupervisorMain::stop);
     System.exit(new SupervisorMain(Path.of(args[0]).toAbsolutePath().normalize(), idleMs).run());
+  }
+
+  /**
+   * Every thread is needed. The tasks are killed too, because nothing would enforce their lease.
+   */
+  private static void stop(Thread thread, Throwable failure) {
+    try {
+      System.err.println(
+          "SB-EXEC-022: the task supervisor is stopping after an internal error in thread "
+              + thread.getName());
+      failure.printStackTrace(System.err);
+      ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+    } finally {
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private int run() throws IOException {

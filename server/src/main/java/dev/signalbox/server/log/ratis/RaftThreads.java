@@ -1,5 +1,6 @@
 package dev.signalbox.server.log.ratis;
 
+import dev.signalbox.worker.background.Scheduler;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,8 +41,7 @@ final class RaftThreads {
 
   /** One thread for what is done now and then. */
   static ScheduledThreadPoolExecutor daemon(String name) {
-    return new ScheduledThreadPoolExecutor(
-        1, task -> Thread.ofPlatform().daemon().name(name).unstarted(task));
+    return new Scheduler(name);
   }
 
   /** An action that may fail as files do. */

@@ -3,6 +3,7 @@ package dev.signalbox.worker.engine.argo;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs;
 import dev.signalbox.worker.engine.kubernetes.Pods;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -58,9 +58,7 @@ public final class Workflows implements Workload.Kind {
   private final Config config;
   private final Pods pods;
   private final Runs runs;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("argo-workflows").factory());
+  private final ScheduledExecutorService thread = new Scheduler("argo-workflows");
 
   /** The tasks of a fan-out change one workflow at once: all but one would have to try again. */
   private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
@@ -207,8 +205,9 @@ public final class Workflows implements Workload.Kind {
   private void round() {
     boolean done = succeeds(this::beginWatch);
     for (Workflow each : watches.stream().flatMap(all -> all.list().stream()).toList()) {
-      RunWorkflow workflow = new RunWorkflow(each);
-      done &= succeeds(() -> PodSpecs.run(each).ifPresent(run -> reconcile(run, workflow)));
+      done &=
+          succeeds(
+              () -> PodSpecs.run(each).ifPresent(run -> reconcile(run, new RunWorkflow(each))));
     }
     if (!thread.isShutdown()) {
       var _ =

@@ -193,6 +193,13 @@ final class ContainerAttempt {
         return;
       } catch (InterruptedException e) {
         LOG.debug("attempt={} event=interrupted", key);
+      } catch (RuntimeException e) {
+        if (!closed) {
+          LOG.error("attempt={} event=failed", key, e);
+          endContainer(0);
+          end(End.now(Outcome.lost("SB-EXEC-500: internal error: " + e)));
+        }
+        return;
       } catch (IOException e) {
         // Interrupted by a stop, or the end of this program: both are seen at the next turn.
         if (!Thread.interrupted()) {

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.worker.engine.docker.DockerApi.Listed;
 import java.io.IOException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -23,9 +23,7 @@ final class Leftovers implements AutoCloseable {
   private final DockerApi docker;
   private final DockerEngine.Owner owner;
   private final Predicate<String> wanted;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("container-leftovers").factory());
+  private final ScheduledExecutorService thread = new Scheduler("container-leftovers");
 
   /**
    * @param wanted whether a container of this name belongs to an attempt that is not forgotten

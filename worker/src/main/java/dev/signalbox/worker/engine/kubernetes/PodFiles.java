@@ -138,6 +138,8 @@ final class PodFiles implements AutoCloseable {
       LOG.info("event=pod-files-interrupted pod={} cause=\"{}\"", pod, e.toString());
     } catch (IOException e) {
       failure = closed ? "" : FileProblem.describe("copy files to or from the pod", e);
+    } catch (RuntimeException e) {
+      LOG.warn("event=pod-files-interrupted pod={}", pod, e);
     }
     return false;
   }

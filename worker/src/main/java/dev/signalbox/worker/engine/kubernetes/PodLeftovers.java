@@ -2,13 +2,13 @@ package dev.signalbox.worker.engine.kubernetes;
 
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs.Owner;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -30,9 +30,7 @@ final class PodLeftovers implements AutoCloseable {
   private final Predicate<String> wanted;
   private final Predicate<RunId> runHasEnded;
   private final long roundMs;
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("pod-leftovers").factory());
+  private final ScheduledExecutorService thread = new Scheduler("pod-leftovers");
 
   /** Own pods that nobody wanted at the last look. They have until the next to be adopted. */
   private Set<String> unwanted = Set.of();

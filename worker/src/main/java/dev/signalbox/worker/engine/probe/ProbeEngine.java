@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -41,9 +43,7 @@ public final class ProbeEngine implements Engine {
   private final AtomicLong chars = new AtomicLong();
   private final Map<AttemptKey, Integer> charsOfProbes = new ConcurrentHashMap<>();
   private final Map<AttemptKey, Probe> probes = new ConcurrentHashMap<>();
-  private final ScheduledThreadPoolExecutor looks =
-      new ScheduledThreadPoolExecutor(
-          LOOKS_MAX, Thread.ofPlatform().daemon().name("look-", 1).factory());
+  private final ScheduledThreadPoolExecutor looks = new Scheduler("look-", LOOKS_MAX);
 
   /** Made when it is needed: it reads all certificates that the machine trusts. */
   private @Nullable HttpClient http;
@@ -136,6 +136,15 @@ public final class ProbeEngine implements Engine {
       }
     } catch (InterruptedException e) {
       LOG.debug("event=interrupted");
+    } catch (RuntimeException e) {
+      if (!looks.isShutdown()) {
+        // Without its message, which may contain a URL with a secret.
+        probe.end(Outcome.failed("SB-EXEC-500: internal error: " + e.getClass().getName()));
+        LOG.error(
+            "event=probe-failed type={} at={}",
+            e.getClass().getName(),
+            Arrays.toString(e.getStackTrace()));
+      }
     }
   }
 

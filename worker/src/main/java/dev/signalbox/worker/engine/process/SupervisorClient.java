@@ -347,6 +347,11 @@ final class SupervisorClient implements AutoCloseable {
         if (!closed && !(replacing && !backoff.isAtMax())) {
           LOG.warn("keeper=lost action=reconnect wait_ms={} cause={}", waitMs, e.toString());
         }
+      } catch (RuntimeException e) {
+        if (!closed) {
+          LOG.error("keeper=failed action=reconnect", e);
+          waitMs = RECONNECT_MS_MAX;
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;

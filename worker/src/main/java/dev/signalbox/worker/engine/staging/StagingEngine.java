@@ -228,7 +228,8 @@ public final class StagingEngine implements Engine {
     private void stage(AttemptOrder order) {
       try {
         startStaged(stageWhenThereIsRoom(order));
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | StackOverflowError e) {
+        // One task's files and patterns must not stop the worker.
         IOException cause = e instanceof IOException io ? io : new IOException(e);
         endStaging(Outcome.failed(FileProblem.describe("prepare the task's files", cause)));
       } catch (InterruptedException e) {
@@ -322,6 +323,9 @@ public final class StagingEngine implements Engine {
                 ? workspace.collect(outcome.values()).addTo(outcome)
                 : user.collect(outcome, secrets.getOrDefault(key, List.of())),
             endedMs);
+      } catch (RuntimeException | StackOverflowError e) {
+        String problem = FileProblem.describe("store the task's artifacts", new IOException(e));
+        endCollecting(Collected.failed(problem).addTo(outcome), endedMs);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

@@ -216,11 +216,7 @@ public sealed interface Message {
           writeKey(taken.key(), out.u8(11))
               .varint(taken.taken().offset())
               .bool(taken.taken().closed());
-      case Renew renew ->
-          TaggedFields.write(
-              DEADLINE_TAG,
-              new ByteWriter(10).varint(renew.endNs()),
-              out.u8(12).varint(renew.ms()));
+      case Renew renew -> writeRenew(renew, out.u8(12));
       case AtLeaseEnd word ->
           writeKey(word.key(), out.u8(13)).string(word.address()).bytes(word.request());
       case Newer newer -> out.u8(newer.kind());
@@ -263,6 +259,11 @@ public sealed interface Message {
       case 13 -> new AtLeaseEnd(readKey(in), in.string(), in.bytes());
       default -> new Newer(kind);
     };
+  }
+
+  private static void writeRenew(Renew renew, ByteWriter out) {
+    out.varint(renew.ms());
+    TaggedFields.write(DEADLINE_TAG, new ByteWriter(10).varint(renew.endNs()), out);
   }
 
   private static void writeVersion(int version, ByteWriter out) {

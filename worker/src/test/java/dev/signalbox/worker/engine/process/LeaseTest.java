@@ -12,6 +12,8 @@ import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.worker.engine.tck.Recorder;
 import dev.signalbox.worker.posix.BootClock;
+import dev.signalbox.worker.supervisor.SupervisorDirectory;
+import dev.signalbox.worker.supervisor.SupervisorMain;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,11 +166,47 @@ final class LeaseTest {
     assertThat(recorder.awaitEnd(KEY).state()).isEqualTo(AttemptState.SUCCEEDED);
   }
 
-  private void restartSupervisorWith(String... prefix) {
+  /** A supervisor in which a thread fails when the file {@code fail} appears in its directory. */
+  static final class FailingSupervisor {
+    private FailingSupervisor() {}
+
+    static void main(String[] arguments) throws Exception {
+      Thread.ofPlatform()
+          .daemon()
+          .name("planted")
+          .start(
+              () -> {
+                while (!Files.exists(Path.of(arguments[0], "fail"))) {
+                  LockSupport.parkNanos(10_000_000);
+                }
+                throw new IllegalStateException("planted");
+              });
+      SupervisorMain.main(arguments);
+    }
+  }
+
+  @Test
+  void aSupervisorThatFailsLeavesNoProcessWithoutALease() throws Exception {
+    restartSupervisor(SupervisorFixture.program(FailingSupervisor.class));
+    start();
+    ProcessHandle supervisor = ProcessHandle.of(supervisors.pid()).orElseThrow();
     supervisors.close();
-    SupervisorFixture.clean(worker);
+    Path own = SupervisorDirectory.own(worker);
+    Files.createFile(own.resolve("fail"));
+    supervisor.onExit().get(30, TimeUnit.SECONDS);
+    assertThat(own.resolve("keeper.log")).content().contains("SB-EXEC-022", "planted");
+    recorder.await(() -> SupervisorFixture.workingIn(worker).isEmpty());
+  }
+
+  private void restartSupervisorWith(String... prefix) {
     List<String> command = new ArrayList<>(List.of(prefix));
     command.addAll(SupervisorFixture.supervisorCommand());
+    restartSupervisor(command);
+  }
+
+  private void restartSupervisor(List<String> command) {
+    supervisors.close();
+    SupervisorFixture.clean(worker);
     supervisors = Supervisors.of(worker, command).begin();
     engine = engine(recorder);
     assertThat(engine.recover(Set.of())).isEmpty();

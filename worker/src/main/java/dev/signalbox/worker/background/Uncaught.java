@@ -1,0 +1,40 @@
+package dev.signalbox.worker.background;
+
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Failures that no caller will see. */
+public final class Uncaught {
+  /** Ends the search in a chain of causes that has a cycle. */
+  private static final int DEPTH_MAX = 8;
+
+  private Uncaught() {}
+
+  /** Treats the failure as if it had ended the current thread. */
+  public static void report(Throwable failure) {
+    Thread thread = Thread.currentThread();
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+  }
+
+  /** For a stage that nobody reads: reports an {@link Error} of it or of its callbacks. */
+  public static void watch(CompletionStage<?> stage) {
+    stage.whenComplete((_, failure) -> reportErrorIn(failure));
+  }
+
+  /** Reports the {@link Error} that a future or a library has wrapped, if there is one. */
+  public static void reportErrorIn(@Nullable Throwable failure) {
+    reportErrorIn(failure, 0);
+  }
+
+  private static void reportErrorIn(@Nullable Throwable failure, int depth) {
+    if (failure instanceof Error) {
+      report(failure);
+    } else if (failure != null && depth < DEPTH_MAX) {
+      reportErrorIn(failure.getCause(), depth + 1);
+      // What a callback throws is suppressed if its stage had already failed.
+      for (Throwable suppressed : failure.getSuppressed()) {
+        reportErrorIn(suppressed, depth + 1);
+      }
+    }
+  }
+}
