@@ -34,7 +34,7 @@ final class PublicNamesTest {
   static List<Path> releases() throws IOException {
     try (Stream<Path> entries = Files.list(ROOT.resolve("compat"))) {
       return entries
-          .filter(path -> path.getFileName().toString().matches("[0-9a-f]{10}"))
+          .filter(path -> path.getFileName().toString().matches("\\d+\\.\\d+\\.\\d+"))
           .sorted()
           .toList();
     }

@@ -196,8 +196,7 @@ class MonitoringTest {
 
   @Test
   void theMetricsOfEarlierReleasesHaveTheirTypesAndNoLabels() throws Exception {
-    List<String> released =
-        Files.readAllLines(Launcher.root().resolve("compat/c5d4f715a7/metrics.txt"));
+    List<String> released = Files.readAllLines(Launcher.root().resolve("compat/0.2.0/metrics.txt"));
     assertThat(released).isNotEmpty();
     for (String line : released) {
       String name = line.substring(0, line.indexOf(' '));

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** An unpacked data directory of a release, with the API answers that the release gave for it. */
 record ReleaseData(Path directory) {
@@ -36,8 +37,14 @@ record ReleaseData(Path directory) {
     }
   }
 
-  static ReleaseData unpack(String release, Path directory) throws Exception {
-    Path archive = Launcher.root().resolve("compat").resolve(release).resolve("data.tar.gz");
+  /** The fixture of this name, from each release that has one. */
+  static List<Path> fixtures(String name) throws IOException {
+    try (Stream<Path> all = Files.list(Launcher.root().resolve("compat"))) {
+      return all.map(release -> release.resolve(name)).filter(Files::exists).sorted().toList();
+    }
+  }
+
+  static ReleaseData unpack(Path archive, Path directory) throws Exception {
     assertThat(
             new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
                 .start()

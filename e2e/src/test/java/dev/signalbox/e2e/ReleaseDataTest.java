@@ -28,20 +28,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The data directory of every release opens whole. See compat/README.md. */
 @Tag("slow")
 class ReleaseDataTest {
-  private static final String FIRST = "6fc785744f";
+  private static final Path FIRST = Launcher.root().resolve("compat/0.1.0/data.tar.gz");
 
   static List<Path> releases() throws IOException {
-    try (Stream<Path> all = Files.list(Launcher.root().resolve("compat"))) {
-      return all.filter(path -> path.getFileName().toString().matches("[0-9a-f]{10}"))
-          .sorted()
-          .toList();
-    }
+    return ReleaseData.fixtures("data.tar.gz");
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   void answersAreTheSameAndQueuedRunsDoTheSame(Path release, @TempDir Path temp) throws Exception {
-    ReleaseData data = ReleaseData.unpack(release.getFileName().toString(), temp);
+    ReleaseData data = ReleaseData.unpack(release, temp);
     assertThat(snapshots(data)).hasSize(1);
     try (ServerProcess server = data.start()) {
       ClusterInfo cluster = server.api().getCluster(GetClusterRequest.getDefaultInstance());
@@ -55,12 +51,7 @@ class ReleaseDataTest {
       server.restart();
       data.assertServedBy(server);
 
-      Launcher.Result opened =
-          Launcher.run("queue", "set", "held", "--concurrency", "1", "--server", server.address());
-      assertThat(opened.exitCode()).as(opened.err()).isZero();
-      for (ReleaseData.Answer queued : data.answers("queued.jsonl")) {
-        assertEndsAsRecorded(server, queued);
-      }
+      assertQueuedRunsEndAsRecorded(server, data);
     }
   }
 
@@ -68,7 +59,7 @@ class ReleaseDataTest {
   @MethodSource("releases")
   void aReleasesDataIsSecuredOnlyByItsOwnServerAndStaysWhole(Path release, @TempDir Path temp)
       throws Exception {
-    ReleaseData data = ReleaseData.unpack(release.getFileName().toString(), temp);
+    ReleaseData data = ReleaseData.unpack(release, temp);
     String directory = data.data().toString();
     assertThat(Launcher.run("auth", "init", "--data-dir", directory).err())
         .contains("SB-AUTH-409", "usual configuration");
@@ -89,6 +80,14 @@ class ReleaseDataTest {
                 .body();
         ReleaseData.assertContains(answer.path(), ReleaseData.json(body), answer.recorded());
       }
+    }
+  }
+
+  private static void assertQueuedRunsEndAsRecorded(ServerProcess server, ReleaseData data)
+      throws Exception {
+    ClusterClient.of(server).succeeds("queue", "set", "held", "--concurrency", "1");
+    for (ReleaseData.Answer queued : data.answers("queued.jsonl")) {
+      assertEndsAsRecorded(server, queued);
     }
   }
 

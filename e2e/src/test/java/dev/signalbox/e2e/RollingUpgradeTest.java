@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
-import java.nio.charset.StandardCharsets;
+import dev.signalbox.core.level.FeatureLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,24 +23,30 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("upgrade")
 @Timeout(900)
 class RollingUpgradeTest {
-  private static final String PREVIOUS = "c5d4f715a7";
-  private static final int PREVIOUS_LEVEL = 2;
-  private static final Path OLD =
-      Launcher.root().resolve("target/releases/" + PREVIOUS + "/bin/signalbox");
   private static final Path NEW = Launcher.path();
 
   private final List<ServerProcess> servers = new ArrayList<>();
   private final List<String> addresses = new ArrayList<>();
 
-  @BeforeAll
+  private Path old;
+
+  record Release(String version, int level) {}
+
+  /** The release from which the tests upgrade. */
+  Release release() {
+    return new Release("0.3.0", 3);
+  }
+
+  @BeforeEach
   @Timeout(900)
-  static void buildPreviousRelease() throws Exception {
-    Process build =
-        new ProcessBuilder(Launcher.root().resolve("dev").toString(), "release-build", PREVIOUS)
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(build.waitFor()).as(output).isZero();
+  void buildRelease() throws Exception {
+    Shell.Result build =
+        Shell.run(
+            "\"$0\" release-build $1",
+            Launcher.root().resolve("dev").toString(),
+            release().version());
+    assertThat(build.exitCode()).as(build.output()).isZero();
+    old = Path.of(build.output().lines().toList().getLast(), "bin/signalbox");
   }
 
   @AfterEach
@@ -62,31 +68,37 @@ class RollingUpgradeTest {
 
       switchServers(NEW, load, false);
       assertThat(cli("cluster", "upgrade", "finalize").err())
-          .contains("SB-UPGRADE-409", worker.id() + " runs 0.2.0");
+          .contains("SB-UPGRADE-409", worker.id() + " runs " + release().version());
       worker.switchTo(NEW);
       awaitReadyToFinalize();
-      String newFeature =
+      String level3Job =
           Files.writeString(
                   temp.resolve("new.yaml"), "sql: select 1\nretry: statement\nretries: 1\n")
               .toString();
-      assertThat(cli("submit", newFeature).err()).contains("SB-UPGRADE-412");
-      assertThat(cli("job", "apply", newFeature).err()).contains("SB-UPGRADE-412");
+      if (release().level() < 3) {
+        assertThat(cli("submit", level3Job).err()).contains("SB-UPGRADE-412");
+        assertThat(cli("job", "apply", level3Job).err()).contains("SB-UPGRADE-412");
+      } else {
+        // The old release has to read these entries after the rollback.
+        succeeds("run", level3Job);
+        succeeds("job", "apply", level3Job);
+      }
 
-      worker.switchTo(OLD);
-      switchServers(OLD, load, true);
+      worker.switchTo(old);
+      switchServers(old, load, true);
 
       worker.switchTo(NEW);
       switchServers(NEW, load, false);
       awaitReadyToFinalize();
-      assertThat(cluster().getFeatureLevel()).isEqualTo(PREVIOUS_LEVEL);
+      assertThat(cluster().getFeatureLevel()).isEqualTo(release().level());
       assertThat(succeeds("cluster", "upgrade", "finalize"))
-          .contains("feature level " + (PREVIOUS_LEVEL + 1));
-      succeeds("run", newFeature);
+          .contains("feature level " + FeatureLevel.CURRENT.number());
+      succeeds("run", level3Job);
       load.awaitProgress();
 
       succeeds("job", "delete", "ticks");
       load.finishAndVerify(servers);
-      assertThatThrownBy(() -> servers.getLast().switchTo(OLD)).hasMessageContaining("SB-LOG-505");
+      assertThatThrownBy(() -> servers.getLast().switchTo(old)).hasMessageContaining("SB-LOG-505");
     }
   }
 
@@ -95,12 +107,12 @@ class RollingUpgradeTest {
     try (WorkerProcess worker = startOldCluster(temp, 1)) {
       servers.getFirst().switchTo(NEW);
       succeeds("run", "--runs-on", "worker=" + worker.id(), "--", "true");
-      assertThat(cluster().getFeatureLevel()).isEqualTo(PREVIOUS_LEVEL);
+      assertThat(cluster().getFeatureLevel()).isEqualTo(release().level());
 
       worker.switchTo(NEW);
-      Await.until("the level rises", () -> cluster().getFeatureLevel() > PREVIOUS_LEVEL);
+      Await.until("the level rises", () -> cluster().getFeatureLevel() > release().level());
 
-      worker.switchTo(OLD);
+      worker.switchTo(old);
       Await.until(
           "the old worker is rejected",
           () -> Files.readString(temp.resolve("worker.out")).contains("SB-UPGRADE-505"));
@@ -118,7 +130,7 @@ class RollingUpgradeTest {
 
       succeeds("cluster", "remove", lost);
       assertThat(cluster().getUpgrade()).doesNotContain(lost);
-      Await.until("the level rises", () -> cluster().getFeatureLevel() > PREVIOUS_LEVEL);
+      Await.until("the level rises", () -> cluster().getFeatureLevel() > release().level());
     }
   }
 
@@ -143,11 +155,11 @@ class RollingUpgradeTest {
       }
       servers.add(
           ServerProcess.startRelease(
-              OLD, temp.resolve("server" + i), options.toArray(String[]::new)));
+              old, temp.resolve("server" + i), options.toArray(String[]::new)));
     }
     WorkerProcess worker =
         WorkerProcess.startRelease(
-            OLD, temp.resolve("worker"), "--slots", "20", "--join", String.join(",", addresses));
+            old, temp.resolve("worker"), "--slots", "20", "--join", String.join(",", addresses));
     Await.until("all workers are registered", () -> cluster().getWorkersCount() == size + 1);
     return worker;
   }

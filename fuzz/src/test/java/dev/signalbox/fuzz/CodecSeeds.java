@@ -27,7 +27,7 @@ import java.util.zip.GZIPInputStream;
 
 /** Valid bytes from which the fuzzer starts. Entries and snapshots come from a release's replay. */
 final class CodecSeeds {
-  private static final String REPLAY = "compat/c5d4f715a7/replay.txt.gz";
+  private static final String REPLAY = "compat/0.2.0/replay.txt.gz";
   private static final int SEEDS_MAX = 300;
 
   private CodecSeeds() {}

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleaseReplayTest {
   static List<Path> releases() throws IOException {
     try (Stream<Path> all = Files.list(Path.of("../compat"))) {
-      return all.filter(path -> path.getFileName().toString().matches("[0-9a-f]{10}"))
+      return all.filter(path -> path.getFileName().toString().matches("\\d+\\.\\d+\\.\\d+"))
           .sorted()
           .toList();
     }

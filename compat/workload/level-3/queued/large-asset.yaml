@@ -1,0 +1,3 @@
+queue: held
+tasks:
+  count: {job: count}
