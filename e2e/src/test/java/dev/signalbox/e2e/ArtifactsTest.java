@@ -15,15 +15,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Artifacts on one server. Documents without a directory give each attempt its own. */
 @Tag("slow")
 class ArtifactsTest {
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+
   @TempDir Path temp;
 
   private static Client.Fetched run(ServerProcess server, String job) throws Exception {
     return Client.fetchAll(server, server.api().run(Client.document(job)).getToken());
+  }
+
+  /** Runs a job to its end, checks its output, and returns the run's id. */
+  private static String runPrinting(ServerProcess server, String job, String... lines)
+      throws Exception {
+    Job run = server.api().run(Client.document(job));
+    assertThat(Client.fetchAll(server, run.getToken()).lines()).containsExactly(lines);
+    return run.getId();
   }
 
   private static HttpResponse<String> get(ServerProcess server, String path) throws Exception {
@@ -43,43 +54,41 @@ class ArtifactsTest {
           use: {needs: edit, script: 'cat a* v | tee log; test -e %s/ok', artifacts: log}
         """
             .formatted(temp);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      ClusterClient cli = ClusterClient.of(server);
-      assertThat(run(server, job).lines()).containsExactly("<b>1", "new");
-      // Also of the task that has failed.
-      assertThat(cli.succeeds("artifacts", "r1", "log", "--print")).isEqualTo("<b>1\nnew\n");
-      assertThat(cli.fails("artifacts", "r1", "v", "--print")).contains("2 match");
-      assertThat(cli.fails("artifacts", "r1", "lgo")).contains("SB-FILE-404", "log");
+    ServerProcess server = SHARED.get();
+    ClusterClient cli = ClusterClient.of(server);
+    String id = runPrinting(server, job, "<b>1", "new");
+    // Also of the task that has failed.
+    assertThat(cli.succeeds("artifacts", id, "log", "--print")).isEqualTo("<b>1\nnew\n");
+    assertThat(cli.fails("artifacts", id, "v", "--print")).contains("2 match");
+    assertThat(cli.fails("artifacts", id, "lgo")).contains("SB-FILE-404", "log");
 
-      var page = get(server, "/v1/runs/r1/artifacts:download?task=make&path=a%20b.html");
-      assertThat(page.body()).isEqualTo("<b>1\n");
-      assertThat(page.headers().firstValue("Content-Disposition"))
-          .hasValue("attachment; filename=\"a_b.html\"; filename*=UTF-8''a%20b.html");
-      assertThat(get(server, "/v1/runs/r1/artifacts:download?task=make&path=x").statusCode())
-          .isEqualTo(404);
+    var page = get(server, "/v1/runs/" + id + "/artifacts:download?task=make&path=a%20b.html");
+    assertThat(page.body()).isEqualTo("<b>1\n");
+    assertThat(page.headers().firstValue("Content-Disposition"))
+        .hasValue("attachment; filename=\"a_b.html\"; filename*=UTF-8''a%20b.html");
+    assertThat(get(server, "/v1/runs/" + id + "/artifacts:download?task=make&path=x").statusCode())
+        .isEqualTo(404);
 
-      Files.createFile(temp.resolve("ok"));
-      assertThat(cli.succeeds("retry", "r1", "--failed")).contains("<b>1", "new");
-    }
+    Files.createFile(temp.resolve("ok"));
+    assertThat(cli.succeeds("retry", id, "--failed")).contains("<b>1", "new");
   }
 
   @Test
   void missingAndConflictingArtifactsFailTheTask() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      ClusterClient cli = ClusterClient.of(server);
-      run(server, "{script: touch a, artifacts: [a, 'out/*.csv']}");
-      assertThat(cli.succeeds("status", "r1")).contains("FAILED", "SB-FILE-404", "out/*.csv");
-      String job =
-          """
+    ServerProcess server = SHARED.get();
+    ClusterClient cli = ClusterClient.of(server);
+    String missing = runPrinting(server, "{script: touch a, artifacts: [a, 'out/*.csv']}");
+    assertThat(cli.succeeds("status", missing)).contains("FAILED", "SB-FILE-404", "out/*.csv");
+    String job =
+        """
           tasks:
             each: {for-each: [x, y], script: 'echo $SIGNALBOX_EACH >n; echo 1 >same', artifacts: .}
             sum: {needs: each, script: cat n}
             one: {needs: each, script: cat n, artifacts-from: each.y}
           """;
-      assertThat(run(server, job).lines()).containsExactly("y");
-      assertThat(cli.succeeds("status", "r2"))
-          .contains("each.x and each.y both produce the artifact n,");
-    }
+    String conflicting = runPrinting(server, job, "y");
+    assertThat(cli.succeeds("status", conflicting))
+        .contains("each.x and each.y both produce the artifact n,");
   }
 
   @Test
@@ -107,19 +116,18 @@ class ArtifactsTest {
           south: {script: echo south >n, artifacts: n}
           sum: {needs: [north, south], script: cat n}
         """;
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      ClusterClient cli = ClusterClient.of(server);
-      assertThat(run(server, declared).lines()).containsExactly("new");
-      assertThat(cli.succeeds("artifacts", "r1")).doesNotContain("signalbox");
-      assertThat(run(server, named).lines()).containsExactly("new");
-      assertThat(run(server, unrelated).lines()).isEmpty();
-      assertThat(cli.succeeds("status", "r3")).contains("SB-FILE-409");
+    ServerProcess server = SHARED.get();
+    ClusterClient cli = ClusterClient.of(server);
+    String edited = runPrinting(server, declared, "new");
+    assertThat(cli.succeeds("artifacts", edited)).doesNotContain("signalbox");
+    assertThat(run(server, named).lines()).containsExactly("new");
+    String conflicting = runPrinting(server, unrelated);
+    assertThat(cli.succeeds("status", conflicting)).contains("SB-FILE-409");
 
-      // In the job's own directory, too.
-      String inTurn = declared.replace("edit: {needs: fetch", "edit: {needs: drop");
-      Path file = Files.writeString(temp.resolve("local.yaml"), inTurn);
-      assertThat(cli.succeeds("run", file.toString())).isEqualTo("load  | new\n");
-    }
+    // In the job's own directory, too.
+    String inTurn = declared.replace("edit: {needs: fetch", "edit: {needs: drop");
+    Path file = Files.writeString(temp.resolve("local.yaml"), inTurn);
+    assertThat(cli.succeeds("run", file.toString())).isEqualTo("load  | new\n");
   }
 
   @Test
@@ -131,9 +139,8 @@ class ArtifactsTest {
           use: {needs: make, script: 'ls; cat $F', env: {F: '${tasks.make.file}'}}
           empty: {needs: [make, use], script: ls -A}
         """;
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      assertThat(run(server, job).lines()).containsExactly("n.csv", "7");
-    }
+    ServerProcess server = SHARED.get();
+    assertThat(run(server, job).lines()).containsExactly("n.csv", "7");
   }
 
   @Test
@@ -162,22 +169,21 @@ class ArtifactsTest {
 
   @Test
   void anArchiveThatTheJobDoesNotListIsRejected() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      run(server, "{script: echo 7 >n, artifacts: n}");
-      var listing = ListArtifactsRequest.newBuilder().setRun("r1").build();
-      var archive =
-          FileServiceGrpc.newBlockingStub(server.api().getChannel())
-              .listArtifacts(listing)
-              .getArtifacts(0)
-              .getArchive();
-      RunRequest.Builder request = Client.document("script: cat n").toBuilder();
-      request.getDocumentBuilder().setAssetArchive(archive);
-      assertThatThrownBy(() -> server.api().run(request.build()))
-          .hasMessageContaining("assetArchive");
-      request.getDocumentBuilder().setText("{assets: n, script: cat n}");
-      assertThat(Client.fetchAll(server, server.api().run(request.build()).getToken()).lines())
-          .containsExactly("7");
-    }
+    ServerProcess server = SHARED.get();
+    String id = runPrinting(server, "{script: echo 7 >n, artifacts: n}");
+    var listing = ListArtifactsRequest.newBuilder().setRun(id).build();
+    var archive =
+        FileServiceGrpc.newBlockingStub(server.api().getChannel())
+            .listArtifacts(listing)
+            .getArtifacts(0)
+            .getArchive();
+    RunRequest.Builder request = Client.document("script: cat n").toBuilder();
+    request.getDocumentBuilder().setAssetArchive(archive);
+    assertThatThrownBy(() -> server.api().run(request.build()))
+        .hasMessageContaining("assetArchive");
+    request.getDocumentBuilder().setText("{assets: n, script: cat n}");
+    assertThat(Client.fetchAll(server, server.api().run(request.build()).getToken()).lines())
+        .containsExactly("7");
   }
 
   private Path jobWithLargeAsset() throws Exception {

@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Cancelling what does its best to stay. */
 @Tag("slow")
 class CancelTest {
-  @TempDir Path temp;
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
 
   @Test
   void everythingThatATaskForkedIsGone() throws Exception {
@@ -35,16 +35,15 @@ class CancelTest {
         while true; do sleep MARK; done
         """
             .replace("MARK", marker);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      Job job = server.api().run(Client.script("forks", script).toBuilder().build());
-      Await.until("all sleepers are there", () -> sleepers(marker) >= 6);
+    ServerProcess server = SHARED.get();
+    Job job = server.api().run(Client.script("forks", script).toBuilder().build());
+    Await.until("all sleepers are there", () -> sleepers(marker) >= 6);
 
-      server.api().cancel(CancelRequest.newBuilder().setRun(job.getId()).setReason("test").build());
+    server.api().cancel(CancelRequest.newBuilder().setRun(job.getId()).setReason("test").build());
 
-      Client.Fetched fetched = Client.fetchAll(server, job.getToken());
-      assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.CANCELLED);
-      assertThat(sleepers(marker)).isZero();
-    }
+    Client.Fetched fetched = Client.fetchAll(server, job.getToken());
+    assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.CANCELLED);
+    assertThat(sleepers(marker)).isZero();
   }
 
   private static long sleepers(String marker) throws IOException {

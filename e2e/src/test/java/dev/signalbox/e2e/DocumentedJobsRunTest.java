@@ -17,11 +17,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The jobs that these pages show are run as they stand there. */
 @Tag("slow")
 class DocumentedJobsRunTest {
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+
   private static final Pattern JOB = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
 
   private static final Pattern FILE = Pattern.compile("# (\\S+\\.yaml)\n");
@@ -37,7 +40,8 @@ class DocumentedJobsRunTest {
     prices.createContext("/prices", DocumentedJobsRunTest::sayComplete);
     prices.start();
     String url = "http://127.0.0.1:" + prices.getAddress().getPort() + "/";
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try {
+      ServerProcess server = SHARED.get();
       for (String page :
           List.of("graphs", "parameters", "task-outputs", "artifacts", "limits", "migrating")) {
         String text = Files.readString(Launcher.root().resolve("docs/guides/" + page + ".md"));

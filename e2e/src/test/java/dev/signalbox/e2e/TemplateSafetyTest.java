@@ -12,11 +12,14 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No parameter of a template ends the server or becomes SQL. */
 @Tag("slow")
 class TemplateSafetyTest {
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+
   private static final String VALUE = "x\\' OR 1=1; -- \"`\\n é😀\n$$ ${a} ? /* \\";
   private static final String NAME = "a\"`'; \\é";
 
@@ -31,20 +34,19 @@ class TemplateSafetyTest {
         assets: {title.j2: '{{ "x" | center(params.width | int) }}'}
         script: cat "$SIGNALBOX_ASSETS/title"
         """);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
-      Launcher.Result huge = run(server, "width=2000000000");
-      assertThat(huge.exitCode()).isEqualTo(1);
-      assertThat(huge.err()).contains("SB-TEMPLATE-422: title.j2: it needs more than 128 MiB");
-      assertThat(run(server, "width=5").out()).isEqualTo("  x  ");
-    }
+    ServerProcess server = SHARED.get();
+    Launcher.Result huge = run(server, "width=2000000000");
+    assertThat(huge.exitCode()).isEqualTo(1);
+    assertThat(huge.err()).contains("SB-TEMPLATE-422: title.j2: it needs more than 128 MiB");
+    assertThat(run(server, "width=5").out()).isEqualTo("  x  ");
   }
 
   @Test
   void quotedValuesAndNamesArriveUnchangedInEveryDatabaseAndMode() throws Exception {
     MariaDbServer mariaDb = MariaDbServer.start();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"));
-        EmbeddedPostgres postgres =
-            EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
+    ServerProcess server = SHARED.get();
+    try (EmbeddedPostgres postgres =
+        EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
       check(server, "duckdb", "duckdb::memory:", List.of(""));
       check(server, "sqlite", "sqlite::memory:", List.of(""));
       String url = "postgresql://postgres@127.0.0.1:" + postgres.getPort() + "/postgres";

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class WholeValuesTest {
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+
   private static final long SEED = Long.getLong("signalbox.seed", System.nanoTime() >>> 10);
   private static final int ROUNDS = Integer.getInteger("signalbox.rounds", 1);
   private static final int MEBIBYTE = 1024 * 1024;
@@ -70,9 +73,9 @@ class WholeValuesTest {
   @Timeout(600)
   void everyValueArrivesWholeInEveryForm() throws Exception {
     MariaDbServer mariaDb = MariaDbServer.start();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"));
-        EmbeddedPostgres postgres =
-            EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
+    ServerProcess server = SHARED.get();
+    try (EmbeddedPostgres postgres =
+        EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
       for (int round = 0; round < ROUNDS; round++) {
         check(server, SqlDialect.DUCKDB, "duckdb::memory:");
         check(server, SqlDialect.SQLITE, "sqlite:" + temp.resolve("values.sqlite"));
