@@ -30,7 +30,7 @@ do_check() {
 
 do_lint() {
   local script
-  for script in dev mvnw bin/signalbox checks/run web/check .ci/run build/*.sh; do
+  for script in dev mvnw bin/signalbox checks/run web/check .ci/run .ci/*.sh build/*.sh; do
     bash -n "$script"
   done
   maven_warnings spotless:check || { echo "The format check failed. Run ./dev fmt to fix it." && return 1; }
