@@ -76,8 +76,9 @@ final class ProbeEngineTest extends EngineContract {
   void endsWhenTheFileIsThereAndHandsOnItsSize() throws IOException {
     current().start(order(KEY, file("data.csv")));
     recorder.awaitBytes(KEY, 1);
-    Files.writeString(directory.resolve("data.csv"), "12345");
     Path file = directory.resolve("data.csv");
+    // Renamed, so that no look finds it empty.
+    Files.move(Files.writeString(directory.resolve("data.part"), "12345"), file);
     assertThat(recorder.awaitEnd(KEY))
         .isEqualTo(Outcome.exited(0).with(Map.of("path", file.toString(), "size", "5")));
     assertThat(log(KEY))
