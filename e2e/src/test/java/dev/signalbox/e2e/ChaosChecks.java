@@ -37,7 +37,7 @@ final class ChaosChecks {
     this.report = report;
     this.lives = lives;
     followed.forEach(run -> this.followed.put(run.job().getId(), run));
-    runs = runsOf(new ChaosClient(List.of(server)));
+    runs = runsOf(new ChaosClient(server));
     Machines.cluster(server).getMembersList().forEach(member -> members.add(member.getId()));
   }
 
@@ -61,7 +61,10 @@ final class ChaosChecks {
     for (Run run : runs.values()) {
       report.add("runs " + run.getState());
       for (Task task : run.getTasksList()) {
-        checkResult(run, task);
+        if (!run.getState().equals("CANCELLED")
+            || ChaosJob.of(run.getName()) != ChaosJob.RECORDED) {
+          checkResult(run, task);
+        }
         for (Attempt attempt : task.getAttemptsList()) {
           report.add("attempts " + attempt.getState());
           unknown.remove(key(run, task, attempt));
@@ -86,9 +89,14 @@ final class ChaosChecks {
             report.violation("I4", "%s was %s, and is %s", id, seen.end(), run.getState());
           }
         });
-    // Clients repeat each request until it is acknowledged, so any other run is a duplicate.
+    // ChaosLoad repeats each request until it is acknowledged, so any other run is a duplicate.
+    Set<String> recorded = new HashSet<>();
     for (Run run : runs.values()) {
-      if (!isScheduled(run) && !followed.containsKey(run.getId())) {
+      if (ChaosJob.of(run.getName()) == ChaosJob.RECORDED) {
+        if (!recorded.add(run.getName())) {
+          report.violation("linearizability", "one call submitted %s twice", run.getName());
+        }
+      } else if (!isScheduled(run) && !followed.containsKey(run.getId())) {
         report.violation("I2", "no client followed %s of request %s", run.getId(), run.getName());
       }
     }
@@ -160,7 +168,7 @@ final class ChaosChecks {
    * @param rule the invariant that a different run violates
    */
   void checkServer(Machine server, String rule) throws InterruptedException {
-    ChaosClient client = new ChaosClient(List.of(server));
+    ChaosClient client = new ChaosClient(server);
     Map<String, Run> own = runsOf(client);
     if (own.size() != runs.size()) {
       report.violation(rule, "%s lists %d runs, not %d", server, own.size(), runs.size());

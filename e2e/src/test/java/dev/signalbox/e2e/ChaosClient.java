@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc.SignalboxBlockingStub;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -16,17 +17,26 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Sends each call to a random server, and repeats it elsewhere after a temporary error. */
-record ChaosClient(List<Machine> servers) {
+record ChaosClient(Supplier<List<Machine>> members) {
+  private static final Metadata.Key<String> STALE =
+      Metadata.Key.of("signalbox-stale", Metadata.ASCII_STRING_MARSHALLER);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int DEADLINE_S_MAX = 15;
 
+  ChaosClient(Machine server) {
+    this(() -> List.of(server));
+  }
+
   <T> T call(Function<SignalboxBlockingStub, T> call) throws InterruptedException {
     long endNs = System.nanoTime() + TIMEOUT.toNanos();
-    int first = ThreadLocalRandom.current().nextInt(servers.size());
+    int first = ThreadLocalRandom.current().nextInt(members.get().size());
     // The first deadline is short, so that requests are also repeated while they are under way.
     for (int tries = 0; ; tries++) {
+      List<Machine> servers = members.get();
       Machine server = servers.get((first + tries) % servers.size());
       try {
         return call.apply(
@@ -42,10 +52,14 @@ record ChaosClient(List<Machine> servers) {
   }
 
   /** An error without a code of Signalbox comes from the connection. */
-  private static boolean isTemporary(Status status) {
+  static boolean isTemporary(Status status) {
     String text = String.valueOf(status.getDescription());
     return !text.startsWith("SB-")
         || text.matches("(?s)SB-([A-Z]+-503|NODE-504|NODE-429|DISK-507).*");
+  }
+
+  static boolean isStale(@Nullable Metadata headers) {
+    return headers != null && headers.containsKey(STALE);
   }
 
   FetchResponse fetch(String token) throws InterruptedException {

@@ -27,6 +27,8 @@ enum ChaosJob {
       """,
       1),
   LIMITED("queue: limited\nscript: exec bash TASK 6", 4),
+  /** Submitted and cancelled by {@link ChaosHistory}. */
+  RECORDED("script: exec bash TASK 1", 0),
   SCHEDULED("schedule: {every: 2s, catchup: all, overlap: allow}\nscript: exec bash TASK 1", 0);
 
   static final int RETRIES = 2;

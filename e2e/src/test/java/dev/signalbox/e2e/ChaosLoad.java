@@ -27,8 +27,6 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Clients that submit runs, repeat their submissions, and follow the runs to their ends. */
 final class ChaosLoad implements AutoCloseable {
   private static final String SCHEDULE = ChaosJob.SCHEDULED.jobName(0);
-  private static final Metadata.Key<String> STALE =
-      Metadata.Key.of("signalbox-stale", Metadata.ASCII_STRING_MARSHALLER);
 
   /** An acknowledged submission, and all that its client read of the run. */
   record Followed(RunRequest request, Job job, List<Response> responses, JobStatus.Code end) {}
@@ -133,7 +131,7 @@ final class ChaosLoad implements AutoCloseable {
     } catch (StatusRuntimeException e) {
       state = e.toString();
     }
-    if (headers.get() != null && headers.get().containsKey(STALE)) {
+    if (ChaosClient.isStale(headers.get())) {
       report.add("answers marked as stale");
     } else if (!run.end().name().equals(state)) {
       report.violation("I11", "%s was %s, then %s", id, run.end(), state);

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -68,6 +69,26 @@ final class ChaosWitness {
             return line != null && line.contains(" " + machine + " ");
           });
     }
+  }
+
+  /** Waits until an attempt of a job starts on one of the machines, and returns that machine. */
+  Machine awaitStart(ChaosJob job, List<Machine> machines) throws Exception {
+    Set<AttemptId> earlier = lives().keySet();
+    List<Machine> found = new ArrayList<>();
+    Await.until(
+        "a " + job + " task starts on one of " + machines,
+        () -> {
+          Thread.sleep(200);
+          for (Life life : lives().values()) {
+            if (life.job() == job && !earlier.contains(life.key())) {
+              machines.stream()
+                  .filter(each -> life.machine().equals("" + each))
+                  .forEach(found::add);
+            }
+          }
+          return !found.isEmpty();
+        });
+    return found.getFirst();
   }
 
   /** All attempts, in the order of their starts. */

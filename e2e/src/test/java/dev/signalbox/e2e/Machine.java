@@ -2,9 +2,14 @@ package dev.signalbox.e2e;
 
 import dev.signalbox.api.v1.SignalboxGrpc;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +31,8 @@ final class Machine {
   static final int HTTP_PORT = 7080;
   static final String DATA_DIR = "/disk/data";
 
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
   private static final int DISK_MIB = 512;
   private static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -35,9 +42,10 @@ final class Machine {
   private final int number;
   private final Path mountPoint;
   private final Path log;
-  private final ManagedChannel channel;
   private final Map<String, String> environment = new TreeMap<>();
   private List<String> service = List.of();
+  private volatile ManagedChannel channel;
+  private volatile String token = "";
   private Process unshare;
   private ProcessHandle init;
 
@@ -82,11 +90,36 @@ final class Machine {
     return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
   }
 
+  /** Makes later calls use TLS and this token. */
+  void useCredentials(Path caFile, String token) throws IOException {
+    var tls = GrpcSslContexts.forClient().trustManager(caFile.toFile()).build();
+    channel.shutdownNow();
+    channel = NettyChannelBuilder.forAddress(host(), GRPC_PORT).sslContext(tls).build();
+    this.token = token;
+  }
+
   Channel channel() {
-    if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+    return channel(token);
+  }
+
+  /** An empty token sends none. */
+  Channel channel(String token) {
+    var _ = isConnected();
+    Metadata headers = new Metadata();
+    if (!token.isEmpty()) {
+      headers.put(AUTHORIZATION, "Bearer " + token);
+    }
+    return ClientInterceptors.intercept(
+        channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /** Starts to connect if there is no connection. */
+  boolean isConnected() {
+    ConnectivityState state = channel.getState(true);
+    if (state == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff();
     }
-    return channel;
+    return state == ConnectivityState.READY;
   }
 
   SignalboxGrpc.SignalboxBlockingStub api() {
@@ -162,6 +195,41 @@ final class Machine {
   /** Silently drops what this machine sends to another, by giving it a wrong MAC address. */
   void dropPacketsTo(Machine other) throws Exception {
     succeeds("ip neigh replace $0 dev eth0 lladdr 02:00:00:00:ff:ff nud permanent", other.host());
+  }
+
+  /** Delays what this machine's clients send to others, until the result is closed. */
+  Delay delayRequests(List<Machine> to, int delayMs) throws IOException {
+    return delay("dport", to, delayMs);
+  }
+
+  /** Delays what this machine's server sends to others, until the result is closed. */
+  Delay delayResponses(List<Machine> to, int delayMs) throws IOException {
+    return delay("sport", to, delayMs);
+  }
+
+  private Delay delay(String end, List<Machine> to, int delayMs) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("nsenter", "--target", "" + init.pid(), "--net"));
+    String script = Launcher.root().resolve("e2e/src/test/machines/delay.py").toString();
+    command.addAll(List.of("python3", script, "" + delayMs, end, "" + GRPC_PORT));
+    to.forEach(other -> command.add(other.host()));
+    return new Delay(Rack.hold(command));
+  }
+
+  /** A running delay.py. */
+  record Delay(Process relay) implements Closeable {
+    /** Changes the delay of later packets. */
+    void set(int delayMs) throws IOException {
+      relay.outputWriter().append(delayMs + "\n").flush();
+    }
+
+    @Override
+    public void close() throws IOException {
+      relay.getOutputStream().close();
+      if (relay.onExit().join().exitValue() != 0) {
+        throw new IOException("delay.py failed: " + relay.inputReader().lines().toList());
+      }
+    }
   }
 
   void stopDroppingPackets() throws Exception {
@@ -256,6 +324,14 @@ final class Machine {
   /** Sends STOP or CONT to the service alone, not to its tasks. */
   void signal(String signal) throws Exception {
     succeeds("kill -$0 $1", signal, servicePid());
+  }
+
+  /** Sends STOP or CONT to the task supervisor. */
+  void signalSupervisor(String signal) throws Exception {
+    succeeds(
+        "file=$(grep -lzx 'dev[.]signalbox[.].*[.]Keeper' /proc/[0-9]*/cmdline || true);"
+            + " kill -$0 \"${file//[^0-9]/}\"",
+        signal);
   }
 
   /** Sends KILL to the service, and waits until it has ended. */

@@ -2,12 +2,15 @@ package dev.signalbox.e2e;
 
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.PoliciesGrpc;
+import dev.signalbox.api.v1.Policy;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,7 +49,7 @@ final class Machines implements AutoCloseable {
   private final Layout layout;
   private final Rack rack;
   private final List<Machine> all = new ArrayList<>();
-  private final List<Machine> servers = new ArrayList<>();
+  private final List<Machine> servers = new CopyOnWriteArrayList<>();
 
   private Machines(Layout layout) throws Exception {
     this.layout = layout;
@@ -85,23 +88,69 @@ final class Machines implements AutoCloseable {
 
   /** Starts servers with the same join list. Each has its machine's name as a label. */
   List<Machine> startCluster(List<Machine> machines, String... options) throws Exception {
+    startServers(machines, List.of(options));
+    Await.until("the cluster is healthy", this::isHealthy);
+    return servers();
+  }
+
+  /**
+   * Forms a secured cluster from a bootstrap directory. Calls to all machines that exist by now get
+   * an admin's token.
+   */
+  void startSecuredCluster(List<Machine> machines, List<String> options) throws Exception {
+    Machine first = machines.getFirst();
+    String launcher = layout.program().resolve("bin/signalbox").toString();
+    first.succeeds("\"$0\" auth bootstrap \"$1\"", launcher, bootstrap().toString());
+    startServers(machines, options);
+    String token =
+        first.succeeds(
+            "\"$0\" auth token create --role admin --namespace '*' --data-dir $1 2>/dev/null",
+            launcher,
+            Machine.DATA_DIR);
+    for (Machine machine : all) {
+      machine.useCredentials(bootstrap().resolve("ca.crt"), token.strip());
+    }
+    Await.until("the cluster is healthy", this::isHealthy);
+    Policy policy = Policy.newBuilder().setNamespace("*").setUser("server").build();
+    new ChaosClient(first)
+        .call(api -> PoliciesGrpc.newBlockingStub(api.getChannel()).setPolicy(policy));
+  }
+
+  private Path bootstrap() {
+    return witness().resolve("bootstrap");
+  }
+
+  /** Starts the first servers, or more of them, and waits until they are ready. */
+  void startServers(List<Machine> machines, List<String> options) throws Exception {
+    List<Machine> known = servers.isEmpty() ? machines : servers();
+    String join = known.stream().map(Machine::address).collect(Collectors.joining(","));
     servers.addAll(machines);
     for (Machine machine : machines) {
-      List<String> words = new ArrayList<>(List.of("--join", addresses()));
+      List<String> words = new ArrayList<>(List.of("--join", join));
       words.addAll(List.of("--http-hosts", "signalbox", "--worker.labels", machine.toString()));
-      words.addAll(List.of(options));
+      if (Files.exists(bootstrap())) {
+        words.add("--bootstrap=" + bootstrap());
+      }
+      words.addAll(options);
       machine.startServer(words.toArray(String[]::new));
     }
     for (Machine machine : machines) {
       machine.awaitReady();
     }
-    Await.until("the cluster is healthy", this::isHealthy);
-    return servers();
+  }
+
+  /** Takes a server off the list of {@link #servers}. */
+  void forget(Machine server) {
+    servers.remove(server);
   }
 
   /** Boots a machine with a worker of the cluster, which has the machine's name as a label. */
   Machine addWorker(String name) throws Exception {
     return add(name).startWorker("--join", addresses(), "--labels", name).awaitReady();
+  }
+
+  List<Machine> all() {
+    return List.copyOf(all);
   }
 
   List<Machine> servers() {
