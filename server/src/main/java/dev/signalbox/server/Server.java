@@ -39,6 +39,7 @@ import dev.signalbox.server.notify.Receivers;
 import dev.signalbox.server.output.OutputStore;
 import dev.signalbox.server.replica.HashedState;
 import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.replica.ReadBarrier;
 import dev.signalbox.server.replica.Replay;
 import dev.signalbox.server.replica.ServerFacts;
 import dev.signalbox.server.replica.StateApplier;
@@ -150,9 +151,7 @@ final class Server implements AutoCloseable {
     MemberChannels channels = channels();
     HashedState state = new HashedState(loop, config.cluster().compareEvery());
     RatisLog log = log(channels, state);
-    Node node =
-        new Node(loop, log, ports, wakeups, Timers.on(blocking), () -> facts(archive, loop, log));
-    listeners.dispatcher().readThrough(node.barrier());
+    Node node = new Node(loop, log, wakeups, Timers.on(blocking), () -> facts(archive, loop, log));
     closing.add("virtual threads", blocking::shutdownNow);
     Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
     node.reach(cluster);
@@ -168,7 +167,7 @@ final class Server implements AutoCloseable {
     audit(listeners, node, AuditParts.member(member, log.group(), channels));
     var doctor = new DoctorService(checked(ownSecurity, worker), node, log.group(), channels);
     var apis = new Apis(armada, backups, security, doctor);
-    Services services = serve(listeners, api(rules, parts, states, apis));
+    Services services = serve(listeners, node.barrier(), api(rules, parts, states, apis));
     worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
     background.watch(cluster, node, loop, log.group(), listeners.metrics());
     log.start();
@@ -284,7 +283,8 @@ final class Server implements AutoCloseable {
         blocking);
   }
 
-  private Services serve(Listeners listeners, ApiParts api) {
+  private Services serve(Listeners listeners, ReadBarrier barrier, ApiParts api) {
+    listeners.dispatcher().readThrough(barrier);
     listeners.serve(api);
     closing.add("listeners", listeners);
     closing.add("streams of other servers", api.internal().members());

@@ -83,7 +83,7 @@ final class SimMember implements Served {
     StateApplier.Ports ports = new StateApplier.Ports(archive, worker, clocks, run -> {}, settings);
     StateApplier loop = new StateApplier(ports);
     log = new MemberLog(this, shared, loop);
-    node = new Node(loop, log, ports, new Wakeups(), life, SimMember::facts);
+    node = new Node(loop, log, new Wakeups(), life, SimMember::facts);
     node.reach(new SimOthers(this, shared));
   }
 

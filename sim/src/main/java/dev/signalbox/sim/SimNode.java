@@ -88,7 +88,7 @@ final class SimNode implements Served {
     StateApplier.Ports ports = new StateApplier.Ports(archive, worker, clock, run -> {}, SETTINGS);
     StateApplier loop = new StateApplier(ports);
     log = new SimLog(world, lasting.disk(), faults, bug, new SimLog.Parts(loop, checker));
-    node = new Node(loop, log, ports, new Wakeups(), life, SimNode::facts);
+    node = new Node(loop, log, new Wakeups(), life, SimNode::facts);
     RetentionClock.Seen seen = disk.clock;
     retentionClock =
         new RetentionClock(

@@ -180,10 +180,7 @@ public record Entry(long timeMs, List<Command> commands) {
               .string(c.worker().value())
               .bool(c.drained());
       case Command.SetLease c -> out.uses(Feature.WORKER_POLICY).u8(SET_LEASE).varint(c.leaseMs());
-      case Command.ReportServer c -> {
-        out.uses(Feature.SERVER_ALERTS).u8(REPORT_SERVER);
-        out.string(c.server()).bool(c.down()).string(c.detail());
-      }
+      case Command.ReportServer c -> writeServer(c, out);
       case Command.PassTime c -> out.u8(PASS_TIME);
       case Command.ChangeJobs c ->
           JobCodec.writeChanges(c.changes(), out.u8(CHANGE_JOBS).string(c.author()));
@@ -214,6 +211,11 @@ public record Entry(long timeMs, List<Command> commands) {
   private static void writeForwarded(Command.Forwarded c, ByteWriter out) {
     out.uses(Feature.FORWARDED_COMMANDS).u8(FORWARDED).i64(c.sender());
     write(c.command(), out.varint(c.sequence()).varint(c.oldestPending()));
+  }
+
+  private static void writeServer(Command.ReportServer c, ByteWriter out) {
+    out.uses(Feature.SERVER_ALERTS).u8(REPORT_SERVER);
+    out.string(c.server()).bool(c.down()).string(c.detail());
   }
 
   private static void writeEnd(Command.ReportEnded c, ByteWriter out) {

@@ -29,6 +29,7 @@ import dev.signalbox.server.replica.RunQuery;
 import dev.signalbox.server.replica.Timers;
 import dev.signalbox.server.search.RunFilter;
 import dev.signalbox.server.search.RunTally;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.posix.BootClock;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -165,9 +166,9 @@ public final class Cluster implements OtherMembers {
       conditions.tell(ownRenewal());
     } else {
       long askedNs = BootClock.nanos();
-      var _ =
+      Uncaught.watch(
           lease(ownRenewal(), 0)
-              .thenAccept(lease -> lease.ifPresent(l -> node.mayWork(askedNs + l.toNanos())));
+              .thenAccept(lease -> lease.ifPresent(l -> node.mayWork(askedNs + l.toNanos()))));
     }
   }
 

@@ -18,6 +18,7 @@ import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
 import dev.signalbox.server.replica.Forwarder;
+import dev.signalbox.worker.background.Uncaught;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -93,7 +94,7 @@ final class LeaderCalls {
             .setCommands(UnsafeByteOperations.unsafeWrap(entry))
             .setInternal(origin == Origin.INTERNAL)
             .build();
-    var _ =
+    Uncaught.watch(
         channels
             .send(to.address(), LinkRequest.newBuilder().setPropose(request), CALL_MS_MAX)
             // Not on the event loop, because callers' continuations may call the leader again.
@@ -105,7 +106,7 @@ final class LeaderCalls {
                 LogException why = unanswered(to, failure);
                 commands.forEach(each -> each.outcome().completeExceptionally(why));
               }
-            });
+            }));
   }
 
   private static ProposeResponse proposed(LinkResponse response, @Nullable Throwable failure) {

@@ -2,6 +2,7 @@ package dev.signalbox.server.http;
 
 import dev.signalbox.server.fetch.Presence;
 import dev.signalbox.server.operation.PeerConnection;
+import dev.signalbox.worker.background.Uncaught;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -68,15 +69,20 @@ final class Connections implements AutoCloseable {
     long roundNs = System.nanoTime();
     try {
       while (selector.isOpen()) {
-        selector.select(key -> ((Connection) key.attachment()).readable(), ROUND_MS);
-        if (System.nanoTime() - roundNs >= TimeUnit.MILLISECONDS.toNanos(ROUND_MS)) {
-          roundNs = System.nanoTime();
-          open.keySet().removeIf(endPoint -> !endPoint.isOpen());
-          open.values().forEach(Connection::closeIfOverdue);
+        try {
+          selector.select(key -> ((Connection) key.attachment()).readable(), ROUND_MS);
+          if (System.nanoTime() - roundNs >= TimeUnit.MILLISECONDS.toNanos(ROUND_MS)) {
+            roundNs = System.nanoTime();
+            open.keySet().removeIf(endPoint -> !endPoint.isOpen());
+            open.values().forEach(Connection::closeIfOverdue);
+          }
+        } catch (RuntimeException e) {
+          // One connection's failure must not end the timeouts of all others.
+          if (selector.isOpen()) {
+            Uncaught.report(e);
+          }
         }
       }
-    } catch (ClosedSelectorException e) {
-      LOG.debug("event=http-stopped");
     } catch (IOException e) {
       LOG.error("event=http-timeouts-failed", e);
     }

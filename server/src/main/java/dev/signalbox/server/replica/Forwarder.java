@@ -7,6 +7,7 @@ import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.log.Log.Origin;
 import dev.signalbox.server.log.LogException;
 import dev.signalbox.server.log.LogException.Kind;
+import dev.signalbox.worker.background.Uncaught;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -74,14 +75,14 @@ public final class Forwarder {
   private void send(List<Pending> batch, Origin origin, long deadlineNs) {
     List<CompletableFuture<Decision>> replies =
         transport.send(batch.stream().map(Pending::command).toList(), origin);
-    var _ =
+    Uncaught.watch(
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
             .whenComplete((_, _) -> {
               List<Pending> again = settle(batch, replies, timers.nanos() - deadlineNs < 0);
               if (!again.isEmpty()) {
                 timers.later(() -> send(again, origin, deadlineNs), RETRY_MS);
               }
-            });
+            }));
   }
 
   /** Completes what is decided or has failed, and returns the rest. */

@@ -16,7 +16,6 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
-import dev.signalbox.server.leader.NodeClock;
 import dev.signalbox.server.leader.NodeSettings;
 import dev.signalbox.server.leader.Proposer;
 import dev.signalbox.server.log.Group;
@@ -47,42 +46,32 @@ public final class Node implements ReplicatedState {
   private static final long MEBIBYTE = 1024 * 1024;
   private static final long QUEUED_BYTES_MAX = 64 * MEBIBYTE;
   private static final int ENTRIES_UNDER_WAY = 2;
-  private static final long OWN_RENEWAL_NS = 500_000_000;
 
   private final StateApplier loop;
   private final Log log;
   private final Archive archive;
-  private final NodeClock clock;
   private final Wakeups wakeups;
   private final Proposer proposer;
   private final Supplier<ServerFacts> facts;
   private final NodeSettings settings;
-  private final Timers timers;
+  private final LeaseGrants leases;
   private final ReadRounds barrier;
   private volatile OtherMembers others = OtherMembers.NONE;
 
   /** Whether this server has led since it became the only member. It then has every change. */
   private volatile boolean ledAlone;
 
-  private volatile long ownRenewalDueNs;
-
   /** What the leader does not know yet of who fetches here. */
   private final Set<RunId> fetched = ConcurrentHashMap.newKeySet();
 
   /** The log must have been opened with the loop as its applier. */
   public Node(
-      StateApplier loop,
-      Log log,
-      StateApplier.Ports ports,
-      Wakeups wakeups,
-      Timers timers,
-      Supplier<ServerFacts> facts) {
+      StateApplier loop, Log log, Wakeups wakeups, Timers timers, Supplier<ServerFacts> facts) {
+    StateApplier.Ports ports = loop.ports();
     this.loop = loop;
     this.log = log;
     this.archive = ports.archive();
-    this.clock = ports.clock();
-    this.timers = timers;
-    this.ownRenewalDueNs = clock.nanos();
+    this.leases = new LeaseGrants(loop, log.group(), timers);
     this.barrier =
         new ReadRounds(
             log.group(),
@@ -121,7 +110,7 @@ public final class Node implements ReplicatedState {
     loop.tick();
     var _ = barrier.leaderlessNs();
     if (!isOnlyServer() && leads()) {
-      renewOwnLease();
+      leases.renewOwn();
     }
   }
 
@@ -133,24 +122,6 @@ public final class Node implements ReplicatedState {
       ledAlone = only;
     }
     return only;
-  }
-
-  private void renewOwnLease() {
-    long nowNs = clock.nanos();
-    if (nowNs - ownRenewalDueNs < 0) {
-      return;
-    }
-    ownRenewalDueNs = nowNs + OWN_RENEWAL_NS;
-    long askedNs = clock.leaseNanos();
-    var _ =
-        renew(settings.worker(), !loop.stopping())
-            .thenAccept(lease -> {
-              if (lease.isZero()) {
-                ownRenewalDueNs = nowNs;
-              } else {
-                timers.later(() -> mayWork(askedNs + lease.toNanos()), 0);
-              }
-            });
   }
 
   /**
@@ -181,20 +152,9 @@ public final class Node implements ReplicatedState {
                 : others.propose(allowed, origin));
   }
 
-  /**
-   * Renews a worker's lease. A quorum confirms each renewal, so no later leader was elected before
-   * the worker asked. Completes on a thread of the log, which dependents must not block.
-   *
-   * @param takesNew whether it has room for what new tasks write
-   * @return the lease, from before the worker asked; zero if this member cannot grant one now
-   */
+  /** See {@link LeaseGrants#renew}. */
   public CompletionStage<Duration> renew(Command.RegisterWorker worker, boolean takesNew) {
-    Duration lease = loop.renew(worker, takesNew);
-    return lease.isZero()
-        ? CompletableFuture.completedStage(lease)
-        : log.group()
-            .confirmLeadership()
-            .handle((_, failure) -> failure == null ? lease : Duration.ZERO);
+    return leases.renew(worker, takesNew);
   }
 
   /** As the leader, gives a stopping worker no new tasks. */

@@ -1,6 +1,7 @@
 package dev.signalbox.server.replica;
 
 import dev.signalbox.server.log.Group;
+import dev.signalbox.worker.background.Uncaught;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,7 @@ final class ReadRounds implements ReadBarrier {
       request = new Request(group.leader(), batches);
       inFlight = request;
     }
-    var _ = readIndex.get().whenComplete((index, _) -> answered(request, index));
+    Uncaught.watch(readIndex.get().whenComplete((index, _) -> answered(request, index)));
   }
 
   /** The index is null after a failure. Then the timer sends the next request. */
@@ -142,7 +143,7 @@ final class ReadRounds implements ReadBarrier {
       request.batches.forEach(batch -> batch.hasIndex = true);
     }
     // The reads go on in another thread, because this one belongs to Raft or the network.
-    var _ = applied.await(index).thenRun(() -> timers.later(() -> release(request), 0));
+    Uncaught.watch(applied.await(index).thenRun(() -> timers.later(() -> release(request), 0)));
     sendRequest();
   }
 

@@ -361,18 +361,17 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workers(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(
-            worker ->
-                new WorkerStatus(
-                    worker.id(),
-                    worker.slots(),
-                    List.copyOf(worker.labels()),
-                    worker.held().size(),
-                    worker.held().stream()
-                        .limit(attemptsMax)
-                        .map(ref -> AttachedWorker.held(ref, state).key())
-                        .toList(),
-                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(worker ->
+            new WorkerStatus(
+                worker.id(),
+                worker.slots(),
+                List.copyOf(worker.labels()),
+                worker.held().size(),
+                worker.held().stream()
+                    .limit(attemptsMax)
+                    .map(ref -> AttachedWorker.held(ref, state).key())
+                    .toList(),
+                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 
@@ -422,6 +421,10 @@ public final class StateApplier implements Applier {
   /** Whether the log has been read to its end, and this node leads. */
   public boolean leadingNow() {
     return leader != null;
+  }
+
+  Ports ports() {
+    return ports;
   }
 
   AppliedIndex applied() {

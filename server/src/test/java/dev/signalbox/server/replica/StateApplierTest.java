@@ -54,7 +54,6 @@ final class StateApplierTest {
       new Node(
           applier,
           log,
-          ports,
           new Wakeups(),
           timers,
           () ->
