@@ -13,6 +13,7 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.RunCounts;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
+import dev.signalbox.core.level.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,10 @@ class ReleaseDataTest {
 
   static List<Path> releases() throws IOException {
     return ReleaseData.fixtures("data.tar.gz");
+  }
+
+  static List<Path> backups() throws IOException {
+    return ReleaseData.fixtures("data.backup");
   }
 
   @ParameterizedTest
@@ -80,6 +85,22 @@ class ReleaseDataTest {
                 .body();
         ReleaseData.assertContains(answer.path(), ReleaseData.json(body), answer.recorded());
       }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("backups")
+  void aReleasesBackupRestoresToTheSameAnswers(Path backup, @TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(backup.resolveSibling("data.tar.gz"), temp);
+    Path restored = temp.resolve("restored");
+    Launcher.Result restore =
+        Launcher.run("restore", backup.toString(), "--data-dir", restored.toString());
+    assertThat(restore.exitCode()).as(restore.err()).isZero();
+    try (ServerProcess server = ServerProcess.start(restored, "--config", data.config())) {
+      assertThat(ClusterClient.cluster(server).getFeatureLevel())
+          .isEqualTo(FeatureLevel.CURRENT.number());
+      data.assertServedBy(server);
+      assertQueuedRunsEndAsRecorded(server, data);
     }
   }
 

@@ -25,10 +25,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** Valid bytes from which the fuzzer starts. Entries and snapshots come from a release's replay. */
+/** Valid bytes from which the fuzzer starts. Entries and snapshots come from releases' replays. */
 final class CodecSeeds {
-  private static final String REPLAY = "compat/0.2.0/replay.txt.gz";
+  private static final List<Release> RELEASES =
+      List.of(new Release("0.2.0", FeatureLevel.L2), new Release("0.3.0", FeatureLevel.L3));
   private static final int SEEDS_MAX = 300;
+
+  private record Release(String version, FeatureLevel level) {}
 
   private CodecSeeds() {}
 
@@ -64,13 +67,22 @@ final class CodecSeeds {
   }
 
   static List<byte[]> entries() {
-    return sample(replay().stream().filter(CodecSeeds::isEntry).map(CodecSeeds::entry).toList());
+    return sample(
+        RELEASES.stream()
+            .flatMap(release -> replay(release).stream())
+            .filter(CodecSeeds::isEntry)
+            .map(CodecSeeds::entry)
+            .toList());
   }
 
   static List<byte[]> snapshots() {
+    return sample(RELEASES.stream().flatMap(release -> snapshots(release).stream()).toList());
+  }
+
+  private static List<byte[]> snapshots(Release release) {
     List<byte[]> snapshots = new ArrayList<>();
-    State state = new State(FeatureLevel.L2);
-    for (String line : replay()) {
+    State state = new State(release.level());
+    for (String line : replay(release)) {
       if (isEntry(line)) {
         Entry entry = Entry.decode(entry(line));
         long index = Long.parseLong(line.substring(0, line.indexOf(' ')));
@@ -79,10 +91,10 @@ final class CodecSeeds {
         }
       } else {
         snapshots.add(CodecChecks.writeState(state));
-        state = new State(FeatureLevel.L2);
+        state = new State(release.level());
       }
     }
-    return sample(snapshots);
+    return snapshots;
   }
 
   private static List<byte[]> sample(List<byte[]> all) {
@@ -102,8 +114,8 @@ final class CodecSeeds {
     return HexFormat.of().parseHex(line.split(" ", -1)[1]);
   }
 
-  private static List<String> replay() {
-    Path file = FuzzTest.ROOT.resolve(REPLAY);
+  private static List<String> replay(Release release) {
+    Path file = FuzzTest.ROOT.resolve("compat/" + release.version() + "/replay.txt.gz");
     try (InputStream in = new GZIPInputStream(Files.newInputStream(file))) {
       return new String(in.readAllBytes(), UTF_8).lines().toList();
     } catch (IOException e) {
