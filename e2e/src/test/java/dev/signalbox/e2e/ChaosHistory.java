@@ -41,7 +41,7 @@ final class ChaosHistory implements AutoCloseable {
   /** The checker's time grows exponentially with the writes of a key whose outcome is open. */
   private static final int OPEN_WRITES_MAX = 6;
 
-  private static final int PAUSE_AFTER_FAILURE_MS = 200;
+  private static final int BACKOFF_MS_MAX = 400;
 
   /** A key that exists, and how many more writes it takes. */
   private record Target(ChaosWorkload.Key key, Semaphore writes, Semaphore openWrites) {}
@@ -143,9 +143,11 @@ final class ChaosHistory implements AutoCloseable {
           Thread.sleep(1 + ThreadLocalRandom.current().nextInt(2 * meanPauseMs));
           // Without a connection, a write would fail at once and yet stay open.
           boolean reachable = machines.servers().contains(server) && server.isConnected();
-          if (!reachable || !step.call()) {
-            Thread.sleep(PAUSE_AFTER_FAILURE_MS);
-          }
+          long startNs = System.nanoTime();
+          boolean answered = reachable && step.call();
+          // Slow calls lower the load, so that a starting server gets its share of few cores.
+          long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+          Thread.sleep(answered ? Math.min(2 * tookMs, BACKOFF_MS_MAX) : BACKOFF_MS_MAX);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();

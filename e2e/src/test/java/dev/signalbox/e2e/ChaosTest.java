@@ -12,8 +12,11 @@ import org.junit.jupiter.api.Timeout;
 @Tag("machines")
 @Timeout(900)
 class ChaosTest {
+  /** It adds servers early, when they have few runs to fetch, and partitions the five voters. */
+  private static final long SEED = 936;
+
   @Test
   void invariantsHoldUnderEveryKindOfFault() throws Exception {
-    assertThat(new Chaos(28, Duration.ZERO, Chaos.ALL_FAULTS, null).run().violations()).isEmpty();
+    assertThat(new Chaos(SEED, Duration.ZERO, Chaos.ALL_FAULTS, null).run().violations()).isEmpty();
   }
 }
