@@ -360,6 +360,14 @@ public final class Refusals {
             + " are down");
   }
 
+  public static ServiceException outcomeUnknown() {
+    return new ServiceException(
+        Kind.OUTCOME_UNKNOWN,
+        "SB-NODE-504",
+        "the request may have succeeded or failed; check its effect, or retry a submission with"
+            + " the same request id");
+  }
+
   static ServiceException unavailable(StateUnavailable e) {
     String text = String.valueOf(e.getMessage());
     return switch (e.kind()) {
@@ -370,12 +378,7 @@ public final class Refusals {
               : new ServiceException(Kind.DISK_FULL, "SB-DISK-507", text);
       case OVERLOADED ->
           text.startsWith("SB-") ? ServiceException.of(Kind.EXHAUSTED, text) : tooMuchUnderWay();
-      case OUTCOME_UNKNOWN ->
-          new ServiceException(
-              Kind.OUTCOME_UNKNOWN,
-              "SB-NODE-504",
-              "the request may have succeeded or failed; check its effect, or retry a"
-                  + " submission with the same request id");
+      case OUTCOME_UNKNOWN -> outcomeUnknown();
       case CLOSED ->
           new ServiceException(
               Kind.UNAVAILABLE, "SB-NODE-503", "this server is stopping; retry in a moment");

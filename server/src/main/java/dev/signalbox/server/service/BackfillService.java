@@ -230,7 +230,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     if (decision instanceof Decision.Rejected rejected) {
       throw Refusals.rejected(rejected);
     }
-    replica.barrier().await();
+    OwnWrites.await(replica);
     return whole(then.get());
   }
 

@@ -131,7 +131,7 @@ public record LimitService(ReplicatedState replica) {
   }
 
   private Queue queue(String name) {
-    replica.barrier().await();
+    OwnWrites.await(replica);
     return replica.read(state -> state.lines().queueCounts()).stream()
         .filter(queue -> queue.name().equals(name))
         .findFirst()

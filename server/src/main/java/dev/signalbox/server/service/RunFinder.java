@@ -43,7 +43,7 @@ record RunFinder(ReplicatedState replica, TokenCodec tokens) {
 
   /** The same after the caller's own command, which this server may not have applied yet. */
   Optional<Run> findAgain(Caller caller, RunReference reference) {
-    replica.barrier().await();
+    OwnWrites.await(replica);
     return find(caller, reference);
   }
 

@@ -225,7 +225,9 @@ public final class SubmitService {
     return CompletableFuture.supplyAsync(
         () -> {
           // It was found where the leader is, and may not be known here yet.
-          if (!replica.barrier().await() && replica.find(id).isEmpty()) {
+          if (!repeated) {
+            OwnWrites.await(replica);
+          } else if (!replica.barrier().await() && replica.find(id).isEmpty()) {
             throw Refusals.notAppliedYet();
           }
           // If it has ended its log index is in history. A run of which nothing is left has none.

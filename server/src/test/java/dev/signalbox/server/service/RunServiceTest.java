@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.Command;
 import dev.signalbox.api.v1.Fake;
 import dev.signalbox.api.v1.FetchRequest;
@@ -257,14 +258,13 @@ final class RunServiceTest {
   }
 
   private Thread stream(FetchRequest request, Sizing sizing) {
-    return Thread.startVirtualThread(
-        () -> {
-          try {
-            service.fetches().follow(CALLER, request, sizing).first(new Presence());
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    return Thread.startVirtualThread(() -> {
+      try {
+        service.fetches().follow(CALLER, request, sizing).first(new Presence());
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+    });
   }
 
   @Test
@@ -278,6 +278,17 @@ final class RunServiceTest {
         .isEqualTo(JobStatus.Code.UNKNOWN);
     assertThat(refused(() -> service.runs().status(CALLER, get("r1"))).code())
         .isEqualTo("SB-RUN-404");
+  }
+
+  @Test
+  void changeWhoseResultCannotBeReadIsNotAnsweredFromAnOldState() {
+    var cancel = CancelRequest.newBuilder().setRun(token()).build();
+    engine.finish(FIRST, RunState.CANCELLED, "");
+    engine.stale = true;
+    assertThat(service.control().cancel(CALLER, cancel))
+        .failsWithin(java.time.Duration.ofSeconds(30))
+        .withThrowableThat()
+        .withMessageContaining("SB-NODE-504");
   }
 
   @Test
@@ -303,15 +314,13 @@ final class RunServiceTest {
     int before = engine.fetches.get();
     FetchRequest longer = brief.toBuilder().setWait(Durations.fromSeconds(20)).build();
     CompletableFuture<FetchResponse> waiting = new CompletableFuture<>();
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            waiting.complete(
-                service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF));
-          } catch (Exception e) {
-            waiting.completeExceptionally(e);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        waiting.complete(service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF));
+      } catch (Exception e) {
+        waiting.completeExceptionally(e);
+      }
+    });
     // One fetch before the wait and one after it began to listen.
     while (engine.fetches.get() < before + 2) {
       Thread.onSpinWait();
@@ -324,9 +333,8 @@ final class RunServiceTest {
     assertThat(waiting.get().getResponsesCount()).isPositive();
     FetchRequest negative = brief.toBuilder().setWait(Durations.fromSeconds(-1)).build();
     assertThat(
-            refused(
-                    () ->
-                        service.fetches().fetch(CALLER, negative, new Presence(), Sizing.PROTOBUF))
+            refused(() ->
+                    service.fetches().fetch(CALLER, negative, new Presence(), Sizing.PROTOBUF))
                 .code())
         .isEqualTo("SB-REQUEST-400");
   }
