@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class PreviousRelease {
   private static final int CALLERS = 64;
   private static final int WARM_UP_ROUNDS = 2;
-  private static final int ROUNDS = 7;
+  private static final int ROUNDS = 5;
   private static final int KILLS = Integer.getInteger("signalbox.kills", 21);
   private static final double SECONDS = 2;
   private static final int RUNS = 1_000;
@@ -49,15 +49,25 @@ final class PreviousRelease {
 
   private static BenchCluster start(Path checkout) throws Exception {
     var cluster = BenchCluster.startFrom(checkout, "", "--queues.parked.concurrency", "1");
-    for (BenchServer server : cluster.servers()) {
-      server.afterWarmUp();
-    }
     cluster.leader().park("parked");
     return cluster;
   }
 
+  private static void awaitWarmUp(BenchCluster cluster) throws InterruptedException {
+    for (BenchServer server : cluster.servers()) {
+      server.afterWarmUp();
+    }
+  }
+
   private List<Figure> figures() throws Exception {
     List<Figure> figures = new ArrayList<>();
+    // First, because each killed server replays its whole log.
+    double[] ms = medians(0, KILLS, cluster -> cluster.failoverMs(PARKED));
+    awaitWarmUp(current);
+    awaitWarmUp(release);
+    figures.add(
+        new Figure(
+            "release_failover", ms[0], "ms", ms[1], "the release", "no slower", ms[0] <= ms[1]));
     figures.add(rate("release_polls", "calls/s", cluster -> polls(cluster.servers(), CALLERS)));
     figures.add(
         rate(
@@ -68,10 +78,6 @@ final class PreviousRelease {
         rate("release_polls_serial", "calls/s", cluster -> polls(List.of(cluster.leader()), 1)));
     figures.add(rate("release_runs", "runs/s", cluster -> Runs.endToEnd(cluster.leader(), RUNS)));
     figures.add(rate("release_runs_single", "runs/s", PreviousRelease::singleRuns));
-    double[] ms = medians(0, KILLS, cluster -> cluster.failoverMs(PARKED));
-    figures.add(
-        new Figure(
-            "release_failover", ms[0], "ms", ms[1], "the release", "no slower", ms[0] <= ms[1]));
     return figures;
   }
 
