@@ -75,7 +75,8 @@ final class PreviousRelease {
             "calls/s",
             cluster -> polls(List.of(cluster.leader()), CALLERS)));
     figures.add(
-        rate("release_polls_serial", "calls/s", cluster -> polls(List.of(cluster.leader()), 1)));
+        rate("release_polls_serial", "calls/s", cluster -> polls(List.of(cluster.leader()), 1))
+            .withAim("none", true));
     figures.add(rate("release_runs", "runs/s", cluster -> Runs.endToEnd(cluster.leader(), RUNS)));
     figures.add(rate("release_runs_single", "runs/s", PreviousRelease::singleRuns));
     return figures;

@@ -13,10 +13,14 @@ final class Await {
   private Await() {}
 
   static void until(String what, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + MAX.toNanos();
+    until(what, MAX, condition);
+  }
+
+  static void until(String what, Duration max, Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + max.toNanos();
     while (!condition.call()) {
       if (System.nanoTime() - end > 0) {
-        throw new AssertionError("not within " + MAX.toSeconds() + " s: " + what);
+        throw new AssertionError("not within " + max.toSeconds() + " s: " + what);
       }
       Thread.sleep(20);
     }

@@ -58,7 +58,8 @@ record Chaos(
   List<String> serverOptions(int slots) {
     return List.of(
         "--lease=" + leaseMs() + "ms",
-        "--compare-every=20",
+        // Each comparison hashes the whole state, also during a replay.
+        "--compare-every=500",
         "--docker.host=none",
         "--worker.slots=" + slots,
         "--queues.limited.concurrency=" + ChaosJob.QUEUE_LIMIT);

@@ -226,7 +226,8 @@ final class ChaosHistory implements AutoCloseable {
     private void add(ChaosWorkload.Key key, String name, String value, long callNs, long returnNs) {
       lines.add(
           """
-          {"key":"%s","client":%d,"server":"%s","name":"%s","value":"%s","call":%d,"return":%d}"""
+          {"key":"%s","client":%d,"server":"%s","name":"%s","value":"%s","call":%d,"return":%d}\
+          """
               .formatted(key.name, number, server, name, value, callNs, returnNs));
     }
   }

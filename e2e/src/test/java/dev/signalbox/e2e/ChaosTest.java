@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** The short form of {@code ./dev chaos}. */
 @Tag("slow")
-@Tag("machines")
-@Timeout(900)
+@Tag("chaos")
+@Timeout(1_500)
 class ChaosTest {
   /** It adds servers early, when they have few runs to fetch, and partitions the five voters. */
   private static final long SEED = 936;

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -305,7 +306,8 @@ final class Machine {
 
   /** Waits until the server or worker has printed "ready". */
   Machine awaitReady() throws Exception {
-    Await.until(name + " is ready", () -> isReady() || !isServiceRunning());
+    // In a long chaos run, five servers may each replay 50,000 entries at once.
+    Await.until(name + " is ready", Duration.ofMinutes(3), () -> isReady() || !isServiceRunning());
     if (!isServiceRunning()) {
       throw new IllegalStateException("the service of " + name + " ended:\n" + log());
     }

@@ -15,6 +15,7 @@ enum Suite {
   AIRFLOW("installs Airflow"),
   PYTHON("needs Python and installs packages"),
   MACHINES("needs root, to make separate machines of namespaces"),
+  CHAOS("needs root, and keeps two cores busy"),
   PLANTS("needs root, and runs the chaos test once for each planted bug"),
   PROXY("needs HAProxy, nginx and Chromium"),
   DATABASES("needs MySQL 8 and PgBouncer"),
