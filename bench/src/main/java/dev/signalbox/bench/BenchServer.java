@@ -246,9 +246,10 @@ final class BenchServer implements AutoCloseable {
    */
   private static void endWhatRuns(Path directory) {
     processesOf(directory)
-        .forEach(keeper -> {
-          keeper.descendants().forEach(ProcessHandle::destroyForcibly);
-          keeper.destroyForcibly();
-        });
+        .forEach(
+            keeper -> {
+              keeper.descendants().forEach(ProcessHandle::destroyForcibly);
+              keeper.destroyForcibly();
+            });
   }
 }

@@ -135,9 +135,10 @@ class ReleaseDataTest {
         .startsWith(field(field(queued.recorded(), "jobStatus"), "code").getStringValue());
     List<Value> output =
         field(queued.from(server), "responses").getListValue().getValuesList().stream()
-            .filter(each ->
-                field(each, "row").hasStructValue()
-                    || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
+            .filter(
+                each ->
+                    field(each, "row").hasStructValue()
+                        || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
             .toList();
     ReleaseData.assertContains(
         queued.body(), Values.of(output), field(queued.recorded(), "responses"));

@@ -225,15 +225,16 @@ final class Checker implements SimLog.Witness {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    acknowledged.forEach((id, submission) -> {
-      Violation.unless(
-          reference.run(id).isPresent() || ended.containsKey(id),
-          "I1",
-          id,
-          " was acknowledged and is lost");
-      Violation.unless(
-          truth(id).submission().equals(submission), "I1", id, " is another submission now");
-    });
+    acknowledged.forEach(
+        (id, submission) -> {
+          Violation.unless(
+              reference.run(id).isPresent() || ended.containsKey(id),
+              "I1",
+              id,
+              " was acknowledged and is lost");
+          Violation.unless(
+              truth(id).submission().equals(submission), "I1", id, " is another submission now");
+        });
   }
 
   @Override
@@ -274,10 +275,11 @@ final class Checker implements SimLog.Witness {
     int task = run.spec().indexOf(key.task());
     boolean assigned =
         run.task(task).attempts().stream()
-            .anyMatch(a ->
-                a.number() == key.number()
-                    && a.fence() == key.fence()
-                    && a.state() != AttemptState.LOST);
+            .anyMatch(
+                a ->
+                    a.number() == key.number()
+                        && a.fence() == key.fence()
+                        && a.state() != AttemptState.LOST);
     Violation.unless(assigned, "I6", key, " starts, and was never assigned or is lost");
   }
 
@@ -310,11 +312,12 @@ final class Checker implements SimLog.Witness {
   /** How many jobs have run within them. */
   int endedSubJobs() {
     return ended.values().stream()
-        .mapToInt(run ->
-            (int)
-                IntStream.range(0, run.tasks().size())
-                    .filter(task -> RunInvariants.runsJob(run, task))
-                    .count())
+        .mapToInt(
+            run ->
+                (int)
+                    IntStream.range(0, run.tasks().size())
+                        .filter(task -> RunInvariants.runsJob(run, task))
+                        .count())
         .sum();
   }
 

@@ -140,13 +140,14 @@ final class Clients {
     node.get()
         .node()
         .submit(submission)
-        .whenComplete((decision, failure) -> {
-          if (decision != null) {
-            answered(submission, decision, fetched);
-          } else {
-            world.trace("submission failed");
-          }
-        });
+        .whenComplete(
+            (decision, failure) -> {
+              if (decision != null) {
+                answered(submission, decision, fetched);
+              } else {
+                world.trace("submission failed");
+              }
+            });
   }
 
   private void answered(Submission submission, Decision decision, boolean fetched) {
@@ -210,16 +211,17 @@ final class Clients {
     node.get()
         .node()
         .submit(other)
-        .thenAccept(decision ->
-            Violation.unless(
-                decision instanceof Decision.Rejected(Reason reason, String detail)
-                    && reason == Reason.REQUEST_CONFLICT
-                    && detail.equals(first.requestId()),
-                "I2",
-                "another body under ",
-                first.requestId(),
-                " gives ",
-                decision));
+        .thenAccept(
+            decision ->
+                Violation.unless(
+                    decision instanceof Decision.Rejected(Reason reason, String detail)
+                        && reason == Reason.REQUEST_CONFLICT
+                        && detail.equals(first.requestId()),
+                    "I2",
+                    "another body under ",
+                    first.requestId(),
+                    " gives ",
+                    decision));
   }
 
   private void cancel() {
@@ -264,14 +266,15 @@ final class Clients {
     }
     RunId id = world.pick(known);
     Map<RunId, Run> before = new HashMap<>(read);
-    server.read(() -> {
-      Optional<Run> run = server.node().find(id);
-      Violation.unless(run.isPresent(), "I1", id, " was acknowledged and cannot be found");
-      check(server, run.orElseThrow(), before);
-      if (withPage) {
-        readPage(server, before);
-      }
-    });
+    server.read(
+        () -> {
+          Optional<Run> run = server.node().find(id);
+          Violation.unless(run.isPresent(), "I1", id, " was acknowledged and cannot be found");
+          check(server, run.orElseThrow(), before);
+          if (withPage) {
+            readPage(server, before);
+          }
+        });
   }
 
   private void readPage(Served server, Map<RunId, Run> before) {

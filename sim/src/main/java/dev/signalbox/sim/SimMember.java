@@ -161,11 +161,12 @@ final class SimMember implements Served {
           CompletionStage<Duration> granted = to.node.renew(settings.worker(), true);
           long index = to.node.index();
           var _ =
-              granted.thenAccept(lease -> {
-                if (lease.isPositive()) {
-                  group.send(leader, number(), me -> me.mayWork(index, untilNs));
-                }
-              });
+              granted.thenAccept(
+                  lease -> {
+                    if (lease.isPositive()) {
+                      group.send(leader, number(), me -> me.mayWork(index, untilNs));
+                    }
+                  });
         });
   }
 

@@ -183,13 +183,14 @@ final class SimNode implements Served {
           delayMs(),
           () -> {
             node.report(bugged(command))
-                .whenComplete((decision, failure) -> {
-                  if (failure != null || answerLost) {
-                    answer.completeExceptionally(unknown());
-                  } else {
-                    answer.complete(decision);
-                  }
-                });
+                .whenComplete(
+                    (decision, failure) -> {
+                      if (failure != null || answerLost) {
+                        answer.completeExceptionally(unknown());
+                      } else {
+                        answer.complete(decision);
+                      }
+                    });
           });
       if (world.fault(faults.lateReport())) {
         life.later(delayMs() + world.below(1_000), () -> node.report(bugged(command)));

@@ -68,21 +68,22 @@ final class SimOthers implements OtherMembers {
 
   private <T> void respond(int leader, CompletionStage<T> handled, CompletableFuture<T> answer) {
     var _ =
-        handled.whenComplete((result, failure) ->
-            group.send(
-                leader,
-                self.number(),
-                me -> {
-                  // A later life of this member has not made the call.
-                  if (me != self) {
-                    return;
-                  }
-                  if (failure == null) {
-                    answer.complete(result);
-                  } else {
-                    fail(answer, LogException.of(failure).kind());
-                  }
-                }));
+        handled.whenComplete(
+            (result, failure) ->
+                group.send(
+                    leader,
+                    self.number(),
+                    me -> {
+                      // A later life of this member has not made the call.
+                      if (me != self) {
+                        return;
+                      }
+                      if (failure == null) {
+                        answer.complete(result);
+                      } else {
+                        fail(answer, LogException.of(failure).kind());
+                      }
+                    }));
   }
 
   private static void fail(CompletableFuture<?> answer, Kind kind) {

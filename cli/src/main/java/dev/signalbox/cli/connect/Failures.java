@@ -148,10 +148,11 @@ public final class Failures {
       }
     }
     return ClusterTrust.rejection(failure)
-        .or(() ->
-            Optional.of(
-                    "this is not a gRPC port; use the server's listen address, not its http address")
-                .filter(_ -> description(failure.getStatus()).contains("ALPN")));
+        .or(
+            () ->
+                Optional.of(
+                        "this is not a gRPC port; use the server's listen address, not its http address")
+                    .filter(_ -> description(failure.getStatus()).contains("ALPN")));
   }
 
   /** Why a call is tried again, for people. */

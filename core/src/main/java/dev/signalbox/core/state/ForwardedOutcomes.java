@@ -72,11 +72,12 @@ final class ForwardedOutcomes {
 
   void write(ByteWriter out) {
     out.varint(sessions.size());
-    sessions.forEach((sender, session) -> {
-      out.i64(sender).varint(session.oldestPending).varint(session.outcomes.size());
-      session.outcomes.forEach(
-          (sequence, outcome) -> out.varint(sequence).bytes(DecisionCodec.encode(outcome)));
-    });
+    sessions.forEach(
+        (sender, session) -> {
+          out.i64(sender).varint(session.oldestPending).varint(session.outcomes.size());
+          session.outcomes.forEach(
+              (sequence, outcome) -> out.varint(sequence).bytes(DecisionCodec.encode(outcome)));
+        });
   }
 
   void read(ByteReader in) {

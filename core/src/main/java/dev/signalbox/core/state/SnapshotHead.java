@@ -41,8 +41,9 @@ final class SnapshotHead {
     state.lines().configure(fields.get(POLICY).map(WorkerPolicy::read).orElse(WorkerPolicy.NONE));
     fields
         .get(SERVERS_DOWN)
-        .ifPresent(ids ->
-            state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
+        .ifPresent(
+            ids ->
+                state.evolve(new Event.AlertsChanged(Alerts.NONE.withServersDown(ids.strings()))));
     fields
         .get(AUTH)
         .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));

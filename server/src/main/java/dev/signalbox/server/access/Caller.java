@@ -1,5 +1,6 @@
 package dev.signalbox.server.access;
 
+import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 
@@ -25,6 +26,9 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
   /** This server, acting on its own. */
   public static final Caller SYSTEM = new Caller(Kind.SYSTEM, "system", "", Grants.ALL);
 
+  /** The id of a data directory's own token, which the state does not have and cannot revoke. */
+  public static final String OWNER_TOKEN_ID = "0".repeat(2 * Credential.ID_BYTES);
+
   /** How a caller was identified. */
   public enum Kind {
     ANONYMOUS,
@@ -37,6 +41,11 @@ public record Caller(Kind kind, String name, String tokenId, Grants grants) {
     SERVER,
     WORKER,
     SYSTEM
+  }
+
+  /** Whether a server needs a current state to know that the caller's token is still valid. */
+  public boolean isRevocable() {
+    return !tokenId.isEmpty() && !tokenId.equals(OWNER_TOKEN_ID);
   }
 
   /**

@@ -136,11 +136,12 @@ public record AuthService(AuthStore store, NodeSecurity node) {
     return info(
         store
             .update(NodeIdentity.KIND, id, found -> found.map(NodeIdentity::revoke))
-            .orElseThrow(() ->
-                AuthErrors.notFound(
-                    "node "
-                        + Quoting.quote(id)
-                        + " does not exist; see: signalbox auth node list")));
+            .orElseThrow(
+                () ->
+                    AuthErrors.notFound(
+                        "node "
+                            + Quoting.quote(id)
+                            + " does not exist; see: signalbox auth node list")));
   }
 
   private boolean isUp(ClusterInfo.Member member) {

@@ -54,8 +54,10 @@ public record AuthStore(ReplicatedState replica) {
   public Authority authority() {
     return now()
         .authority()
-        .orElseThrow(() ->
-            AuthErrors.conflict("the cluster has no authentication yet; run: signalbox auth init"));
+        .orElseThrow(
+            () ->
+                AuthErrors.conflict(
+                    "the cluster has no authentication yet; run: signalbox auth init"));
   }
 
   private static List<AuthRecord> list(Optional<? extends AuthRecord> record) {

@@ -92,8 +92,10 @@ public final class ClusterAuthenticator implements Authenticator {
       String tokenId =
           jobIds
               .tokenId(jobId.get())
-              .orElseThrow(() ->
-                  AuthErrors.unauthenticated("the job id is forged, or is from another cluster"));
+              .orElseThrow(
+                  () ->
+                      AuthErrors.unauthenticated(
+                          "the job id is forged, or is from another cluster"));
       return tokens.holderOf(tokenId, arrival.connection(), mayBlock);
     }
     Optional<String> token = PresentedToken.of(operation, arrival);

@@ -71,14 +71,15 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
     return store
         .now()
         .get(NodeIdentity.KIND, name.id())
-        .flatMap(known ->
-            known.revoked()
-                ? Optional.of(revoked(name))
-                : Optional.of(
-                        "the certificate of "
-                            + name
-                            + " has a key other than the one with which it joined")
-                    .filter(_ -> !known.publicKey().equals(publicKey)));
+        .flatMap(
+            known ->
+                known.revoked()
+                    ? Optional.of(revoked(name))
+                    : Optional.of(
+                            "the certificate of "
+                                + name
+                                + " has a key other than the one with which it joined")
+                        .filter(_ -> !known.publicKey().equals(publicKey)));
   }
 
   Optional<ServiceException> lapsed(Caller caller) {

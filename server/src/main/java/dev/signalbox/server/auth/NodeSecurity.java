@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Authority;
 import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.config.ServerConfig;
 import dev.signalbox.server.tls.BootstrapDirectory;
 import dev.signalbox.server.tls.CertificateAuthority;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
-  public static final String OWNER_ID = "0".repeat(2 * Credential.ID_BYTES);
+  public static final String OWNER_ID = Caller.OWNER_TOKEN_ID;
 
   /**
    * What a server has once the cluster has a CA.

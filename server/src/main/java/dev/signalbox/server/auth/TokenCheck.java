@@ -93,8 +93,10 @@ record TokenCheck(AuthStore store, NodeSecurity node) {
     BootstrapDirectory bootstrap =
         node.bootstrap()
             .filter(files -> files.has(joiner))
-            .orElseThrow(() ->
-                rejected("this server has no bootstrap secret for such a node; use --join-token"));
+            .orElseThrow(
+                () ->
+                    rejected(
+                        "this server has no bootstrap secret for such a node; use --join-token"));
     try {
       if (!matches(given, bootstrap.joinToken(joiner).hash())) {
         throw rejected("the node's bootstrap secret differs from this server's")

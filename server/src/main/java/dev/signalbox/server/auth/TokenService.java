@@ -49,11 +49,12 @@ public record TokenService(Tokens tokens) {
         .now()
         .get(ApiToken.KIND, caller.tokenId())
         .map(tokens::info)
-        .orElseGet(() ->
-            TokenInfo.newBuilder()
-                .setName(caller.name())
-                .addAllGrants(GrantMessages.messages(caller.grants()))
-                .build());
+        .orElseGet(
+            () ->
+                TokenInfo.newBuilder()
+                    .setName(caller.name())
+                    .addAllGrants(GrantMessages.messages(caller.grants()))
+                    .build());
   }
 
   /** The dispatcher has verified the token, unless the cluster still admits anonymous calls. */
@@ -138,8 +139,9 @@ public record TokenService(Tokens tokens) {
     List<ApiToken> found =
         state
             .all(ApiToken.KIND)
-            .filter(token ->
-                token.id().compareTo(request.getPageToken()) > 0 && mayRevoke(caller, token))
+            .filter(
+                token ->
+                    token.id().compareTo(request.getPageToken()) > 0 && mayRevoke(caller, token))
             .filter(
                 token -> namespace.isEmpty() || token.grants(state).allows(Role.VIEWER, namespace))
             .limit(size + 1L)

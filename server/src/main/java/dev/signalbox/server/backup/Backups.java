@@ -87,15 +87,16 @@ public final class Backups {
   private void relay(Group.Member holder, BackupRequest request, Predicate<BackupChunk> client) {
     // Closing the context cancels the call, so that the other server releases its lock.
     try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
-      call.run(() -> {
-        Channel channel = channels.channel(holder.address());
-        // Releases without authentication have only the users' call.
-        Iterator<BackupChunk> chunks =
-            node.state().auth().authority().isPresent()
-                ? MemberBackupsGrpc.newBlockingStub(channel).backup(request)
-                : MaintenanceGrpc.newBlockingStub(channel).backup(request);
-        while (chunks.hasNext() && client.test(chunks.next())) {}
-      });
+      call.run(
+          () -> {
+            Channel channel = channels.channel(holder.address());
+            // Releases without authentication have only the users' call.
+            Iterator<BackupChunk> chunks =
+                node.state().auth().authority().isPresent()
+                    ? MemberBackupsGrpc.newBlockingStub(channel).backup(request)
+                    : MaintenanceGrpc.newBlockingStub(channel).backup(request);
+            while (chunks.hasNext() && client.test(chunks.next())) {}
+          });
     } catch (StatusRuntimeException e) {
       String reason = String.valueOf(e.getStatus().getDescription());
       if (reason.startsWith("SB-")) {

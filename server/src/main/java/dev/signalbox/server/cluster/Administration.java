@@ -107,10 +107,11 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
     node.state()
         .auth()
         .get(NodeIdentity.KIND, id)
-        .ifPresent(known ->
-            node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
-                .toCompletableFuture()
-                .join());
+        .ifPresent(
+            known ->
+                node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
+                    .toCompletableFuture()
+                    .join());
     return node.policy().drained().contains(id) ? drain(id, false) : error;
   }
 

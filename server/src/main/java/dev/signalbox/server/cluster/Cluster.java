@@ -250,8 +250,9 @@ public final class Cluster implements OtherMembers {
       node.signOff(id);
     }
     long index = node.index();
-    return lease.thenApply(granted ->
-        RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
+    return lease.thenApply(
+        granted ->
+            RenewResponse.newBuilder().setLeaseMs(granted.toMillis()).setIndex(index).build());
   }
 
   @Override

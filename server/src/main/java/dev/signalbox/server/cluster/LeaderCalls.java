@@ -101,12 +101,13 @@ final class LeaderCalls {
             .map(sent -> sent.handleAsync(LeaderCalls::proposed, blocking))
             .orElseGet(() -> call(to, stub -> stub.propose(request)))
             .thenAccept(response -> answered(commands, response))
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                LogException why = unanswered(to, failure);
-                commands.forEach(each -> each.outcome().completeExceptionally(why));
-              }
-            }));
+            .whenComplete(
+                (_, failure) -> {
+                  if (failure != null) {
+                    LogException why = unanswered(to, failure);
+                    commands.forEach(each -> each.outcome().completeExceptionally(why));
+                  }
+                }));
   }
 
   private static ProposeResponse proposed(LinkResponse response, @Nullable Throwable failure) {

@@ -183,11 +183,12 @@ public final class MembersCalls implements AutoCloseable {
     Origin origin = request.getInternal() ? Origin.INTERNAL : Origin.CLIENT;
     List<CompletableFuture<Decision>> decisions = cluster.decide(commands, origin);
     return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
-        .handle((all, failure) -> {
-          ProposeResponse.Builder response = ProposeResponse.newBuilder();
-          decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
-          return response.build();
-        });
+        .handle(
+            (all, failure) -> {
+              ProposeResponse.Builder response = ProposeResponse.newBuilder();
+              decisions.forEach(decision -> response.addOutcomes(outcome(decision)));
+              return response.build();
+            });
   }
 
   private static ProposeResponse.Outcome outcome(CompletableFuture<Decision> decided) {

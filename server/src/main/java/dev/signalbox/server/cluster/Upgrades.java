@@ -85,12 +85,13 @@ public final class Upgrades {
             node.workers(0).stream()
                 .filter(worker -> !worker.labels().contains(Labels.SERVER))
                 .map(worker -> worker.id().value()))
-        .forEach(id ->
-            builds.put(
-                id,
-                Optional.ofNullable(reports.get(id))
-                    .filter(report -> report.atNs() - reportedSinceNs >= 0)
-                    .map(Report::build)));
+        .forEach(
+            id ->
+                builds.put(
+                    id,
+                    Optional.ofNullable(reports.get(id))
+                        .filter(report -> report.atNs() - reportedSinceNs >= 0)
+                        .map(Report::build)));
     builds.put(self, Optional.of(Builds.OWN));
     return new UpgradePlan(node.level().number(), builds);
   }

@@ -49,16 +49,18 @@ record GrpcBinding(Dispatcher dispatcher, Executor blocking) {
           .add(bind(entry));
     }
     List<ServerServiceDefinition> services = new ArrayList<>();
-    byService.forEach((name, methods) -> {
-      // A generated method's schema also describes its service.
-      var descriptor =
-          ServiceDescriptor.newBuilder(name)
-              .setSchemaDescriptor(methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
-      methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
-      var service = ServerServiceDefinition.builder(descriptor.build());
-      methods.forEach(service::addMethod);
-      services.add(service.build());
-    });
+    byService.forEach(
+        (name, methods) -> {
+          // A generated method's schema also describes its service.
+          var descriptor =
+              ServiceDescriptor.newBuilder(name)
+                  .setSchemaDescriptor(
+                      methods.getFirst().getMethodDescriptor().getSchemaDescriptor());
+          methods.forEach(method -> descriptor.addMethod(method.getMethodDescriptor()));
+          var service = ServerServiceDefinition.builder(descriptor.build());
+          methods.forEach(service::addMethod);
+          services.add(service.build());
+        });
     return services;
   }
 

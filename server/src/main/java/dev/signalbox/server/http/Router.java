@@ -94,10 +94,11 @@ final class Router {
 
   private void serve(Route route, Dispatcher.Call call, Exchange exchange) throws Exception {
     Presence client = exchange.client();
-    call.onLapse(reason -> {
-      exchange.interrupt(reason);
-      client.leave();
-    });
+    call.onLapse(
+        reason -> {
+          exchange.interrupt(reason);
+          client.leave();
+        });
     try (PageShare.Call _ = pages.get().open()) {
       Message request = route.isWebPage() ? route.prototype() : requests.read(route, exchange);
       call.received(request);

@@ -107,9 +107,10 @@ public final class KeyRotation {
           SecretKeyRing.KIND,
           "",
           before ->
-              before.map(ring ->
-                  ring.with(
-                      publicKey, Envelopes.seal(keys.require(ring).toByteArray(), publicKey))));
+              before.map(
+                  ring ->
+                      ring.with(
+                          publicKey, Envelopes.seal(keys.require(ring).toByteArray(), publicKey))));
     }
   }
 

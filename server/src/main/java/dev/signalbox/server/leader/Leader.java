@@ -142,11 +142,12 @@ public final class Leader {
   private void propose(Command command) {
     proposer
         .propose(command, Origin.INTERNAL)
-        .whenComplete((decision, failure) -> {
-          if (failure != null) {
-            lost.accept(command);
-          }
-        });
+        .whenComplete(
+            (decision, failure) -> {
+              if (failure != null) {
+                lost.accept(command);
+              }
+            });
   }
 
   /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */

@@ -160,10 +160,11 @@ public final class Proposer {
     if (accepting()) {
       closing
           .get()
-          .ifPresent(command -> {
-            commands.add(command);
-            bytes.add(Entry.encode(command));
-          });
+          .ifPresent(
+              command -> {
+                commands.add(command);
+                bytes.add(Entry.encode(command));
+              });
     }
     byte[] entry = Entry.join(clock.millis(), bytes);
     try {

@@ -139,7 +139,7 @@ public final class Dispatcher {
         caller = identified.get();
         throttle.admit(this);
         authorize();
-        if (stale && !mayBeStale()) {
+        if (stale && (!mayBeStale() || (kind.mayChange() && caller.isRevocable()))) {
           throw Refusals.noLeader();
         }
       }

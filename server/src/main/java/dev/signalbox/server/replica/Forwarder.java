@@ -77,12 +77,13 @@ public final class Forwarder {
         transport.send(batch.stream().map(Pending::command).toList(), origin);
     Uncaught.watch(
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-            .whenComplete((_, _) -> {
-              List<Pending> again = settle(batch, replies, timers.nanos() - deadlineNs < 0);
-              if (!again.isEmpty()) {
-                timers.later(() -> send(again, origin, deadlineNs), RETRY_MS);
-              }
-            }));
+            .whenComplete(
+                (_, _) -> {
+                  List<Pending> again = settle(batch, replies, timers.nanos() - deadlineNs < 0);
+                  if (!again.isEmpty()) {
+                    timers.later(() -> send(again, origin, deadlineNs), RETRY_MS);
+                  }
+                }));
   }
 
   /** Completes what is decided or has failed, and returns the rest. */

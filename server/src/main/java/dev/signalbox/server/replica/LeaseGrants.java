@@ -52,12 +52,13 @@ final class LeaseGrants {
     long askedNs = clock.leaseNanos();
     Uncaught.watch(
         renew(applier.ports().settings().worker(), !applier.stopping())
-            .thenAccept(lease -> {
-              if (lease.isZero()) {
-                ownRenewalDueNs = nowNs;
-              } else {
-                timers.later(() -> applier.mayWork(askedNs + lease.toNanos()), 0);
-              }
-            }));
+            .thenAccept(
+                lease -> {
+                  if (lease.isZero()) {
+                    ownRenewalDueNs = nowNs;
+                  } else {
+                    timers.later(() -> applier.mayWork(askedNs + lease.toNanos()), 0);
+                  }
+                }));
   }
 }

@@ -444,12 +444,13 @@ public final class Node implements ReplicatedState {
   }
 
   private static CompletionStage<Decision> translated(CompletionStage<Decision> stage) {
-    return stage.exceptionally(failure -> {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-      throw cause instanceof LogException e
-          ? new StateUnavailable(StateUnavailable.Kind.valueOf(e.kind().name()), message(e))
-          : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
-    });
+    return stage.exceptionally(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          throw cause instanceof LogException e
+              ? new StateUnavailable(StateUnavailable.Kind.valueOf(e.kind().name()), message(e))
+              : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
+        });
   }
 
   private static String message(LogException e) {

@@ -18,8 +18,8 @@ public interface ReadBarrier {
 
   /**
    * Completes with true when the barrier is passed, or with false after the timeout. If this server
-   * knows no leader, the timeout counts from when it lost the last one. Callers share the future,
-   * so they must not complete it, and their dependents must not block.
+   * knows no leader, a read's timeout counts from when it lost the last one. Callers share the
+   * future, so they must not complete it, and their dependents must not block.
    */
   CompletableFuture<Boolean> pass(Duration timeout);
 

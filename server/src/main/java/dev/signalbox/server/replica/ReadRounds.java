@@ -88,7 +88,7 @@ final class ReadRounds implements ReadBarrier {
           return each.passed;
         }
       }
-      long remainingNs = timeout.toNanos() - leaderlessNs();
+      long remainingNs = timeout.toNanos() - (timeout.equals(READ_TIMEOUT) ? leaderlessNs() : 0);
       if (remainingNs <= 0) {
         return FAILED;
       }

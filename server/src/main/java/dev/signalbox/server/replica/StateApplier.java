@@ -361,17 +361,18 @@ public final class StateApplier implements Applier {
   synchronized List<WorkerStatus> workers(int attemptsMax) {
     Leader now = leader;
     return state.workers().stream()
-        .map(worker ->
-            new WorkerStatus(
-                worker.id(),
-                worker.slots(),
-                List.copyOf(worker.labels()),
-                worker.held().size(),
-                worker.held().stream()
-                    .limit(attemptsMax)
-                    .map(ref -> AttachedWorker.held(ref, state).key())
-                    .toList(),
-                now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .map(
+            worker ->
+                new WorkerStatus(
+                    worker.id(),
+                    worker.slots(),
+                    List.copyOf(worker.labels()),
+                    worker.held().size(),
+                    worker.held().stream()
+                        .limit(attemptsMax)
+                        .map(ref -> AttachedWorker.held(ref, state).key())
+                        .toList(),
+                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
   }
 

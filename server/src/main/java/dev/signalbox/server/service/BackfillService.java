@@ -105,25 +105,27 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
             System.currentTimeMillis(),
             beforeStart,
             job -> Roles.has(caller, Role.RUNNER, job))
-        .forEach((job, ticks) -> {
-          if (ticks.size() > BackfillOrder.TICKS_MAX) {
-            refuse(
-                job
-                    + " would need too many downstream runs; split the backfill into smaller ranges");
-          }
-          // Each has an id of its own that a repeated call has again.
-          String id =
-              UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8)).toString();
-          orders.add(
-              new BackfillOrder(
-                  id,
-                  job,
-                  first.queue(),
-                  first.atMost(),
-                  first.goesOn(),
-                  ticks,
-                  first.startedBy()));
-        });
+        .forEach(
+            (job, ticks) -> {
+              if (ticks.size() > BackfillOrder.TICKS_MAX) {
+                refuse(
+                    job
+                        + " would need too many downstream runs; split the backfill into smaller ranges");
+              }
+              // Each has an id of its own that a repeated call has again.
+              String id =
+                  UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
+                      .toString();
+              orders.add(
+                  new BackfillOrder(
+                      id,
+                      job,
+                      first.queue(),
+                      first.atMost(),
+                      first.goesOn(),
+                      ticks,
+                      first.startedBy()));
+            });
     return orders;
   }
 

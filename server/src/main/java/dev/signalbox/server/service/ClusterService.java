@@ -90,9 +90,10 @@ public record ClusterService(ReplicatedState replica) {
     replica
         .admin()
         .remove(request.getId())
-        .ifPresent(error -> {
-          throw ServiceException.of(Kind.CONFLICT, error);
-        });
+        .ifPresent(
+            error -> {
+              throw ServiceException.of(Kind.CONFLICT, error);
+            });
     return describe(caller);
   }
 

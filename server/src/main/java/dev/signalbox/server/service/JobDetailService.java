@@ -57,11 +57,12 @@ record JobDetailService(JobService jobs) {
         version
             .assets()
             .archive()
-            .map(archive ->
-                new AssetSource.Rest(
-                    Map.of(),
-                    FileService.refusing(() -> Archives.list(jobs.rules().blobs(), archive)),
-                    Optional.of(archive)))
+            .map(
+                archive ->
+                    new AssetSource.Rest(
+                        Map.of(),
+                        FileService.refusing(() -> Archives.list(jobs.rules().blobs(), archive)),
+                        Optional.of(archive)))
             .orElse(AssetSource.Rest.NONE);
     var defaults =
         new JobFile.Defaults(

@@ -217,9 +217,10 @@ public record JobService(ReplicatedState replica, SubmissionRules rules, BlobPer
               .setHelp(each.help()));
     }
     job.params()
-        .forEach((name, value) ->
-            all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
-                .setDefault(value));
+        .forEach(
+            (name, value) ->
+                all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
+                    .setDefault(value));
     Parameters.required(job)
         .forEach(name -> all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text")));
     if (scheduled) {

@@ -96,9 +96,10 @@ public record LimitService(ReplicatedState replica) {
     String name = request.getName();
     int weight = request.getWeight();
     SpecCheck.name("namespace", name)
-        .ifPresent(problem -> {
-          throw Refusals.badRequest(problem.toString());
-        });
+        .ifPresent(
+            problem -> {
+              throw Refusals.badRequest(problem.toString());
+            });
     if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
       throw Refusals.badRequest(
           "weight " + weight + " must be from 1 to " + NamespaceLine.WEIGHT_MAX);
@@ -149,9 +150,10 @@ public record LimitService(ReplicatedState replica) {
   private static String editable(Caller caller, String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("queue", name)
-        .ifPresent(problem -> {
-          throw refused(problem.toString());
-        });
+        .ifPresent(
+            problem -> {
+              throw refused(problem.toString());
+            });
     if (name.equals(JobSpec.QUEUE_DEFAULT)) {
       // All namespaces share it.
       caller.require(Role.EDITOR, Grants.EVERY);

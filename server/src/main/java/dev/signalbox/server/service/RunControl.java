@@ -107,8 +107,10 @@ public record RunControl(RunFinder runs, Suspensions suspensions, Executor block
     RunReference reference = checked(caller, request.getRun());
     // A mark changes which of a sub-job's tasks run.
     runs.live(caller, reference)
-        .ifPresent(run ->
-            Roles.requireSubJobs(caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
+        .ifPresent(
+            run ->
+                Roles.requireSubJobs(
+                    caller, Role.RUNNER, run.spec(), runs.replica().jobs()::subJobs));
 
     Command mark =
         new Command.MarkTask(

@@ -65,16 +65,17 @@ record StatisticsService(ReplicatedState replica) {
   private List<RunCounts> counts(RunFilter filter, RunTally tally) {
     boolean complete = replica.count(filter, tally);
     return IntStream.range(0, tally.buckets())
-        .mapToObj(bucket ->
-            RunCounts.newBuilder()
-                .setQueued(tally.count(bucket, RunState.QUEUED))
-                .setRunning(tally.count(bucket, RunState.RUNNING))
-                .setSucceeded(tally.count(bucket, RunState.SUCCEEDED))
-                .setFailed(tally.count(bucket, RunState.FAILED))
-                .setCancelled(tally.count(bucket, RunState.CANCELLED))
-                .setLate(tally.late())
-                .setIncomplete(!complete)
-                .build())
+        .mapToObj(
+            bucket ->
+                RunCounts.newBuilder()
+                    .setQueued(tally.count(bucket, RunState.QUEUED))
+                    .setRunning(tally.count(bucket, RunState.RUNNING))
+                    .setSucceeded(tally.count(bucket, RunState.SUCCEEDED))
+                    .setFailed(tally.count(bucket, RunState.FAILED))
+                    .setCancelled(tally.count(bucket, RunState.CANCELLED))
+                    .setLate(tally.late())
+                    .setIncomplete(!complete)
+                    .build())
         .toList();
   }
 

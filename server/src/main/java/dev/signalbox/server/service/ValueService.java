@@ -67,9 +67,10 @@ public final class ValueService {
     String value = request.getValue();
     String author = Roles.author(caller, request.getAuthor());
     problem(value)
-        .ifPresent(why -> {
-          throw refused("the value of " + Quoting.quote(name) + " " + why);
-        });
+        .ifPresent(
+            why -> {
+              throw refused("the value of " + Quoting.quote(name) + " " + why);
+            });
     change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
     return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
   }
@@ -122,9 +123,10 @@ public final class ValueService {
   private String name(String given) {
     String name = FullName.in(FullName.DEFAULT, given);
     SpecCheck.fullName("name", name)
-        .ifPresent(problem -> {
-          throw refused(problem.toString());
-        });
+        .ifPresent(
+            problem -> {
+              throw refused(problem.toString());
+            });
     if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
       throw refused(
           Quoting.quote(name)

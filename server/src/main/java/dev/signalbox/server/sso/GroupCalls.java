@@ -55,11 +55,12 @@ record GroupCalls(AuthStore store) {
         store
             .now()
             .get(GroupBinding.KIND, group)
-            .orElseThrow(() ->
-                AuthErrors.notFound(
-                    "group "
-                        + Quoting.quote(group)
-                        + " has no roles; see: signalbox auth group list"));
+            .orElseThrow(
+                () ->
+                    AuthErrors.notFound(
+                        "group "
+                            + Quoting.quote(group)
+                            + " has no roles; see: signalbox auth group list"));
     store.update(GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }

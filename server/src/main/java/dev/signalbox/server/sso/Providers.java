@@ -28,9 +28,10 @@ final class Providers {
     return store
         .now()
         .get(SsoProvider.KIND, "")
-        .orElseThrow(() ->
-            SsoErrors.notFound(
-                "the cluster has no identity provider; an admin can add one with: signalbox auth sso set"));
+        .orElseThrow(
+            () ->
+                SsoErrors.notFound(
+                    "the cluster has no identity provider; an admin can add one with: signalbox auth sso set"));
   }
 
   /** A provider without a public URL of its own uses this server's setting. */
@@ -58,9 +59,10 @@ final class Providers {
         sealed.isEmpty()
             ? ""
             : seal.open(sealed)
-                .orElseThrow(() ->
-                    SsoErrors.misconfigured(
-                        "the client secret was encrypted with another server.key; set it again with: signalbox auth sso set --client-secret-file FILE"));
+                .orElseThrow(
+                    () ->
+                        SsoErrors.misconfigured(
+                            "the client secret was encrypted with another server.key; set it again with: signalbox auth sso set --client-secret-file FILE"));
     return new OidcClient(provider, secret, limits);
   }
 

@@ -70,10 +70,11 @@ final class MemberLinkTest {
             .addMethod(MembersGrpc.getLinkMethod(), inbound::start)
             .addMethod(
                 MembersGrpc.getRaftMethod(),
-                ServerCalls.asyncUnaryCall((request, out) -> {
-                  out.onNext(message(BY_CALL));
-                  out.onCompleted();
-                }));
+                ServerCalls.asyncUnaryCall(
+                    (request, out) -> {
+                      out.onNext(message(BY_CALL));
+                      out.onCompleted();
+                    }));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .directExecutor()

@@ -303,9 +303,10 @@ final class GrpcServerTest extends GrpcFixture {
       ManagedChannel to = channel(starting);
       try {
         assertThat(health(to, SERVICE)).isEqualTo(ServingStatus.NOT_SERVING);
-        assertThatThrownBy(() ->
-                SignalboxGrpc.newBlockingStub(to)
-                    .getServerInfo(GetServerInfoRequest.getDefaultInstance()))
+        assertThatThrownBy(
+                () ->
+                    SignalboxGrpc.newBlockingStub(to)
+                        .getServerInfo(GetServerInfoRequest.getDefaultInstance()))
             .hasMessageContaining("UNAVAILABLE")
             .hasMessageContaining("SB-NODE-503");
       } finally {

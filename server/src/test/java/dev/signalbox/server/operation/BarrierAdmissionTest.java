@@ -7,6 +7,7 @@ import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.api.v1.MaintenanceGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Grants;
 import dev.signalbox.server.access.AuthErrors;
 import dev.signalbox.server.access.Caller;
 import dev.signalbox.server.replica.ReadBarrier;
@@ -24,11 +25,12 @@ final class BarrierAdmissionTest {
   private boolean quorum = true;
 
   BarrierAdmissionTest() {
-    calls.dispatcher.readThrough(timeout -> {
-      barriers.add(timeout);
-      whileWaiting.run();
-      return CompletableFuture.completedFuture(quorum);
-    });
+    calls.dispatcher.readThrough(
+        timeout -> {
+          barriers.add(timeout);
+          whileWaiting.run();
+          return CompletableFuture.completedFuture(quorum);
+        });
   }
 
   @Test
@@ -52,8 +54,12 @@ final class BarrierAdmissionTest {
   }
 
   @Test
-  void backupIsServedWithoutAQuorum() {
+  void backupIsServedWithoutAQuorumUnlessItsTokenMayBeRevoked() {
     quorum = false;
+    assertThatThrownBy(() -> calls.admit(MaintenanceGrpc.getBackupMethod()))
+        .hasMessageContaining("SB-NODE-503");
+
+    calls.caller = () -> new Caller(Caller.Kind.USER, "owner", Caller.OWNER_TOKEN_ID, Grants.ALL);
     assertThat(calls.admit(MaintenanceGrpc.getBackupMethod()).stale()).isTrue();
   }
 

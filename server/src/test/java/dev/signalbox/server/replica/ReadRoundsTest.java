@@ -105,6 +105,16 @@ final class ReadRoundsTest {
   }
 
   @Test
+  void changeWaitsForAnElectionHoweverLongTheLeaderHasBeenGone() {
+    group.leader = "";
+    timers.advance(60_000);
+    CompletableFuture<Boolean> passed = barrier.pass(ReadBarrier.WRITE_TIMEOUT);
+    timers.advance(5_000);
+    answer(0, 0);
+    assertThat(passed).isCompletedWithValue(true);
+  }
+
+  @Test
   void singleServerNeedsNoRound() {
     onlyServer = true;
     assertThat(read()).isCompletedWithValue(true);

@@ -258,13 +258,14 @@ final class RunServiceTest {
   }
 
   private Thread stream(FetchRequest request, Sizing sizing) {
-    return Thread.startVirtualThread(() -> {
-      try {
-        service.fetches().follow(CALLER, request, sizing).first(new Presence());
-      } catch (InterruptedException e) {
-        throw new IllegalStateException(e);
-      }
-    });
+    return Thread.startVirtualThread(
+        () -> {
+          try {
+            service.fetches().follow(CALLER, request, sizing).first(new Presence());
+          } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+          }
+        });
   }
 
   @Test
@@ -314,13 +315,15 @@ final class RunServiceTest {
     int before = engine.fetches.get();
     FetchRequest longer = brief.toBuilder().setWait(Durations.fromSeconds(20)).build();
     CompletableFuture<FetchResponse> waiting = new CompletableFuture<>();
-    Thread.startVirtualThread(() -> {
-      try {
-        waiting.complete(service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF));
-      } catch (Exception e) {
-        waiting.completeExceptionally(e);
-      }
-    });
+    Thread.startVirtualThread(
+        () -> {
+          try {
+            waiting.complete(
+                service.fetches().fetch(CALLER, longer, new Presence(), Sizing.PROTOBUF));
+          } catch (Exception e) {
+            waiting.completeExceptionally(e);
+          }
+        });
     // One fetch before the wait and one after it began to listen.
     while (engine.fetches.get() < before + 2) {
       Thread.onSpinWait();
@@ -333,8 +336,9 @@ final class RunServiceTest {
     assertThat(waiting.get().getResponsesCount()).isPositive();
     FetchRequest negative = brief.toBuilder().setWait(Durations.fromSeconds(-1)).build();
     assertThat(
-            refused(() ->
-                    service.fetches().fetch(CALLER, negative, new Presence(), Sizing.PROTOBUF))
+            refused(
+                    () ->
+                        service.fetches().fetch(CALLER, negative, new Presence(), Sizing.PROTOBUF))
                 .code())
         .isEqualTo("SB-REQUEST-400");
   }

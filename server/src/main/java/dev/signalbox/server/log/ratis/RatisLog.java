@@ -204,10 +204,11 @@ public final class RatisLog implements Log {
     underWayBytes.addAndGet(bytes);
     CompletableFuture<Void> result = proposal.result();
     CompletionStage<Void> counted =
-        result.whenComplete((done, failure) -> {
-          underWay.decrementAndGet();
-          underWayBytes.addAndGet(-bytes);
-        });
+        result.whenComplete(
+            (done, failure) -> {
+              underWay.decrementAndGet();
+              underWayBytes.addAndGet(-bytes);
+            });
     node.submit(proposal);
     return counted;
   }
@@ -301,11 +302,12 @@ public final class RatisLog implements Log {
       leaderMissingSinceNs = Long.MIN_VALUE;
       CompletionStage<Void> outcome = submit(first);
       Proposal handed = first;
-      outcome.whenComplete((done, failure) -> {
-        if (failure != null) {
-          handed.fail(Kind.NOT_LEADER, "no leader for the waiting entry", failure);
-        }
-      });
+      outcome.whenComplete(
+          (done, failure) -> {
+            if (failure != null) {
+              handed.fail(Kind.NOT_LEADER, "no leader for the waiting entry", failure);
+            }
+          });
       waiting.leave();
     }
     if (waiting.occupied()) {

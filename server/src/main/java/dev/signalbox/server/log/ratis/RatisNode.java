@@ -123,10 +123,11 @@ final class RatisNode {
   /** Restores the newest snapshot and starts the server; replay goes on afterwards. */
   void start() throws IOException {
     try {
-      threads.call(() -> {
-        server.start();
-        return server;
-      });
+      threads.call(
+          () -> {
+            server.start();
+            return server;
+          });
     } catch (IOException | RuntimeException e) {
       close();
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
@@ -304,11 +305,12 @@ final class RatisNode {
         division
             .getRaftLog()
             .purge(Math.min(index, bridge.followers().purgeLimit()))
-            .whenComplete((purged, failure) -> {
-              if (failure != null) {
-                LOG.warn("event=purge_failed index={}", index, failure);
-              }
-            });
+            .whenComplete(
+                (purged, failure) -> {
+                  if (failure != null) {
+                    LOG.warn("event=purge_failed index={}", index, failure);
+                  }
+                });
   }
 
   /** Stops calling the applier, closes the server and fails what is under way. */

@@ -134,11 +134,12 @@ final class GroupTest {
 
   private RatisLog leader() throws InterruptedException {
     List<RatisLog> leading = new ArrayList<>();
-    await(() -> {
-      leading.clear();
-      logs.values().stream().filter(RatisLog::leading).forEach(leading::add);
-      return leading.size() == 1 && confirmed(leading.getFirst());
-    });
+    await(
+        () -> {
+          leading.clear();
+          logs.values().stream().filter(RatisLog::leading).forEach(leading::add);
+          return leading.size() == 1 && confirmed(leading.getFirst());
+        });
     return leading.getFirst();
   }
 
