@@ -10,6 +10,7 @@ import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.Script;
 import dev.signalbox.api.v1.TaskSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,11 @@ class ClusterTest {
     assertThat(attempts.values()).containsOnly(1);
   }
 
+  private static boolean wasLost(ServerProcess server, Job job) {
+    var run = server.api().get(GetRequest.newBuilder().setRun(job.getId()).build());
+    return run.getTasks(0).getAttempts(0).getState().equals("LOST");
+  }
+
   private void awaitBegun(int tasks) throws Exception {
     Await.until(tasks + " tasks have begun", () -> witness.begun() >= tasks);
   }
@@ -162,15 +168,21 @@ class ClusterTest {
   @Test
   void onlyTheTasksOfALeaderThatSleepsLongerThanItsLeaseRunAgain() throws Exception {
     ThreeServers servers = start("6s");
-    // All places are taken, by tasks that would go on for longer than the lease.
-    RunRequest request = job(task("long", witness.script(120)));
+    // All slots are taken until the leader's lease has expired, however slowly the tasks start.
+    Path gate = temp.resolve("gate");
+    RunRequest request = job(task("long", witness.scriptUntil(gate)));
     List<Job> jobs = new ArrayList<>(submit(servers, request, "long", 5 * SLOTS));
     awaitBegun(5 * SLOTS);
     ServerProcess leader = servers.leader();
     String sleeper = ThreeServers.info(leader).getNode();
+    ServerProcess awake = servers.get(servers.get(0).equals(leader) ? 1 : 0);
+    List<Job> longJobs = List.copyOf(jobs);
     leader.signal("STOP");
     try {
       jobs.addAll(submitGraphs(servers).get());
+      Await.until(
+          "an attempt is lost", () -> longJobs.stream().anyMatch(job -> wasLost(awake, job)));
+      Files.createFile(gate);
       awaitBegun(5 * SLOTS + RUNS * TASKS / 2);
     } finally {
       leader.signal("CONT");

@@ -29,16 +29,25 @@ final class Witness {
    * lines.
    */
   String script(int tenths) {
+    return scriptWith("for i in $(seq " + tenths + ")");
+  }
+
+  /** The same for a task that runs until the file exists. */
+  String scriptUntil(Path gate) {
+    return scriptWith("until [ -e " + gate + " ]");
+  }
+
+  private String scriptWith(String loop) {
     return """
     #!/bin/bash
     sign() { echo "$SIGNALBOX_RUN/$SIGNALBOX_TASK $SIGNALBOX_ATTEMPT_NUMBER $1" >> %s; }
     sign begins
     echo one
-    for i in $(seq %d); do sleep 0.1; sign lives; done
+    %s; do sleep 0.1; sign lives; done
     echo two
     sign ends
     """
-        .formatted(file, tenths);
+        .formatted(file, loop);
   }
 
   private List<Sign> signs() throws IOException {
