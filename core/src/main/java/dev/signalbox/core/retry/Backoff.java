@@ -26,7 +26,7 @@ public final class Backoff {
 
   /** The delay after this many earlier retries, for a caller that counts them itself. */
   public static long delayMs(long firstMs, long maxMs, int retries, double random) {
-    double limitMs = Math.min(maxMs, Math.scalb((double) firstMs, retries));
+    double limitMs = Math.min((double) maxMs, Math.scalb((double) firstMs, retries));
     return (long) Math.ceil(limitMs * (1 + random) / 2);
   }
 

@@ -89,7 +89,7 @@ final class GrpcServerTest extends GrpcFixture {
     var status = SignalboxGrpc.newFutureStub(client.getChannel()).status(get(run));
     while (engine.round.getNumberOfDependents() == 0) {
       assertThat(status).isNotDone();
-      Thread.yield();
+      Thread.onSpinWait();
     }
     engine.assign(FIRST, 0);
     engine.round.complete(null);
