@@ -21,8 +21,7 @@ import java.util.concurrent.CompletionStage;
 /** What this member needs of the others. */
 public interface OtherMembers {
   /**
-   * Has commands decided by whoever leads. Waits a while for a leader. Each takes effect at most
-   * once.
+   * Forwards commands to the leader, and waits during an election. Each takes effect at most once.
    *
    * @return in the order of the commands; each fails with {@link LogException} only
    */
