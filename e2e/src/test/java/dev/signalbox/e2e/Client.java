@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobSpec;
+import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.Script;
@@ -14,7 +15,9 @@ import dev.signalbox.api.v1.TaskSpec;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** What tests ask of a server again and again. */
 final class Client {
@@ -107,11 +110,19 @@ final class Client {
       return (last.getJobStatus().getCode() + " " + last.getJobStatus().getMessage()).strip();
     }
 
+    /** Whole lines. A line arrives in parts if its writer pauses in the middle of it. */
     List<String> lines() {
       List<String> lines = new ArrayList<>();
-      responses.stream()
-          .filter(Response::hasLog)
-          .forEach(response -> lines.add(response.getLog().getText()));
+      Map<Object, String> begun = new LinkedHashMap<>();
+      for (Response response : responses.stream().filter(Response::hasLog).toList()) {
+        LogLine part = response.getLog();
+        Object stream = List.of(response.getTask(), response.getAttempt(), part.getStream());
+        begun.merge(stream, part.getText(), String::concat);
+        if (!part.getPartial()) {
+          lines.add(begun.remove(stream));
+        }
+      }
+      lines.addAll(begun.values());
       return lines;
     }
   }

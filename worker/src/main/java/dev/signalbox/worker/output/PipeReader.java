@@ -33,6 +33,9 @@ public final class PipeReader {
   private boolean widened;
   private boolean holding;
 
+  /** Whether a line has ended since the hold timer was set. The held bytes are then newer. */
+  private boolean lineEnded;
+
   /**
    * @param changed called after bytes were taken or the end was met
    */
@@ -145,7 +148,9 @@ public final class PipeReader {
       MemorySegment data = shared.buffer().asSlice(Sink.DATA_AT);
       count = shared.libc().read(fd, data, room);
       if (count > 0) {
+        long heldWithoutLineEnd = sink.held() + count;
         sink.accept(shared.buffer(), (int) count);
+        lineEnded |= sink.held() < heldWithoutLineEnd;
         holdLater();
       }
     }
@@ -159,13 +164,16 @@ public final class PipeReader {
   private void holdLater() {
     if (sink.held() > 0 && !holding) {
       holding = true;
+      lineEnded = false;
       shared.timers().after(HOLD_MS, this::letGo);
     }
   }
 
   private void letGo() {
     holding = false;
-    if (!ended) {
+    if (lineEnded) {
+      holdLater();
+    } else if (!ended) {
       sink.flush(shared.buffer());
       changed.run();
     }
