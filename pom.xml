@@ -10,22 +10,23 @@
   <modules>
     <module>core</module>
     <module>api</module>
-    <module>arrow</module>
-    <module>files</module>
-    <module>wire</module>
-    <module>jobfile</module>
+    <module>lib/arrow</module>
+    <module>lib/files</module>
+    <module>lib/wire</module>
+    <module>lib/jobfile</module>
     <module>sql</module>
     <module>ml</module>
     <module>worker</module>
-    <module>armada</module>
+    <module>lib/armada</module>
     <module>server</module>
     <module>cli</module>
-    <module>sim</module>
-    <module>checks</module>
-    <module>fuzz</module>
-    <module>e2e</module>
-    <module>bench</module>
-    <module>testrunner</module>
+    <module>testing/fake-armada</module>
+    <module>testing/sim</module>
+    <module>testing/checks</module>
+    <module>testing/fuzz</module>
+    <module>testing/e2e</module>
+    <module>testing/bench</module>
+    <module>testing/testrunner</module>
   </modules>
 
   <properties>
@@ -108,6 +109,8 @@
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.2</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-lang3</artifactId><version>3.18.0</version></dependency>
@@ -134,6 +137,7 @@
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-fake-armada</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -235,6 +239,7 @@
             <java>
               <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
               <removeUnusedImports/>
+              <toggleOffOn/>
               <includes><include>src/main/java/**/*.java</include><include>src/test/java/**/*.java</include></includes>
             </java>
           </configuration>

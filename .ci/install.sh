@@ -68,16 +68,16 @@ install_python_environments() {
   local python directory
   python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
   python=$(python3 -c 'import sys; print(sys.executable, sys.version)')
-  directory=$(link_to_cache e2e/target/python "$python" e2e/python/make-{clients,arrow-reader,reference})
-  retry e2e/python/make-clients "$directory"
-  retry e2e/python/make-arrow-reader "$directory/arrow"
-  retry e2e/python/make-reference "$directory/reference"
-  directory=$(link_to_cache e2e/target/pytest "$python" python/testing/{make-environment,requirements.txt})
+  directory=$(link_to_cache testing/e2e/target/python "$python" testing/e2e/python/make-{clients,arrow-reader,reference})
+  retry testing/e2e/python/make-clients "$directory"
+  retry testing/e2e/python/make-arrow-reader "$directory/arrow"
+  retry testing/e2e/python/make-reference "$directory/reference"
+  directory=$(link_to_cache testing/e2e/target/pytest "$python" python/testing/{make-environment,requirements.txt})
   retry python/testing/make-environment "$directory"
   # Lint checks the provider's types against Airflow 3.
-  directory=$(link_to_cache e2e/target/airflow "$python" e2e/python/make-armada-operators python/airflow-provider/make-environment)
+  directory=$(link_to_cache testing/e2e/target/airflow "$python" testing/e2e/python/make-armada-operators python/airflow-provider/make-environment)
   retry python/airflow-provider/make-environment "$directory/3"
-  retry checks/python --install
+  retry testing/checks/python --install
 }
 
 install_test_prerequisites() {
@@ -88,7 +88,7 @@ install_test_prerequisites() {
   install_python_environments
   install_web_tools
   command -v go >/dev/null || conda_packages "$go" go
-  retry e2e/linearizability/build
+  retry testing/e2e/linearizability/build
 }
 
 # What --full needs in addition.
@@ -104,8 +104,8 @@ install_full_prerequisites() {
     conda_packages "$kubernetes" kubernetes-server kubernetes-node kubernetes-client etcd coredns kubernetes-helm=4 docker-compose
   # Debian has only MariaDB, which also installs a mysqld.
   [[ -x $mysql/bin/mysqld ]] || conda_packages "$mysql" mysql-server=8.4
-  retry e2e/python/make-armada-operators "$(realpath e2e/target/airflow)"
-  retry e2e/keycloak/fetch
-  retry e2e/systemd/make-root /opt/signalbox-debian
+  retry testing/e2e/python/make-armada-operators "$(realpath testing/e2e/target/airflow)"
+  retry testing/e2e/keycloak/fetch
+  retry testing/e2e/systemd/make-root /opt/signalbox-debian
   command -v promtool >/dev/null || retry install_promtool
 }

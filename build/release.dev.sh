@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# fixtures, release-build: sourced by dev. See compat/README.md.
+# fixtures, release-build: sourced by dev. See testing/compat/README.md.
 
 release_table=docs/operations/upgrade.md
 
@@ -55,8 +55,8 @@ do_fixtures() { # VERSION|COMMIT
   if [[ -z $version ]]; then
     say "Commit $commit is not a release. Add it to the table of releases in $release_table first."
     return 1
-  elif [[ -e compat/$version ]]; then
-    say "compat/$version exists. The fixtures of a release never change."
+  elif [[ -e testing/compat/$version ]]; then
+    say "testing/compat/$version exists. The fixtures of a release never change."
     return 1
   fi
   do_release_build "$commit" >/dev/null
@@ -65,9 +65,9 @@ do_fixtures() { # VERSION|COMMIT
   mkdir -p "$out"
   (cd "$release" && ./mvnw -q --batch-mode test -pl core -DforkCount=1 "-Dsignalbox.record=$out/replay.txt.gz")
   level=$(gzip -dc "$out/replay.txt.gz" | sed -n '1s/^level //p')
-  compat/record-data "$release/bin/signalbox" "$level" "$out"
-  [[ $level -lt 3 ]] || compat/record-secured "$release/bin/signalbox" "$out"
-  compat/record-names "$release" "$out"
-  mv "$out" "compat/$version"
-  say "Recorded compat/$version. Feature level $level is frozen now."
+  testing/compat/record-data "$release/bin/signalbox" "$level" "$out"
+  [[ $level -lt 3 ]] || testing/compat/record-secured "$release/bin/signalbox" "$out"
+  testing/compat/record-names "$release" "$out"
+  mv "$out" "testing/compat/$version"
+  say "Recorded testing/compat/$version. Feature level $level is frozen now."
 }

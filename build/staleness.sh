@@ -76,11 +76,8 @@ sources_are_older() {
 # Runs find on the inputs of the four programs, without the files of editors.
 sources_find() { # EXPRESSION...
   local path paths=()
-  for path in pom.xml .mvn build/{launch.sh,build.dev.sh,UpgradeClassVersion.java} */pom.xml */src/main web/src; do
-    case $path in
-      bench/* | checks/* | e2e/* | fuzz/* | sim/* | testrunner/*) ;;
-      *) [[ ! -e $path ]] || paths+=("$path") ;;
-    esac
+  for path in pom.xml .mvn build/{launch.sh,build.dev.sh,UpgradeClassVersion.java} */pom.xml */src/main lib/*/pom.xml lib/*/src/main web/src; do
+    [[ ! -e $path ]] || paths+=("$path")
   done
   find "${paths[@]}" ! -name '.*.sw?' ! -name '.#*' ! -name '#*#' ! -name '*~' "$@"
 }

@@ -7,7 +7,7 @@ run_tests() { # ARGS...
   find_jdk || exit 2
   # An edit during the tests must not change the program under test.
   SIGNALBOX_REBUILD=off "$JDK/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
-    -cp "$root/testrunner/target/classes:$(cat testrunner/target/test-class-path)" dev.signalbox.testrunner.Main \
+    -cp "$root/testing/testrunner/target/classes:$(cat testing/testrunner/target/test-class-path)" dev.signalbox.testrunner.Main \
     "-Dsignalbox.test.driver=$root/sql/target/duckdb/native/signalbox-sql-$(project_version)-driver.jar" "$@"
 }
 
@@ -30,12 +30,12 @@ do_check() {
 
 do_lint() {
   local script
-  for script in dev mvnw bin/signalbox checks/run web/check .ci/run .ci/*.sh build/*.sh; do
+  for script in dev mvnw bin/signalbox testing/checks/run web/check .ci/run .ci/*.sh build/*.sh; do
     bash -n "$script"
   done
   maven_warnings spotless:check || { echo "The format check failed. Run ./dev fmt to fix it." && return 1; }
   maven_warnings -T1C -Plint test-compile
-  checks/run
+  testing/checks/run
   lint_web
 }
 
@@ -51,7 +51,7 @@ lint_web() {
 
 # A module's own program, on classes as they are: these are tools of this repository and no part of what is shipped.
 run_module() { # MODULE CLASS ARGS...
-  local module=$1 class=$2
+  local module=testing/$1 class=$2
   shift 2
   find_jdk || exit 2
   (build_lock && maven_warnings -Pplain compile dependency:build-classpath -pl "$module" -am \

@@ -4,7 +4,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +11,11 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Prepares the jars of a package: removes test doubles, unpacks SQLite's native library, and prints
+ * Prepares the jars of a package: unpacks SQLite's native library, and prints
  * the licence and notice files of third-party jars. Arguments: the directory of the jars, and the
  * machine as {@code uname -m} prints it.
  */
 final class Libraries {
-  /** Tests, benchmarks and {@code ./dev armada} use this package in the checkout's jar. */
-  private static final String FAKE_ARMADA = "dev/signalbox/armada/scripted";
-
   private static final String SQLITE = "libsqlitejdbc.so";
 
   public static void main(String[] args) throws IOException {
@@ -28,9 +24,7 @@ final class Libraries {
     for (Path file : matching(directory, ".*\\.jar")) {
       String name = file.getFileName().toString();
       try (FileSystem jar = FileSystems.newFileSystem(file)) {
-        if (name.startsWith("signalbox-armada-")) {
-          delete(jar.getPath(FAKE_ARMADA));
-        } else if (name.startsWith("sqlite-jdbc-")) {
+        if (name.startsWith("sqlite-jdbc-")) {
           Files.copy(
               jar.getPath("org/sqlite/native/Linux", args[1], SQLITE), directory.resolve(SQLITE));
         }
@@ -55,11 +49,5 @@ final class Libraries {
     }
   }
 
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
-  }
+
 }

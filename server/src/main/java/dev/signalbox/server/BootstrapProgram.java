@@ -1,6 +1,8 @@
 package dev.signalbox.server;
 
-import dev.signalbox.server.tls.BootstrapDirectory;
+import dev.signalbox.core.error.Coded;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.platform.tls.BootstrapDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -29,7 +31,8 @@ final class BootstrapProgram {
     if (rest.size() != 1
         || Stream.concat(rest.stream(), workers.stream())
             .anyMatch(path -> path.isEmpty() || path.startsWith("-"))) {
-      System.err.println("SB-CLI-400: usage: signalbox auth bootstrap DIR [--workers DIR]");
+      System.err.println(
+          ErrorCode.CLI_USAGE.message("usage: signalbox auth bootstrap DIR [--workers DIR]"));
       return Main.BAD_USAGE;
     }
     var directory = new BootstrapDirectory(Path.of(rest.getFirst()).toAbsolutePath());
@@ -47,7 +50,9 @@ final class BootstrapProgram {
     } catch (IOException | GeneralSecurityException e) {
       String reason = String.valueOf(e.getMessage());
       System.err.println(
-          reason.startsWith("SB-") ? reason : "SB-TLS-400: cannot write the bootstrap files: " + e);
+          e instanceof Coded
+              ? reason
+              : ErrorCode.TLS_INVALID_FILE.message("cannot write the bootstrap files: " + e));
       return Main.FAILED;
     }
   }

@@ -1,16 +1,16 @@
 package dev.signalbox.server;
 
-import dev.signalbox.server.config.ConfigLoader;
-import dev.signalbox.server.config.ConfigResult;
-import dev.signalbox.server.config.LogFormat;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.datadir.StartException;
-import dev.signalbox.server.doctor.MachineCheck;
-import dev.signalbox.server.logging.EscapingOutput;
-import dev.signalbox.server.logging.LogProvider;
-import dev.signalbox.server.logging.Logging;
-import dev.signalbox.server.runtime.FatalErrors;
-import dev.signalbox.server.runtime.SystemdService;
+import dev.signalbox.server.ops.doctor.MachineCheck;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.StartException;
+import dev.signalbox.server.platform.config.ConfigLoader;
+import dev.signalbox.server.platform.config.ConfigResult;
+import dev.signalbox.server.platform.config.LogFormat;
+import dev.signalbox.server.platform.logging.EscapingOutput;
+import dev.signalbox.server.platform.logging.LogProvider;
+import dev.signalbox.server.platform.logging.Logging;
+import dev.signalbox.server.platform.runtime.FatalErrors;
+import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.worker.LocalWorker;
 import java.util.ArrayList;
 import java.util.List;

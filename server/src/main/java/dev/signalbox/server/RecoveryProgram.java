@@ -1,26 +1,28 @@
 package dev.signalbox.server;
 
 import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.Recovery;
 import dev.signalbox.core.state.State;
-import dev.signalbox.server.auth.NodeSecurity;
-import dev.signalbox.server.backup.BackupFile;
-import dev.signalbox.server.backup.Unpacking;
-import dev.signalbox.server.blob.BlobStore;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.datadir.DataFormat;
-import dev.signalbox.server.datadir.NewLog;
-import dev.signalbox.server.datadir.StartException;
-import dev.signalbox.server.history.HistoryArchive;
-import dev.signalbox.server.history.HistoryConfig;
-import dev.signalbox.server.keys.SecretKeys;
-import dev.signalbox.server.log.ratis.OfflineLog;
-import dev.signalbox.server.logging.LogProvider;
-import dev.signalbox.server.logging.Logging;
-import dev.signalbox.server.output.OutputStore;
-import dev.signalbox.server.replica.OfflineReplay;
+import dev.signalbox.server.ops.backup.BackupFile;
+import dev.signalbox.server.ops.backup.Unpacking;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.StartException;
+import dev.signalbox.server.platform.logging.LogProvider;
+import dev.signalbox.server.platform.logging.Logging;
+import dev.signalbox.server.raft.log.ratis.OfflineLog;
+import dev.signalbox.server.raft.replica.OfflineReplay;
+import dev.signalbox.server.security.auth.NodeSecurity;
+import dev.signalbox.server.security.rotation.SecretKeys;
+import dev.signalbox.server.store.blob.BlobStore;
+import dev.signalbox.server.store.datadir.DataFormat;
+import dev.signalbox.server.store.datadir.NewLog;
+import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.history.HistoryConfig;
+import dev.signalbox.server.store.output.OutputStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -40,7 +42,7 @@ final class RecoveryProgram {
   private static final String RESTORE_USAGE = "signalbox restore FILE --data-dir DIR";
   private static final String RECOVER_USAGE =
       "signalbox cluster recover --data-dir DIR [--confirm]";
-  private static final String INTERRUPTED = "SB-BACKUP-500: ";
+
   private static final String NEXT_STEPS =
       """
       Start a server on %s. Then add new servers and workers with empty data directories and --join.
@@ -62,7 +64,8 @@ final class RecoveryProgram {
     boolean confirmed = !restore && rest.remove("--confirm");
     int at = rest.indexOf("--data-dir");
     if (at < 0 || at + 1 == rest.size() || rest.size() != (restore ? 3 : 2) || rest.contains("")) {
-      System.err.println("SB-CLI-400: usage: " + (restore ? RESTORE_USAGE : RECOVER_USAGE));
+      System.err.println(
+          ErrorCode.CLI_USAGE.message("usage: " + (restore ? RESTORE_USAGE : RECOVER_USAGE)));
       return Main.BAD_USAGE;
     }
     Path path = Path.of(rest.remove(at + 1));
@@ -76,7 +79,8 @@ final class RecoveryProgram {
       return Main.TAKEN;
     } catch (IOException | StartException | RuntimeException e) {
       String reason = String.valueOf(e.getMessage());
-      System.err.println(reason.startsWith("SB-") ? reason : INTERRUPTED + e);
+      System.err.println(
+          ErrorCode.isCoded(reason) ? reason : ErrorCode.RESTORE_FAILED.message(e.toString()));
       return Main.FAILED;
     }
   }
@@ -87,20 +91,17 @@ final class RecoveryProgram {
     if (Files.isDirectory(path)) {
       try (Stream<Path> files = Files.list(path)) {
         if (files.anyMatch(each -> !each.endsWith("lost+found"))) {
-          throw new IOException(
-              "SB-BACKUP-409: "
-                  + path
-                  + " is not empty. Move it away, or choose another --data-dir");
+          throw new CodedIOException(
+              ErrorCode.BACKUP_CONFLICT,
+              path + " is not empty. Move it away, or choose another --data-dir");
         }
       }
     }
     try (DataDir dataDir = DataDir.take(path);
         HistoryArchive history = history(dataDir)) {
       dataDir.condemn(
-          INTERRUPTED
-              + "the restore into "
-              + path
-              + " did not finish. Delete it, and restore again");
+          ErrorCode.RESTORE_FAILED.message(
+              "the restore into " + path + " did not finish. Delete it, and restore again"));
       Unpacking.Unpacked unpacked =
           new Unpacking(
                   history,
@@ -134,11 +135,15 @@ final class RecoveryProgram {
   private static String recover(Path path, boolean confirmed)
       throws IOException, DataDir.TakenException, StartException {
     if (!Files.exists(path.resolve("server.key"))) {
-      throw new IOException("SB-BACKUP-409: " + path + " is not the data directory of a server");
+      throw new CodedIOException(
+          ErrorCode.BACKUP_CONFLICT, path + " is not the data directory of a server");
     }
     try (DataDir dataDir = DataDir.take(path);
         HistoryArchive history = history(dataDir)) {
-      if (dataDir.condemned().filter(reason -> !reason.startsWith(INTERRUPTED)).isPresent()) {
+      if (dataDir
+          .condemned()
+          .filter(reason -> !ErrorCode.RESTORE_FAILED.isCodeOf(reason))
+          .isPresent()) {
         throw new IOException(dataDir.condemned().orElseThrow());
       }
       OfflineLog log = new OfflineLog(dataDir.root().resolve("raft"));
@@ -149,7 +154,8 @@ final class RecoveryProgram {
         return summary
             + "Nothing was changed. If the other servers are permanently lost, add --confirm.\n";
       }
-      dataDir.condemn(INTERRUPTED + "the recovery did not finish. Run it again");
+      dataDir.condemn(
+          ErrorCode.RESTORE_FAILED.message("the recovery did not finish. Run it again"));
       history.restore(replay.unrecorded());
       new NewLog(dataDir, history).startAt(replay.state());
       return summary + NEXT_STEPS.formatted(path);

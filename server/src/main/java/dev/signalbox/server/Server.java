@@ -1,418 +1,294 @@
 package dev.signalbox.server;
 
-import dev.signalbox.armada.Peers;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
-import dev.signalbox.server.access.Gate;
-import dev.signalbox.server.access.ServiceLimits;
-import dev.signalbox.server.armada.ArmadaPeers;
-import dev.signalbox.server.armada.ArmadaServices;
-import dev.signalbox.server.audit.AuditLog;
-import dev.signalbox.server.backup.BackupSource;
-import dev.signalbox.server.backup.Backups;
 import dev.signalbox.server.cluster.Cluster;
-import dev.signalbox.server.cluster.ClusterOutput;
-import dev.signalbox.server.cluster.EarlierRuns;
-import dev.signalbox.server.cluster.MemberBlobCalls;
+import dev.signalbox.server.cluster.LeaderCalls;
 import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.MembersCalls;
-import dev.signalbox.server.cluster.OutputReplication;
+import dev.signalbox.server.cluster.MembershipCheck;
+import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.cluster.SignOff;
-import dev.signalbox.server.cluster.StateCheck;
-import dev.signalbox.server.config.Address;
-import dev.signalbox.server.config.ServerConfig;
-import dev.signalbox.server.datadir.AcceptedReplay;
-import dev.signalbox.server.datadir.ClusterEntry;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.datadir.DataFormat;
-import dev.signalbox.server.datadir.MembershipCheck;
-import dev.signalbox.server.datadir.StartException;
-import dev.signalbox.server.doctor.DoctorService;
-import dev.signalbox.server.history.HistoryArchive;
-import dev.signalbox.server.history.OpeningHistory;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Log;
-import dev.signalbox.server.log.ratis.RatisLog;
-import dev.signalbox.server.notify.Receivers;
-import dev.signalbox.server.output.OutputStore;
-import dev.signalbox.server.replica.HashedState;
-import dev.signalbox.server.replica.Node;
-import dev.signalbox.server.replica.ReadBarrier;
-import dev.signalbox.server.replica.Replay;
-import dev.signalbox.server.replica.ServerFacts;
-import dev.signalbox.server.replica.StateApplier;
-import dev.signalbox.server.replica.Timers;
-import dev.signalbox.server.replica.Wakeups;
-import dev.signalbox.server.runtime.Closing;
-import dev.signalbox.server.runtime.CompilerPriority;
-import dev.signalbox.server.runtime.SystemdService;
-import dev.signalbox.server.runtime.Ticker;
-import dev.signalbox.server.runtime.WarmUpThreads;
-import dev.signalbox.server.secret.DataSources;
-import dev.signalbox.server.secret.NamespaceSecrets;
+import dev.signalbox.server.compat.armada.ArmadaPeers;
+import dev.signalbox.server.compat.armada.ArmadaServices;
+import dev.signalbox.server.compat.sqlflow.SqlFlowLimits;
+import dev.signalbox.server.compat.sqlflow.SqlFlowService;
+import dev.signalbox.server.ops.Operations;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.platform.StartException;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.metrics.Metrics;
+import dev.signalbox.server.platform.runtime.Closing;
+import dev.signalbox.server.platform.runtime.CompilerPriority;
+import dev.signalbox.server.platform.runtime.SystemdService;
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.platform.runtime.WarmUpThreads;
+import dev.signalbox.server.raft.Raft;
+import dev.signalbox.server.raft.replica.Replay;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.StateApplier;
+import dev.signalbox.server.rpc.Gate;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.rpc.SqlFlowJobIds;
+import dev.signalbox.server.security.Security;
+import dev.signalbox.server.security.ServerKeys;
+import dev.signalbox.server.service.Api;
 import dev.signalbox.server.service.Services;
-import dev.signalbox.server.service.SubmissionRules;
-import dev.signalbox.server.session.WorkerCalls;
-import dev.signalbox.server.tls.ServerTls;
-import dev.signalbox.server.upkeep.IdleWatch;
+import dev.signalbox.server.service.admin.ServerFacts;
+import dev.signalbox.server.service.alert.Receivers;
+import dev.signalbox.server.service.job.Pinning;
+import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.service.secret.NamespaceSecrets;
+import dev.signalbox.server.store.Store;
+import dev.signalbox.server.store.datadir.AcceptedReplay;
+import dev.signalbox.server.store.datadir.ClusterEntry;
+import dev.signalbox.server.store.datadir.DataFormat;
+import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.history.OpeningHistory;
+import dev.signalbox.server.store.output.OutputStore;
+import dev.signalbox.server.transport.Listeners;
+import dev.signalbox.server.transport.WebAddress;
 import dev.signalbox.server.worker.LocalWorker;
+import dev.signalbox.server.worker.session.WorkerCalls;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All rooms of one server, opened in order and closed in reverse. */
+/** One server: builds its layers from the bottom up, starts them, and closes them in reverse. */
 final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
-  /** A member that finds no leader for so long answers with what it knows. */
+  /** A server that finds no leader within this time starts anyway, and serves stale reads. */
   private static final long LEADER_WAIT_NS = 15_000_000_000L;
 
+  private final long startMs = System.currentTimeMillis();
+  private final ServerContext context;
   private final ServerConfig config;
   private final DataDir dataDir;
+
+  /** Completes when the server must stop, with the failure if there is one. */
+  private final CompletableFuture<Optional<Throwable>> end;
+
   private final DataFormat format;
-  private final SystemdService service;
-  private final Closing closing = new Closing();
-  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
-  private final long startMs = System.currentTimeMillis();
-  private final Ticker ticker = new Ticker("signalbox-ticks");
-
-  private final Wakeups wakeups = new Wakeups();
-  private final ExecutorService blocking =
-      Executors.newThreadPerTaskExecutor(
-          WarmUpThreads.withCurrentMark(Thread.ofVirtual().name("signalbox-call-", 0).factory()));
-  private final FileParts files;
-  private final BackgroundWork background;
-  private volatile @Nullable Throwable failure;
-  private String member = "";
-
+  private final Gate gate;
+  private final ServerKeys keys;
+  private final WebAddress web;
+  private final Listeners listeners;
+  private final HistoryArchive archive;
+  private final LocalWorker worker;
+  private final Raft raft;
+  private final Cluster cluster;
+  private final Store store;
+  private final Security security;
+  private final SubmissionRules rules;
+  private final Services services;
+  private final ArmadaServices armada;
+  private final Operations operations;
   private volatile String grpcAddress = "";
   private volatile String httpAddress = "";
-  private volatile Supplier<ServerFacts.Web> web = () -> ServerFacts.Web.NONE;
 
-  private Server(ServerConfig config, DataDir dataDir, SystemdService service) {
-    this.service = service;
-    this.files = new FileParts(config, dataDir);
-    this.background = new BackgroundWork(config, dataDir, files, ticker, closing);
-    this.config = config;
-    this.dataDir = dataDir;
-    this.format = new DataFormat(dataDir);
-  }
-
-  /** Comes back when it is ready; nothing is left behind if it cannot start. */
+  /** Returns when the server is ready. Nothing stays open if it cannot start. */
   static Server start(
       ServerConfig config, boolean local, SystemdService service, LocalWorker.Factory workers)
       throws IOException, DataDir.TakenException, StartException {
     DataDir dataDir = DataDir.take(config.dataDir());
-    Server server = new Server(config, dataDir, service);
-    server.closing.add("data directory", dataDir);
+    Closing closing = new Closing();
+    closing.add("data directory", dataDir);
+    var end = new CompletableFuture<Optional<Throwable>>();
+    var context =
+        new ServerContext(
+            config,
+            dataDir,
+            local,
+            closing,
+            new Ticker("signalbox-ticks"),
+            Executors.newThreadPerTaskExecutor(
+                WarmUpThreads.withCurrentMark(
+                    Thread.ofVirtual().name("signalbox-call-", 0).factory())),
+            new Metrics(config.listen().metrics().seriesMax()),
+            cause -> stop(end, cause));
     try {
       service.status(StatusLine.opening(config, dataDir.isNew()));
       dataDir.writePid();
-      server.open(local, workers);
+      Server server = new Server(context, workers, end);
+      server.connectHandlers();
+      server.replay(service);
+      server.serve();
       return server;
     } catch (IOException | RuntimeException e) {
       boolean full = dataDir.isFull();
-      server.close();
+      closing.close();
       String reason = StartException.reason(e);
-      if (!reason.startsWith("SB-")) {
+      if (!ErrorCode.isCoded(reason)) {
         reason =
             full
-                ? "SB-DISK-507: the disk of %s is full, and the server cannot start (%s). Free some space, and start it again"
-                    .formatted(dataDir.root(), reason)
-                : "SB-SERVER-500: the server cannot start: " + reason;
+                ? ErrorCode.DISK_FULL.message(
+                    "the disk of %s is full, and the server cannot start (%s). Free some space, and start it again"
+                        .formatted(dataDir.root(), reason))
+                : ErrorCode.SERVER_START_FAILED.message("the server cannot start: " + reason);
       }
       throw new StartException(reason, e);
     }
   }
 
-  private void open(boolean local, LocalWorker.Factory workers) throws IOException {
-    enterCluster();
-    Gate gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
-    SecurityParts ownSecurity = new SecurityParts(config, dataDir, local);
-    WebAddress address = new WebAddress(config, local);
-    Listeners listeners = listen(address, ownSecurity.tls(), gate);
+  private Server(
+      ServerContext context,
+      LocalWorker.Factory workers,
+      CompletableFuture<Optional<Throwable>> end)
+      throws IOException {
+    this.context = context;
+    this.end = end;
+    config = context.config();
+    dataDir = context.dataDir();
+    format = new DataFormat(dataDir);
+    new ClusterEntry(config, dataDir, format).enter(context.blocking());
+
+    // The ports, the history and the task supervisor open in the background, so they come first.
+    gate = new Gate(ServiceLimits.DEFAULT.withFakeTasks(config.fake()));
+    keys = ServerKeys.load(config, dataDir);
+    web = new WebAddress(config, context.local());
+    listeners = opened("ports", new Listeners(context, web.hostNames(), keys.tls(), gate));
     OutputStore output = new OutputStore(dataDir.dir("output"));
-    OpeningHistory history = openHistory();
-    LocalWorker.Stores stores = stores(output, new SecretSeal(ownSecurity.secretKeys()));
-    HistoryArchive archive = history.await();
-    LocalWorker worker = worker(local, workers.create(config, dataDir, stores, ticker));
-    StateApplier.Ports ports =
-        new StateApplier.Ports(
-            archive, worker.port(), MemberSettings.clock(), wakeups::wake, settings().node());
-    StateApplier loop = applier(ports, archive);
-    MemberChannels channels = channels();
-    HashedState state = new HashedState(loop, config.cluster().compareEvery());
-    RatisLog log = log(channels, state);
-    Node node = new Node(loop, log, wakeups, Timers.on(blocking), () -> facts(archive, loop, log));
-    closing.add("virtual threads", blocking::shutdownNow);
-    Cluster cluster = new Cluster(self(listeners), log.group(), node, channels, blocking);
-    node.reach(cluster);
-    web = () -> address.describe(node.state().auth(), ownSecurity.tls().isOn(), httpAddress);
-    var security = ownSecurity.connect(node, cluster, log.group(), channels);
-    ClusterOutput outputs = outputs(cluster, node, channels, output);
-    StateCheck states = stateCheck(log, channels, state);
-    files.connect(member, log.group(), channels, node, archive);
-    SubmissionRules rules = rules(gate, stores, worker);
-    var parts = new WorkerCalls.Parts(node, cluster, outputs, rules.secrets()::open);
-    ArmadaServices armada = armada(new ArmadaPeers(member, log.group(), channels));
-    Backups backups = backups(parts, output, ownSecurity, log.group(), channels);
-    audit(listeners, node, AuditParts.member(member, log.group(), channels));
-    var doctor = new DoctorService(checked(ownSecurity, worker), node, log.group(), channels);
-    var apis = new Apis(armada, backups, security, doctor);
-    Services services = serve(listeners, node.barrier(), api(rules, parts, states, apis));
-    worker.reportTo(node, new OutputReplication(cluster, outputs, blocking), services.submits());
-    background.watch(cluster, node, loop, log.group(), listeners.metrics());
-    log.start();
-    MembershipCheck.refuseLocalMember(local && config.cluster().join().isEmpty(), cluster, dataDir);
-    security.start(listeners.dispatcher(), closing, this::broken);
-    replay(parts, loop, log, states, listeners);
-    security.replayed();
-    serve(listeners, gate);
-    background.timers(node, archive, outputs);
-    background.sendAlerts(rules.alerts(), node, listeners, blocking);
-    background.fetchEarlier(new EarlierRuns(node, cluster, outputs, archive, files.upkeep()));
-    ready(local, worker, node);
-    closing.add("sign-off", new SignOff(cluster, node));
-    endWhenIdle(local, gate, loop);
+    OpeningHistory history = opened("history", new OpeningHistory(dataDir.dir("history")));
+    SecretSeal seal = new SecretSeal(keys.secrets());
+    var stores =
+        new LocalWorker.Stores(
+            output,
+            new DataSources(config.dataSources(), seal, System::getenv),
+            new NamespaceSecrets(seal));
+    archive = history.await();
+    worker = opened("worker", workers.create(config, dataDir, stores, context.ticker()));
+    if (context.local()) {
+      // A command is waiting for its first run.
+      worker.begin();
+    }
+
+    String id = dataDir.member();
+    var channels = opened("member channels", new MemberChannels(dataDir.key(), context.blocking()));
+    raft = openRaft(id, channels);
+    var others = new OtherServers(id, raft.log().group(), channels);
+    cluster = new Cluster(context, raft, others, listeners::grpcAddress, this::uiUrl);
+    store = new Store(context, cluster, archive, output);
+    rules = rules(stores);
+    var backend = Services.Backend.of(cluster, store, context.blocking());
+    services = Services.of(backend, new TokenCodec(dataDir.key()), rules, this::facts);
+    security = new Security(context, keys, cluster, store.history());
+    armada = ArmadaServices.open(config.armada(), dataDir.root(), new ArmadaPeers(others));
+    context.closing().add("armada", armada);
+    operations = new Operations(context, cluster, store, keys, worker);
   }
 
-  private void enterCluster() throws IOException {
-    new ClusterEntry(config, dataDir, format).enter(blocking);
-    member = dataDir.member();
+  private <T extends AutoCloseable> T opened(String name, T resource) {
+    context.closing().add(name, resource);
+    return resource;
   }
 
-  private DoctorService.Self checked(SecurityParts security, LocalWorker worker) {
-    return new DoctorService.Self(member, config, security.tls(), worker::supervisorPid);
+  private Raft openRaft(String id, MemberChannels channels) throws IOException {
+    Replay replay = format.replay();
+    AcceptedReplay.resolveIfAsked(dataDir, archive, replay.first());
+    var ports = Raft.ports(config, archive, LocalWorker.registration(config, id), worker.port());
+    Raft opened =
+        new Raft(
+            context,
+            new StateApplier(ports, replay),
+            channels,
+            group -> new LeaderCalls(id, group::leader, channels, context.blocking()));
+    context.closing().add("virtual threads", context.blocking()::shutdownNow);
+    return opened;
   }
 
-  private OpeningHistory openHistory() throws IOException {
-    OpeningHistory history = new OpeningHistory(dataDir.dir("history"));
-    closing.add("history", history);
-    return history;
-  }
-
-  private Listeners listen(WebAddress address, ServerTls tls, Gate gate) {
-    Listeners listeners = new Listeners(config.listen(), address.hostNames(), tls, gate, blocking);
-    closing.add("listeners of a start that failed", listeners);
-    return listeners;
-  }
-
-  private void replay(
-      WorkerCalls.Parts parts,
-      StateApplier loop,
-      RatisLog log,
-      StateCheck states,
-      Listeners listeners)
-      throws IOException {
-    service.status(new StatusLine(parts.cluster(), log, () -> grpcAddress));
-    parts.node().begin();
-    background.membership(parts.cluster(), parts.outputs(), states, this::broken);
-    awaitReplay(loop, parts.cluster(), listeners);
-    followLevel(loop, parts.node(), log);
-  }
-
-  private void audit(Listeners listeners, Node node, AuditLog.Member self) {
-    new AuditParts(config, self, node, blocking).attach(listeners, ticker, closing);
-  }
-
-  private Backups backups(
-      WorkerCalls.Parts parts,
-      OutputStore own,
-      SecurityParts security,
-      Group group,
-      MemberChannels channels)
-      throws IOException {
-    var source =
-        new BackupSource(
-            parts.node(),
-            parts.outputs(),
-            own,
-            security.secretKeys(),
-            dataDir.defaultDatabase(),
-            files);
-    return new Backups(member, group, channels, source);
-  }
-
-  private MemberChannels channels() throws IOException {
-    MemberChannels channels = new MemberChannels(dataDir.key(), blocking);
-    closing.add("member channels", channels);
-    return channels;
-  }
-
-  private SubmissionRules rules(Gate gate, LocalWorker.Stores stores, LocalWorker worker) {
+  private SubmissionRules rules(LocalWorker.Stores stores) {
     return new SubmissionRules(
         gate.limits(),
         stores.sources(),
         stores.secrets(),
         new Receivers(config.alerts(), System::getenv, this::uiUrl),
         worker.suspensions(),
-        files,
-        settings().pinning(stores.sources()));
+        store.blobs(),
+        new Pinning(
+            !config.listen().grpc().isLoopback(), config.engines().defaults(), stores.sources()));
   }
 
-  /** The handlers that are wired apart from the services. */
-  private record Apis(
-      ArmadaServices armada,
-      Backups backups,
-      SecurityParts.Connected security,
-      DoctorService doctor) {}
-
-  private ApiParts api(SubmissionRules rules, WorkerCalls.Parts parts, StateCheck states, Apis apis)
-      throws IOException {
-    TokenCodec tokens = new TokenCodec(dataDir.key());
-    var workers = new WorkerCalls(parts, blocking);
-    ticker.every(BackgroundWork.MEMBER_ROUND_MS, workers::endSilent);
-    return new ApiParts(
-        Services.of(parts.node(), parts.outputs(), tokens, rules, blocking),
-        apis.armada(),
-        apis.backups(),
-        new ApiParts.Internal(
-            new MembersCalls(parts.cluster(), parts.outputs(), states, blocking),
-            new MemberBlobCalls(files.blobs()),
-            workers),
-        apis.security(),
-        apis.doctor(),
-        blocking);
+  /** From now on other servers can call this one. Users wait at the gate. */
+  private void connectHandlers() throws IOException {
+    MembersCalls members = cluster.handlers();
+    var workers =
+        new WorkerCalls(cluster, store.outputs(), rules.secrets()::open, context.blocking());
+    context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);
+    var sqlFlowIds = new SqlFlowJobIds(dataDir.key());
+    security.observe(listeners.dispatcher());
+    listeners.dispatcher().readThrough(raft.replica().barrier());
+    listeners.serve(
+        () -> {
+          OperationTable table = services.operations();
+          members.register(table);
+          store.register(table);
+          security.register(table);
+          new SqlFlowService(services, SqlFlowLimits.DEFAULT, sqlFlowIds, context.blocking())
+              .register(table);
+          armada.register(table);
+          workers.register(table);
+          operations.register(table);
+          return new Api(services, table);
+        },
+        security::authenticator);
+    // Closed before the layers below. The first registration is for a start that fails earlier.
+    context.closing().add("ports", listeners);
+    context.closing().add("streams of other servers", members);
+    context.closing().add("sessions of workers", workers);
+    worker.connect(cluster, store, services.submits(), context.blocking());
+    context.metrics().add(armada::metrics);
+    operations.watch(raft.applier(), services.cluster());
   }
 
-  private Services serve(Listeners listeners, ReadBarrier barrier, ApiParts api) {
-    listeners.dispatcher().readThrough(barrier);
-    listeners.serve(api);
-    closing.add("listeners", listeners);
-    closing.add("streams of other servers", api.internal().members());
-    closing.add("sessions of workers", api.internal().workers());
-    return api.services();
-  }
-
-  private StateApplier applier(StateApplier.Ports ports, HistoryArchive archive)
-      throws IOException {
-    Replay replay = format.replay();
-    AcceptedReplay.resolveIfAsked(dataDir, archive, replay.first());
-    return new StateApplier(ports, replay);
-  }
-
-  private void followLevel(StateApplier loop, Node node, RatisLog log) throws IOException {
-    // The first request must already see the new level, unless a full disk delays it.
-    while (loop.leadingNow()
-        && loop.raisesLevelAtOnce()
-        && log.refusal().isEmpty()
+  private void replay(SystemdService service) throws IOException {
+    raft.log().start();
+    MembershipCheck.refuseLocalMember(
+        context.local() && config.cluster().join().isEmpty(), cluster, dataDir);
+    security.start(listeners.dispatcher());
+    service.status(new StatusLine(cluster, raft.log(), () -> grpcAddress));
+    raft.replica().start();
+    cluster.start();
+    awaitReplay();
+    // The first request must already see a raised level, unless a full disk delays it.
+    while (raft.replica().leads()
+        && raft.applier().raisesLevelAtOnce()
+        && raft.log().refusal().isEmpty()
         && !end.isDone()) {
       LockSupport.parkNanos(1_000_000);
     }
-    format.follow(node, log);
-    Ticker upgrades = new Ticker("signalbox-upgrades");
-    closing.add("upgrades", upgrades);
-    upgrades.every(BackgroundWork.MEMBER_ROUND_MS, () -> format.follow(node, log));
-    closing.add("format of the data directory", () -> format.follow(node, log));
+    recordLevel();
+    context.newTicker("upgrades").every(ServerContext.ROUND_MS, this::recordLevel);
+    context.closing().add("format of the data directory", this::recordLevel);
+    security.replayed();
   }
 
-  private LocalWorker.Stores stores(OutputStore output, SecretSeal seal) {
-    var sources = new DataSources(config.dataSources(), seal, System::getenv);
-    return new LocalWorker.Stores(output, files, sources, new NamespaceSecrets(seal));
-  }
-
-  private StateCheck stateCheck(RatisLog log, MemberChannels channels, HashedState state) {
-    return new StateCheck(member, log.group(), channels, state.hashes(), this::differs);
-  }
-
-  private void endWhenIdle(boolean local, Gate gate, StateApplier loop) {
-    if (!local) {
-      return;
-    }
-    IdleWatch idle = new IdleWatch(config.localIdle(), gate, loop::busy);
-    idle.every(ticker, () -> end.complete(true));
-  }
-
-  private RatisLog log(MemberChannels channels, HashedState state) throws IOException {
-    RatisLog log = RatisLog.prepare(settings().logConfig(channels), state);
-    closing.add("hashes of the state", state);
-    closing.add("log", log);
-    log.failed().thenAccept(this::broken);
-    return log;
-  }
-
-  private void ready(boolean local, LocalWorker worker, Node node) throws IOException {
-    announce();
-    if (!local) {
-      // A keeper's start is a JVM's, which would take its part of the processor from ours.
-      worker.begin();
-      ticker.later(CompilerPriority::lowerOrWarn, 0);
-    }
-    var warmUp = new WarmUp(dataDir.root(), worker.forWarmUp(), () -> node.read(State::nextRun));
-    closing.add("warm-up", warmUp.start(local));
-  }
-
-  private LocalWorker worker(boolean local, LocalWorker worker) {
-    closing.add("worker", worker);
-    if (local) {
-      // Somebody waits for the first run.
-      worker.begin();
-    }
-    return worker;
-  }
-
-  private ArmadaServices armada(Peers peers) throws IOException {
-    ArmadaServices armada = ArmadaServices.open(config.armada(), dataDir.root(), peers);
-    closing.add("armada", armada);
-    return armada;
-  }
-
-  private ClusterOutput outputs(
-      Cluster cluster, Node node, MemberChannels channels, OutputStore own) throws IOException {
-    OutputStore parts = new OutputStore(dataDir.dir("output-copies"));
-    return new ClusterOutput(cluster, node, channels, own, parts);
-  }
-
-  private Cluster.Self self(Listeners listeners) {
-    ServerConfig.ClusterConfig cluster = config.cluster();
-    return new Cluster.Self(
-        settings().ownWorker(),
-        () -> cluster.advertise().orElseGet(listeners::grpcAddress).toString(),
-        cluster.join().stream().map(Address::toString).toList(),
-        settings().shared(),
-        () -> web.get().uiUrl());
-  }
-
-  private void serve(Listeners listeners, Gate gate) throws IOException {
-    listeners.await();
-    grpcAddress = listeners.grpcAddress().toString();
-    httpAddress = listeners.httpAddress().toString();
-    gate.open();
-    listeners.serving();
-    closing.add("waiting readers", wakeups::close);
-    closing.add("readers of other systems", listeners::wake);
-  }
-
-  private void announce() throws IOException {
-    closing.add("ticks", ticker);
-    dataDir.writeAddresses(grpcAddress, httpAddress);
-    // First of all at the end: whoever looks for a server finds none, rather than one that is
-    // leaving.
-    closing.add("addresses", dataDir::forgetAddresses);
+  private void recordLevel() throws IOException {
+    format.follow(raft.replica().level(), raft.log());
   }
 
   /**
-   * Nobody is answered before the log has been read to its end: a reader must not see an older
-   * state than the one it saw before the restart. A long log takes what it takes; a broken one, or
-   * an address that is taken, ends the start.
+   * No user is served before the log is replayed, because a reader must not see an older state than
+   * before the restart. A damaged log or an address in use ends the wait.
    */
-  private void awaitReplay(StateApplier loop, Cluster cluster, Listeners listeners)
-      throws IOException {
+  private void awaitReplay() throws IOException {
     long leaderDueNs = System.nanoTime() + LEADER_WAIT_NS;
-    while (!loop.leadingNow() && !cluster.follows()) {
+    while (!raft.replica().leads() && !cluster.follows()) {
       if (end.isDone()) {
-        throw new IOException("the log cannot be read", failure);
+        throw new IOException("the log cannot be read", end.join().orElse(null));
       }
       listeners.check();
-      if (cluster.isMember() && !cluster.led() && System.nanoTime() > leaderDueNs) {
+      if (cluster.isMember() && !cluster.hasLeader() && System.nanoTime() > leaderDueNs) {
         LOG.warn("event=no-leader reads=answered writes=refused");
         return;
       }
@@ -423,72 +299,89 @@ final class Server implements AutoCloseable {
     }
   }
 
-  private MemberSettings settings() {
-    return new MemberSettings(config, dataDir, member);
+  private void serve() throws IOException {
+    Closing closing = context.closing();
+    Replica replica = raft.replica();
+    listeners.await();
+    grpcAddress = listeners.grpcAddress().toString();
+    httpAddress = listeners.httpAddress().toString();
+    gate.open();
+    listeners.serving();
+    closing.add("waiting readers", replica.wakeups()::close);
+    closing.add("readers of Armada", armada::wake);
+    raft.startTimers(context.ticker());
+    store.start();
+    operations.startAlerts(rules.alerts());
+    closing.add("ticks", context.ticker());
+    dataDir.writeAddresses(grpcAddress, httpAddress);
+    // Removed early in a shutdown, so that commands do not find a server that is stopping.
+    closing.add("addresses", dataDir::forgetAddresses);
+    if (!context.local()) {
+      // Only now, because the supervisor's JVM would compete with this one's start for the CPU.
+      worker.begin();
+      context.ticker().later(CompilerPriority::lowerOrWarn, 0);
+    }
+    var warmUp = new WarmUp(dataDir.root(), worker.forWarmUp(), () -> replica.read(State::nextRun));
+    closing.add("warm-up", warmUp.start(context.local()));
+    closing.add("sign-off", new SignOff(cluster, replica));
+    if (context.local()) {
+      new IdleWatch(config.localIdle(), gate, raft.applier()::busy)
+          .every(context.ticker(), () -> end.complete(Optional.empty()));
+    }
   }
 
-  private ServerFacts facts(HistoryArchive archive, StateApplier loop, Log log) {
+  private ServerFacts facts() {
     return new ServerFacts(
         BuildVersion.TEXT,
-        member,
+        cluster.others().self(),
         "local",
         startMs,
-        loop.liveRuns(),
+        raft.applier().liveRuns(),
         archive.count(),
-        log.appliedIndex(),
-        log.leading(),
+        raft.log().appliedIndex(),
+        raft.log().leading(),
         dataDir.root().toString(),
         httpAddress,
-        web.get());
+        webFacts());
   }
 
-  /** This member's state is not that of the others: it stops, and stays so. */
-  private void differs(long entry) {
-    String reason =
-        "SB-STATE-409: this server's state has diverged from the other servers' at or before log entry %d, so it has stopped. Its disk or memory may be faulty. Move %s away, and start it at the same address with --join to copy the state from the others"
-            .formatted(entry, dataDir.root());
-    try {
-      dataDir.condemn(reason);
-    } catch (IOException e) {
-      LOG.warn("event=not-condemned", e);
-    }
-    broken(new IllegalStateException(reason));
+  private ServerFacts.Web webFacts() {
+    return web.describe(raft.replica().state().auth(), keys.tls().isOn(), httpAddress);
   }
 
-  private void broken(Throwable cause) {
-    if (StartException.reason(cause).startsWith("SB-")) {
+  private static void stop(CompletableFuture<Optional<Throwable>> end, Throwable cause) {
+    if (ErrorCode.isCoded(StartException.reason(cause))) {
       LOG.error("event=log-failed action=stop reason=\"{}\"", StartException.reason(cause));
     } else {
       LOG.error("event=log-failed action=stop", cause);
     }
-    failure = cause;
-    end.complete(false);
+    end.complete(Optional.of(cause));
   }
 
+  /** Empty unless the server is stopping after a failure. */
   String failureReason() {
-    Throwable cause = failure;
-    return cause == null ? "" : StartException.reason(cause);
+    return end.getNow(Optional.empty()).map(StartException::reason).orElse("");
   }
 
   String grpcAddress() {
     return grpcAddress;
   }
 
-  String uiUrl() {
-    return web.get().uiUrl();
-  }
-
   String httpAddress() {
     return httpAddress;
   }
 
-  /** Waits until the server is to end by itself; false if something is broken. */
+  String uiUrl() {
+    return webFacts().uiUrl();
+  }
+
+  /** Waits until the server stops by itself. Returns false after a failure. */
   boolean awaitEnd() {
-    return end.join();
+    return end.join().isEmpty();
   }
 
   @Override
   public void close() {
-    closing.close();
+    context.closing().close();
   }
 }

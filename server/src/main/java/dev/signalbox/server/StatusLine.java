@@ -1,8 +1,8 @@
 package dev.signalbox.server;
 
 import dev.signalbox.server.cluster.Cluster;
-import dev.signalbox.server.config.ServerConfig;
-import dev.signalbox.server.log.Log;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.raft.log.Log;
 import java.util.function.Supplier;
 
 /**
@@ -22,11 +22,13 @@ record StatusLine(Cluster cluster, Log log, Supplier<String> address) implements
   @Override
   public String get() {
     if (address.get().isEmpty()) {
-      return (cluster.led() ? "Replaying the log" : "Waiting for a quorum")
+      return (cluster.hasLeader() ? "Replaying the log" : "Waiting for a quorum")
           + ", at entry "
           + log.appliedIndex();
     }
     String role = log.leading() ? "as the leader" : "as a follower";
-    return "Serving at " + address.get() + (cluster.led() ? " " + role : ", read-only: no quorum");
+    return "Serving at "
+        + address.get()
+        + (cluster.hasLeader() ? " " + role : ", read-only: no quorum");
   }
 }

@@ -1,13 +1,13 @@
 package dev.signalbox.server;
 
-import dev.signalbox.server.config.ConfigLoader;
-import dev.signalbox.server.config.ConfigResult;
-import dev.signalbox.server.disk.Disk;
-import dev.signalbox.server.logging.Logging;
-import dev.signalbox.server.runtime.Closing;
-import dev.signalbox.server.runtime.CpuWait;
-import dev.signalbox.server.runtime.SystemdService;
-import dev.signalbox.server.runtime.WarmUpThreads;
+import dev.signalbox.server.platform.config.ConfigLoader;
+import dev.signalbox.server.platform.config.ConfigResult;
+import dev.signalbox.server.platform.disk.Disk;
+import dev.signalbox.server.platform.logging.Logging;
+import dev.signalbox.server.platform.runtime.Closing;
+import dev.signalbox.server.platform.runtime.CpuWait;
+import dev.signalbox.server.platform.runtime.SystemdService;
+import dev.signalbox.server.platform.runtime.WarmUpThreads;
 import dev.signalbox.server.worker.LocalWorker;
 import java.io.IOException;
 import java.lang.management.CompilationMXBean;

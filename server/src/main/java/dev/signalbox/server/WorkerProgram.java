@@ -1,22 +1,23 @@
 package dev.signalbox.server;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
-import dev.signalbox.server.config.Address;
-import dev.signalbox.server.config.ConfigLoader;
-import dev.signalbox.server.config.ConfigResult;
-import dev.signalbox.server.config.ServerConfig;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.datadir.StartException;
-import dev.signalbox.server.datadir.WorkerCredentials;
-import dev.signalbox.server.logging.LogProvider;
-import dev.signalbox.server.logging.Logging;
-import dev.signalbox.server.runtime.FatalErrors;
-import dev.signalbox.server.runtime.SystemdService;
-import dev.signalbox.server.session.ServerSession;
+import dev.signalbox.server.cluster.WorkerCredentials;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.StartException;
+import dev.signalbox.server.platform.config.Address;
+import dev.signalbox.server.platform.config.ConfigLoader;
+import dev.signalbox.server.platform.config.ConfigResult;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.logging.LogProvider;
+import dev.signalbox.server.platform.logging.Logging;
+import dev.signalbox.server.platform.runtime.FatalErrors;
+import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.worker.Containers;
 import dev.signalbox.server.worker.SessionWorker;
+import dev.signalbox.server.worker.session.ServerSession;
 import dev.signalbox.worker.session.WorkerPort;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -63,7 +64,9 @@ final class WorkerProgram {
     ServerConfig config = loaded.config();
     Logging.quietJdk();
     if (config.cluster().join().isEmpty()) {
-      Logging.fatal("SB-WORKER-400: a worker needs a server to connect to; set --join HOST:PORT");
+      Logging.fatal(
+          ErrorCode.WORKER_NO_SERVER.message(
+              "a worker needs a server to connect to; set --join HOST:PORT"));
       return Main.BAD_USAGE;
     }
     SystemdService service = SystemdService.start();
@@ -79,7 +82,9 @@ final class WorkerProgram {
     } catch (GeneralSecurityException e) {
       Path tls = config.dataDir().resolve("tls");
       return Main.fail(
-          service, "SB-TLS-400: cannot use " + tls + ": " + e.getMessage(), Main.FAILED);
+          service,
+          ErrorCode.TLS_INVALID_FILE.message("cannot use " + tls + ": " + e.getMessage()),
+          Main.FAILED);
     }
   }
 

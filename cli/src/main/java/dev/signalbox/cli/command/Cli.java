@@ -7,6 +7,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.SafeText;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.Cells;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -45,7 +46,8 @@ public final class Cli {
                       fail(
                           context,
                           ExitCode.USAGE,
-                          "SB-CLI-408: cannot write standard output: " + why,
+                          ErrorCode.CLI_WRITE_FAILED.message(
+                              "cannot write standard output: " + why),
                           e))
               .orElse(ExitCode.OUTPUT_CLOSED);
       case CliException told -> fail(context, told.exitCode(), told.line(), e);
@@ -54,9 +56,10 @@ public final class Cli {
           fail(
               context,
               ExitCode.UNREACHABLE,
-              "SB-CLI-500: internal error: "
-                  + Cells.printable(e.toString())
-                  + "; please report it with the output of SIGNALBOX_DEBUG=1",
+              ErrorCode.CLI_INTERNAL.message(
+                  "internal error: "
+                      + Cells.printable(e.toString())
+                      + "; please report it with the output of SIGNALBOX_DEBUG=1"),
               e);
     };
   }
@@ -96,11 +99,8 @@ public final class Cli {
           default -> String.valueOf(e.getMessage());
         };
     String line = Cells.printable(what.lines().findFirst().orElse("bad usage"));
-    return "SB-CLI-400: "
-        + line
-        + (line.endsWith("?") ? " See: " : "; see: ")
-        + command
-        + " --help";
+    return ErrorCode.CLI_USAGE.message(
+        line + (line.endsWith("?") ? " See: " : "; see: ") + command + " --help");
   }
 
   private static String unmatched(UnmatchedArgumentException e) {
@@ -136,7 +136,7 @@ public final class Cli {
 
   /** The code of an error stands out; the words stay readable. */
   private static SafeText colour(Terminal terminal, String message) {
-    int end = message.startsWith("SB-") ? message.indexOf(':') + 1 : 0;
+    int end = ErrorCode.isCoded(message) ? message.indexOf(':') + 1 : 0;
     return end == 0
         ? SafeText.of(message)
         : SafeText.of(message.substring(0, end), terminal.errStyle()::red)

@@ -2,6 +2,7 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.wire.ClusterTrust;
 import io.grpc.Metadata;
@@ -79,9 +80,8 @@ public record Credentials(
         .orElseThrow(
             () ->
                 CliException.usage(
-                    "SB-AUTH-400: "
-                        + source
-                        + " does not contain a complete token; a token starts with sbt_"));
+                    ErrorCode.AUTH_INVALID,
+                    source + " does not contain a complete token; a token starts with sbt_"));
   }
 
   /** Reads a file of PEM certificates, and returns only the certificates. */
@@ -103,7 +103,8 @@ public record Credentials(
       return pem;
     } catch (IOException | CertificateException e) {
       throw CliException.usage(
-          "SB-TLS-400: cannot use "
+          ErrorCode.TLS_INVALID_FILE,
+          "cannot use "
               + file
               + ": "
               + (e instanceof NoSuchFileException ? "it does not exist" : e.getMessage()));

@@ -2,6 +2,7 @@ package dev.signalbox.cli.connect;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.wire.ClusterTrust;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -16,15 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** What a failed call means for a person. */
 public final class Failures {
   private static final int MESSAGE_CHARS_MAX = 2_000;
-
-  /** A node that is starting, stopping or without a leader. */
-  private static final String NOT_NOW = "SB-NODE-503";
-
-  /** A node that does not know what became of it. */
-  private static final String NOT_KNOWN = "SB-NODE-504";
-
-  /** The output of a run is on a server that is away, for now or until its attempt is given up. */
-  private static final String OUTPUT_AWAY = "SB-OUTPUT-503";
 
   private Failures() {}
 
@@ -46,9 +38,9 @@ public final class Failures {
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
     // A refusal in the server's own words is an answer, unless it says to ask again in a moment.
     return noAnswer
-        && (!isOurs(description)
-            || description.startsWith(NOT_NOW)
-            || description.startsWith(OUTPUT_AWAY));
+        && (!ErrorCode.isCoded(description)
+            || ErrorCode.SERVER_UNAVAILABLE.isCodeOf(description)
+            || ErrorCode.OUTPUT_UNAVAILABLE.isCodeOf(description));
   }
 
   /** Whether a submission that failed so may have been carried out all the same. */
@@ -70,28 +62,31 @@ public final class Failures {
 
   private static boolean isAnswerLost(StatusRuntimeException failure) {
     String description = description(failure.getStatus());
-    return description.startsWith(NOT_KNOWN) || (isConnection(failure) && !isOurs(description));
+    return ErrorCode.OUTCOME_UNKNOWN.isCodeOf(description)
+        || (isConnection(failure) && !ErrorCode.isCoded(description));
   }
 
   /** The error when a run may be under way and nobody can say. */
   public static CliException open(CliException last, String server, String requestId) {
     return new CliException(
         ExitCode.UNREACHABLE,
-        "SB-CLI-505: outcome unknown: the response from "
-            + server
-            + " was lost, and the run may have started; check with `signalbox list`. To resubmit it"
-            + " without running it twice, add --request-id "
-            + requestId
-            + " within ten minutes",
+        ErrorCode.CLI_OUTCOME_UNKNOWN.message(
+            "outcome unknown: the response from "
+                + server
+                + " was lost, and the run may have started; check with `signalbox list`. To resubmit it"
+                + " without running it twice, add --request-id "
+                + requestId
+                + " within ten minutes"),
         last);
   }
 
   static CliException changeUnknown(StatusRuntimeException failure, String server) {
     return new CliException(
         ExitCode.UNREACHABLE,
-        "SB-CLI-505: outcome unknown: the response from "
-            + server
-            + " was lost, and the change may have been made; check before you repeat the command",
+        ErrorCode.CLI_OUTCOME_UNKNOWN.message(
+            "outcome unknown: the response from "
+                + server
+                + " was lost, and the change may have been made; check before you repeat the command"),
         failure);
   }
 
@@ -99,29 +94,32 @@ public final class Failures {
   public static CliException explain(StatusRuntimeException failure, String server) {
     Status status = failure.getStatus();
     String description = description(status);
-    if (isOurs(description)) {
+    if (ErrorCode.isCoded(description)) {
       return new CliException(exitCode(status.getCode()), description, failure);
     }
     Optional<String> tls = tlsProblem(failure);
     if (tls.isPresent()) {
       return new CliException(
           ExitCode.UNREACHABLE,
-          "SB-TLS-495: cannot connect securely to " + server + ": " + tls.get(),
+          ErrorCode.TLS_UNTRUSTED.message(
+              "cannot connect securely to " + server + ": " + tls.get()),
           failure);
     }
     if (status.getCode() == Status.Code.UNAVAILABLE) {
       return new CliException(
           ExitCode.UNREACHABLE,
-          "SB-CLI-503: cannot reach the server at "
-              + server
-              + "; check that it is running (signalbox server), and check the address in --server"
-              + " or SIGNALBOX_SERVER",
+          ErrorCode.CLI_UNREACHABLE.message(
+              "cannot reach the server at "
+                  + server
+                  + "; check that it is running (signalbox server), and check the address in --server"
+                  + " or SIGNALBOX_SERVER"),
           failure);
     }
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       return new CliException(
           ExitCode.UNREACHABLE,
-          "SB-CLI-504: the server at " + server + " did not respond in time; try again",
+          ErrorCode.CLI_TIMEOUT.message(
+              "the server at " + server + " did not respond in time; try again"),
           failure);
     }
     if (status.getCode() == Status.Code.UNIMPLEMENTED && !description.startsWith("HTTP status")) {
@@ -130,13 +128,14 @@ public final class Failures {
     String word = status.getCode().name().toLowerCase(Locale.ROOT).replace('_', ' ');
     return new CliException(
         exitCode(status.getCode()),
-        "SB-CLI-502: the server at "
-            + server
-            + " returned \""
-            + word
-            + "\""
-            + (description.isEmpty() ? "" : ": " + description)
-            + "; see its log",
+        ErrorCode.CLI_UNEXPECTED_RESPONSE.message(
+            "the server at "
+                + server
+                + " returned \""
+                + word
+                + "\""
+                + (description.isEmpty() ? "" : ": " + description)
+                + "; see its log"),
         failure);
   }
 
@@ -158,15 +157,11 @@ public final class Failures {
   /** Why a call is tried again, for people. */
   static String reason(StatusRuntimeException failure, String server) {
     String description = description(failure.getStatus());
-    return isOurs(description)
+    return ErrorCode.isCoded(description)
         ? description
         : tlsProblem(failure)
             .map(why -> "cannot connect securely to " + server + ": " + why)
             .orElse("no response from " + server);
-  }
-
-  private static boolean isOurs(String description) {
-    return description.startsWith("SB-");
   }
 
   private static String description(Status status) {

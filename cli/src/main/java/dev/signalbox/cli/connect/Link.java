@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.retry.Backoff;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -220,9 +221,10 @@ public final class Link implements AutoCloseable {
     if (address.isUnresolved()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-CLI-503: cannot resolve the host of "
-              + endpoint.describe()
-              + "; check --server or SIGNALBOX_SERVER");
+          ErrorCode.CLI_UNREACHABLE.message(
+              "cannot resolve the host of "
+                  + endpoint.describe()
+                  + "; check --server or SIGNALBOX_SERVER"));
     }
     ManagedChannel fresh = channels.open(address, endpoint.credentials());
     try {

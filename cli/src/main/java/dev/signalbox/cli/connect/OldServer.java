@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.RunStatisticsGrpc;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -127,17 +128,19 @@ public final class OldServer implements ClientInterceptor {
   public static CliException explainValidJob(CliException refusal, String server) {
     String line = refusal.line();
     boolean unknownKey =
-        line.startsWith("SB-JOB-401") || line.contains(".sql.parallel: statements run in order");
+        refusal.is(ErrorCode.JOB_UNKNOWN_KEY)
+            || line.contains(".sql.parallel: statements run in order");
     return unknownKey ? tooOld(server, line, refusal) : refusal;
   }
 
   static CliException tooOld(String server, String detail, Exception cause) {
     return CliException.usage(
-        "SB-CLI-426: the server ("
-            + server
-            + ") is too old for this client and rejected the request ("
-            + detail
-            + "). Upgrade and restart the server. For a local server: kill $(cat DIR/server.pid)",
+        ErrorCode.CLI_SERVER_TOO_OLD.message(
+            "the server ("
+                + server
+                + ") is too old for this client and rejected the request ("
+                + detail
+                + "). Upgrade and restart the server. For a local server: kill $(cat DIR/server.pid)"),
         cause);
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.cli.connect;
 
 import dev.signalbox.cli.terminal.Pause;
+import dev.signalbox.core.error.ErrorCode;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -25,7 +26,7 @@ final class RateLimitWait {
   /** Returns false at once if the failure has another cause. */
   boolean waited(StatusRuntimeException failure) {
     String description = String.valueOf(failure.getStatus().getDescription());
-    if (!description.startsWith("SB-RATE-429")) {
+    if (!ErrorCode.RATE_LIMITED.isCodeOf(description)) {
       return false;
     }
     if (told.compareAndSet(false, true)) {

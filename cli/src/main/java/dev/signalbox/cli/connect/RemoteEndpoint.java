@@ -1,6 +1,7 @@
 package dev.signalbox.cli.connect;
 
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -58,7 +59,8 @@ public final class RemoteEndpoint implements Endpoint {
     int port = port(text.substring(colon + 1));
     if (host.isEmpty() || port < 1 || host.contains("/")) {
       throw CliException.usage(
-          "SB-CLI-401: \""
+          ErrorCode.CLI_INVALID_ADDRESS,
+          "\""
               + text
               + "\" is not a valid server address; use HOST:PORT, such as 127.0.0.1:7070, or a"
               + " comma-separated list");

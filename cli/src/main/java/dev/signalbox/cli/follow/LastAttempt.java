@@ -2,6 +2,7 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -124,11 +125,12 @@ final class LastAttempt implements Results {
 
   private static CliException broken(IOException e) {
     return CliException.usage(
-        "SB-CLI-507: cannot buffer the rows of a retryable attempt in "
-            + System.getProperty("java.io.tmpdir")
-            + ": "
-            + e.getMessage()
-            + "; free some space there, or fetch them again with --json. The run continues",
+        ErrorCode.CLI_BUFFER_FULL.message(
+            "cannot buffer the rows of a retryable attempt in "
+                + System.getProperty("java.io.tmpdir")
+                + ": "
+                + e.getMessage()
+                + "; free some space there, or fetch them again with --json. The run continues"),
         e);
   }
 

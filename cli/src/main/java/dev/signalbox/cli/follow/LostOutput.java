@@ -2,6 +2,7 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.Notice;
 import dev.signalbox.api.v1.Response;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -11,7 +12,7 @@ final class LostOutput {
   private final Map<String, Integer> lastIncomplete = new HashMap<>();
 
   static boolean reportedBy(Notice notice) {
-    return notice.getText().startsWith("SB-OUTPUT-002");
+    return ErrorCode.OUTPUT_LOST.isCodeOf(notice.getText());
   }
 
   void observe(Response response) {

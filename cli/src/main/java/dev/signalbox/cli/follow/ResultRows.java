@@ -7,6 +7,7 @@ import dev.signalbox.cli.rows.Rows;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.terminal.Terminal;
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -100,7 +101,8 @@ final class ResultRows implements Results {
 
   private CliException mixed(Source source) {
     return CliException.usage(
-        "SB-CLI-410: results of "
+        ErrorCode.CLI_SEVERAL_RESULTS,
+        "results of "
             + (open == null ? "" : open.task() + " and ")
             + source.task()
             + " arrive concurrently, which this --output format cannot represent; use --json, which"

@@ -2,6 +2,7 @@ package dev.signalbox.cli.local;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.wire.DataDirOwner;
 import java.io.File;
 import java.io.IOException;
@@ -47,8 +48,9 @@ public final class LauncherStarter implements NodeStarter {
     if (launcher.isEmpty()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-NODE-501: cannot start a local server because this program was not started by"
-              + " the signalbox script; use that script, or specify a server with --server");
+          ErrorCode.LOCAL_SERVER_NO_LAUNCHER.message(
+              "cannot start a local server because this program was not started by"
+                  + " the signalbox script; use that script, or specify a server with --server"));
     }
     try {
       checkOwner(dataDir);
@@ -65,11 +67,12 @@ public final class LauncherStarter implements NodeStarter {
     } catch (IOException e) {
       throw new CliException(
           e instanceof FileAlreadyExistsException ? ExitCode.USAGE : ExitCode.UNREACHABLE,
-          "SB-NODE-502: cannot start a local server in "
-              + dataDir
-              + ": "
-              + reason(e)
-              + "; choose another directory with --data-dir or SIGNALBOX_DATA_DIR",
+          ErrorCode.LOCAL_SERVER_START_FAILED.message(
+              "cannot start a local server in "
+                  + dataDir
+                  + ": "
+                  + reason(e)
+                  + "; choose another directory with --data-dir or SIGNALBOX_DATA_DIR"),
           e);
     }
   }
@@ -80,10 +83,11 @@ public final class LauncherStarter implements NodeStarter {
     if (conflict.isPresent()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-SERVER-403: no server is running on "
-              + dataDir
-              + ", and this command cannot start one: "
-              + conflict.get());
+          ErrorCode.DATA_DIR_UNUSABLE.message(
+              "no server is running on "
+                  + dataDir
+                  + ", and this command cannot start one: "
+                  + conflict.get()));
     }
   }
 

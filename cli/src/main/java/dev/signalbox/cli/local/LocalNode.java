@@ -5,6 +5,7 @@ import dev.signalbox.cli.connect.Endpoint;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -78,9 +79,10 @@ public final class LocalNode implements Endpoint {
       // It would run without its configuration, at an address that its clients do not know.
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-CLUSTER-413: the secured server of "
-              + dataDir
-              + " is not running; start it with signalbox server, or use --server");
+          ErrorCode.CLUSTER_SERVER_STOPPED.message(
+              "the secured server of "
+                  + dataDir
+                  + " is not running; start it with signalbox server, or use --server"));
     }
     long startedAt = System.nanoTime();
     StartedNode node = starter.start(dataDir);
@@ -135,17 +137,20 @@ public final class LocalNode implements Endpoint {
   private CliException notReady() {
     return new CliException(
         ExitCode.UNREACHABLE,
-        "SB-NODE-505: the local server in "
-            + dataDir
-            + " is not ready after "
-            + READY_TIME.toSeconds()
-            + " s; see "
-            + starter.log(dataDir));
+        ErrorCode.LOCAL_SERVER_TIMEOUT.message(
+            "the local server in "
+                + dataDir
+                + " is not ready after "
+                + READY_TIME.toSeconds()
+                + " s; see "
+                + starter.log(dataDir)));
   }
 
   private CliException ended(StartedNode node) {
     String last = node.lastWords();
-    String what = "SB-NODE-500: the local server in " + dataDir + " exited during start-up";
+    String what =
+        ErrorCode.LOCAL_SERVER_EXITED.message(
+            "the local server in " + dataDir + " exited during start-up");
     return new CliException(
         ExitCode.UNREACHABLE,
         what + (last.isEmpty() ? "" : " (" + last + ")") + "; see " + starter.log(dataDir));

@@ -9,6 +9,7 @@ import dev.signalbox.cli.connect.Credentials;
 import dev.signalbox.cli.connect.RemoteEndpoint;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import java.io.IOException;
@@ -75,7 +76,8 @@ public record Contexts(String current, SortedMap<String, Context> all) {
     Context found = all.get(name);
     if (found == null) {
       throw CliException.usage(
-          "SB-CONTEXT-404: context "
+          ErrorCode.CONTEXT_NOT_FOUND,
+          "context "
               + Quoting.quote(name)
               + " does not exist."
               + Nearest.hint(name, all.keySet())
@@ -142,11 +144,8 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       // The parser's own message may quote a token.
       String why = e instanceof JsonProcessingException ? "it is not valid JSON" : e.getMessage();
       throw CliException.usage(
-          "SB-CONTEXT-400: cannot read "
-              + file
-              + ": "
-              + why
-              + "; correct it, or delete it and log in again");
+          ErrorCode.CONTEXT_FILE_INVALID,
+          "cannot read " + file + ": " + why + "; correct it, or delete it and log in again");
     }
   }
 
@@ -202,7 +201,8 @@ public record Contexts(String current, SortedMap<String, Context> all) {
       }
     } catch (IOException e) {
       throw CliException.usage(
-          "SB-CONTEXT-400: cannot write "
+          ErrorCode.CONTEXT_FILE_INVALID,
+          "cannot write "
               + file
               + ": "
               + e

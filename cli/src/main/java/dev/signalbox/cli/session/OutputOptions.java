@@ -3,6 +3,7 @@ package dev.signalbox.cli.session;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.rows.Format;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -49,11 +50,13 @@ public final class OutputOptions {
   public ResultShape shape(boolean json) {
     if (json && (output != null || limit != null)) {
       throw CliException.usage(
-          "SB-CLI-402: --json prints complete API messages and cannot be combined with --output or"
+          ErrorCode.CLI_INVALID_VALUE,
+          "--json prints complete API messages and cannot be combined with --output or"
               + " --limit; use --output json to print only rows");
     }
     if (json && pictures != null) {
-      throw CliException.usage("SB-CLI-402: --json cannot be combined with --save-pictures");
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE, "--json cannot be combined with --save-pictures");
     }
     Format format = output == null ? Format.TABLE : format(output);
     if (limit != null && limit < 0) {

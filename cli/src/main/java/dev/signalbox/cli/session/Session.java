@@ -16,6 +16,7 @@ import dev.signalbox.cli.local.AddressFile;
 import dev.signalbox.cli.local.LocalNode;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -72,9 +73,10 @@ public final class Session implements AutoCloseable {
       // one.
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-CLUSTER-413: no server has run on "
-              + dataDir
-              + " yet; start it first, or use --server. For a single new server, run: signalbox auth init");
+          ErrorCode.CLUSTER_SERVER_STOPPED.message(
+              "no server has run on "
+                  + dataDir
+                  + " yet; start it first, or use --server. For a single new server, run: signalbox auth init"));
     }
     LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";
@@ -103,7 +105,8 @@ public final class Session implements AutoCloseable {
     if (given.toString().isBlank()) {
       // It would be the current directory, which a node would take for itself.
       throw CliException.usage(
-          "SB-CLI-402: --data-dir is empty; specify a directory, or omit the option");
+          ErrorCode.CLI_INVALID_VALUE,
+          "--data-dir is empty; specify a directory, or omit the option");
     }
     return context.directory().resolve(given).normalize();
   }
@@ -165,7 +168,7 @@ public final class Session implements AutoCloseable {
     try {
       return call(stub -> run(stub, request, open));
     } catch (CliException e) {
-      if (!request.getJob().isEmpty() && e.line().startsWith("SB-JOB-410")) {
+      if (!request.getJob().isEmpty() && e.is(ErrorCode.JOB_NOT_FOUND)) {
         throw new CliException(e.exitCode(), e.line() + "; no local file has this name either", e);
       }
       if (!open.get()) {

@@ -2,6 +2,7 @@ package dev.signalbox.cli.source;
 
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.text.Nearest;
@@ -200,17 +201,18 @@ public final class InputFile {
   /** The bytes as text; for SQL. */
   public String text() {
     if (bytes.length > Bounds.PROGRAM_BYTES_MAX) {
-      throw CliException.usage("SB-CLI-413: " + tooLarge());
+      throw CliException.usage(ErrorCode.CLI_FILE_TOO_LARGE, tooLarge());
     }
     String text = exactText();
     text = text.startsWith("\ufeff") ? text.substring(1) : text;
     if (text.isBlank()) {
-      throw CliException.usage("SB-CLI-402: " + shownName + " is empty; there is nothing to run");
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE, shownName + " is empty; there is nothing to run");
     }
     if (text.indexOf('\0') >= 0) {
       throw CliException.usage(
-          "SB-CLI-415: "
-              + shownName
+          ErrorCode.CLI_FILE_TYPE,
+          shownName
               + " contains a NUL character in line "
               + text.substring(0, text.indexOf('\0') + 1).lines().count()
               + "; remove it");
@@ -233,10 +235,10 @@ public final class InputFile {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
       throw CliException.usage(
-          "SB-CLI-415: "
-              + shownName
-              + " is not UTF-8 text; convert it, for example with iconv. Create MySQL and MariaDB"
-              + " dumps with --hex-blob",
+          ErrorCode.CLI_FILE_TYPE.message(
+              shownName
+                  + " is not UTF-8 text; convert it, for example with iconv. Create MySQL and MariaDB"
+                  + " dumps with --hex-blob"),
           e);
     }
   }
@@ -259,19 +261,22 @@ public final class InputFile {
     try {
       return context.directory().resolve(given).normalize();
     } catch (InvalidPathException e) {
-      throw CliException.usage("SB-CLI-404: invalid file name: " + e.getReason(), e);
+      throw CliException.usage(
+          ErrorCode.CLI_FILE_NOT_FOUND.message("invalid file name: " + e.getReason()), e);
     }
   }
 
   private static void refuseMissing(Path path, String given) {
     if (Files.isDirectory(path)) {
       throw CliException.usage(
-          "SB-CLI-404: " + given + " is a directory; specify a .sql or .yaml file in it");
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          given + " is a directory; specify a .sql or .yaml file in it");
     }
     if (Files.notExists(path)) {
       String hint = Nearest.sentence(given, beside(path, given));
       throw CliException.usage(
-          "SB-CLI-404: there is no file " + given + (hint.isEmpty() ? "; check its name" : hint));
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          "there is no file " + given + (hint.isEmpty() ? "; check its name" : hint));
     }
   }
 
@@ -303,7 +308,8 @@ public final class InputFile {
       return Kind.JOB;
     }
     throw CliException.usage(
-        "SB-CLI-415: cannot determine the type of "
+        ErrorCode.CLI_FILE_TYPE,
+        "cannot determine the type of "
             + given
             + "; use the extension .sql or .yaml, or put -- before a command");
   }
@@ -329,7 +335,7 @@ public final class InputFile {
     if (bytes.length > bytesMax) {
       String advice = what.toLowerCase(Locale.ROOT).endsWith(".sql") ? AS_FILE : "";
       throw CliException.usage(
-          "SB-CLI-413: " + what + " is larger than " + bytesMax + " bytes" + advice);
+          ErrorCode.CLI_FILE_TOO_LARGE, what + " is larger than " + bytesMax + " bytes" + advice);
     }
     return bytes;
   }

@@ -10,6 +10,7 @@ import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -64,9 +65,8 @@ public final class JobFiles {
       InputFile input = InputFile.read(context, file);
       if (input.kind() != InputFile.Kind.JOB) {
         throw CliException.usage(
-            "SB-CLI-415: "
-                + file
-                + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
+            ErrorCode.CLI_FILE_TYPE,
+            file + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
       }
       for (InputFile job : input.documents()) {
         files.add(job);
@@ -76,7 +76,8 @@ public final class JobFiles {
     }
     if (files.isEmpty()) {
       throw CliException.usage(
-          "SB-CLI-404: no .yaml or .yml files were found in " + String.join(", ", paths));
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          "no .yaml or .yml files were found in " + String.join(", ", paths));
     }
     ApplyJobsRequest whole = compressed(request.build());
     try {
@@ -84,7 +85,9 @@ public final class JobFiles {
     } catch (CliException refused) {
       // The server names jobs; people look for files, lines and all the slips at once.
       List<String> problems =
-          refused.line().startsWith("SB-JOB-") ? problems(context, files) : List.of();
+          refused.code().filter(code -> code.area().equals("JOB")).isPresent()
+              ? problems(context, files)
+              : List.of();
       throw problems.isEmpty()
           ? OldServer.explainValidJob(refused, session.link().describe())
           : CliException.usage(told(problems));
@@ -139,13 +142,13 @@ public final class JobFiles {
           String other = named.putIfAbsent(job, shown);
           if (other != null) {
             problems.add(
-                "SB-JOB-406: "
-                    + other
-                    + " and "
-                    + shown
-                    + " both define the job \""
-                    + job
-                    + "\"; give one of them a different \"name\"");
+                ErrorCode.JOB_DUPLICATE.message(
+                    other
+                        + " and "
+                        + shown
+                        + " both define the job \""
+                        + job
+                        + "\"; give one of them a different \"name\""));
           }
         }
       }

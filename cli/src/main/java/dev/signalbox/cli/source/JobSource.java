@@ -7,6 +7,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -52,11 +53,13 @@ public final class JobSource {
     List<String> command = context.tail();
     if (options.file == null && command.isEmpty()) {
       throw CliException.usage(
-          "SB-CLI-400: nothing to run; specify a .sql or .yaml file, the name of a registered job,"
+          ErrorCode.CLI_USAGE,
+          "nothing to run; specify a .sql or .yaml file, the name of a registered job,"
               + " or a command after --");
     }
     if (options.file != null && !command.isEmpty()) {
-      throw CliException.usage("SB-CLI-400: a file cannot be combined with a command after --");
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE, "a file cannot be combined with a command after --");
     }
     if (command.isEmpty() && InputFile.isJobName(context, String.valueOf(options.file))) {
       refuseForJobFile();
@@ -76,15 +79,18 @@ public final class JobSource {
   /** The same for a command that reads what its client does. */
   public RunRequest requestWithInput() {
     if (context.tail().isEmpty()) {
-      throw CliException.usage("SB-CLI-403: --input requires a command after --");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "--input requires a command after --");
     }
     if (options.image != null) {
       throw CliException.usage(
-          "SB-CLI-403: --input cannot be combined with --image, because containers have no standard"
+          ErrorCode.CLI_OPTION_CONFLICT,
+          "--input cannot be combined with --image, because containers have no standard"
               + " input");
     }
     if (!options.assets.isEmpty() || !options.artifacts.isEmpty()) {
-      throw CliException.usage("SB-CLI-403: --input cannot be combined with --asset or --artifact");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "--input cannot be combined with --asset or --artifact");
     }
     RunRequest.Builder request = request(true).toBuilder();
     if (!request.hasFetchTimeout()) {
@@ -120,7 +126,8 @@ public final class JobSource {
 
   private void fromSql(InputFile file, RunRequest.Builder request) {
     if (options.image != null) {
-      throw CliException.usage("SB-CLI-403: --image requires a command after --");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "--image requires a command after --");
     }
     if (options.parallel != null) {
       Deprecations.parallel(session.link()::notice, "--parallel");
@@ -140,7 +147,7 @@ public final class JobSource {
     Parameters.problem(job, new TreeMap<>(request.getParamsMap()))
         .ifPresent(
             problem -> {
-              throw CliException.usage("SB-CLI-409: " + problem);
+              throw CliException.usage(ErrorCode.CLI_INVALID_PARAMETER, problem);
             });
   }
 
@@ -148,7 +155,8 @@ public final class JobSource {
     refuseForCommand(options.parallel, "--parallel");
     refuseForCommand(options.datasource, "--datasource");
     if (command.getFirst().isEmpty()) {
-      throw CliException.usage("SB-CLI-400: the command after -- is empty; specify a program");
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE, "the command after -- is empty; specify a program");
     }
     String program = command.getFirst();
     String name = InputFile.sanitise(program.substring(program.lastIndexOf('/') + 1));
@@ -258,13 +266,15 @@ public final class JobSource {
   private static void refuseForJobFile(@Nullable Object value, String option) {
     if (value != null) {
       throw CliException.usage(
-          "SB-CLI-403: " + option + " cannot be used with a job file; set it in the job's tasks");
+          ErrorCode.CLI_OPTION_CONFLICT,
+          option + " cannot be used with a job file; set it in the job's tasks");
     }
   }
 
   private static void refuseForCommand(@Nullable Object value, String option) {
     if (value != null) {
-      throw CliException.usage("SB-CLI-403: " + option + " cannot be used with a command");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, option + " cannot be used with a command");
     }
   }
 }

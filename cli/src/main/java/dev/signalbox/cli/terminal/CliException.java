@@ -1,9 +1,11 @@
 package dev.signalbox.cli.terminal;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.nio.file.AccessDeniedException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What ends a command with one line for a person: {@code SB-…: what; what to do}. */
+/** Ends a command with an exit code and a message for the user. */
 public final class CliException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final int exitCode;
@@ -18,6 +20,11 @@ public final class CliException extends RuntimeException {
   }
 
   /** Bad input or usage. */
+  public static CliException usage(ErrorCode code, String text) {
+    return usage(code.message(text));
+  }
+
+  /** For a message that has its code already. */
   public static CliException usage(String message) {
     return new CliException(ExitCode.USAGE, message);
   }
@@ -29,20 +36,33 @@ public final class CliException extends RuntimeException {
   /** An option has an invalid value. {@code expected} completes "expected …". */
   public static CliException invalid(String option, Object value, String expected) {
     return usage(
-        "SB-CLI-402: invalid value \"%s\" for %s; expected %s".formatted(value, option, expected));
+        ErrorCode.CLI_INVALID_VALUE,
+        "invalid value \"%s\" for %s; expected %s".formatted(value, option, expected));
   }
 
   public static CliException cannotRead(String file, Exception cause) {
     String reason =
         cause instanceof AccessDeniedException ? "permission denied" : cause.getMessage();
-    return usage("SB-CLI-404: cannot read " + file + ": " + reason, cause);
+    return usage(
+        ErrorCode.CLI_FILE_NOT_FOUND.message("cannot read " + file + ": " + reason), cause);
   }
 
   public static CliException cannotWrite(Object path, Exception cause) {
-    return usage("SB-CLI-408: cannot write to " + path + ": " + cause.getMessage(), cause);
+    return usage(
+        ErrorCode.CLI_WRITE_FAILED.message("cannot write to " + path + ": " + cause.getMessage()),
+        cause);
   }
 
-  /** What the person reads. */
+  /** Empty for a list of problems, and for a code of a later release. */
+  public Optional<ErrorCode> code() {
+    return ErrorCode.parse(getMessage());
+  }
+
+  public boolean is(ErrorCode code) {
+    return code().equals(Optional.of(code));
+  }
+
+  /** The message for the user. */
   public String line() {
     return String.valueOf(getMessage());
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.cli.terminal;
 
+import dev.signalbox.core.error.ErrorCode;
+
 /** Waits between two polls or retries. An interrupt ends the command. */
 public final class Pause {
   private Pause() {}
@@ -9,7 +11,8 @@ public final class Pause {
       Thread.sleep(ms);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new CliException(ExitCode.INTERRUPTED, "SB-CLI-130: interrupted; run it again", e);
+      throw new CliException(
+          ExitCode.INTERRUPTED, ErrorCode.CLI_INTERRUPTED.message("interrupted; run it again"), e);
     }
   }
 }

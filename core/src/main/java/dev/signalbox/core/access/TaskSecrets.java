@@ -1,6 +1,7 @@
 package dev.signalbox.core.access;
 
 import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -88,10 +89,11 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
       if (!values.containsKey(name)) {
         String fullName = FullName.in(namespace, name);
         return Optional.of(
-            "SB-SECRET-404: secret "
-                + fullName
-                + " does not exist; set it with: signalbox secret set "
-                + fullName);
+            ErrorCode.SECRET_NOT_FOUND.message(
+                "secret "
+                    + fullName
+                    + " does not exist; set it with: signalbox secret set "
+                    + fullName));
       }
     }
     int bytes =
@@ -102,11 +104,12 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
     return bytes <= BYTES_MAX
         ? Optional.empty()
         : Optional.of(
-            "SB-SECRET-413: the task's secrets total "
-                + bytes
-                + " bytes, and the limit is "
-                + BYTES_MAX
-                + "; move long secrets to separate tasks");
+            ErrorCode.SECRETS_TOO_LARGE.message(
+                "the task's secrets total "
+                    + bytes
+                    + " bytes, and the limit is "
+                    + BYTES_MAX
+                    + "; move long secrets to separate tasks"));
   }
 
   /** What the task finds in files, by the variables that name these. */

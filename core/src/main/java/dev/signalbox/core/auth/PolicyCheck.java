@@ -1,5 +1,6 @@
 package dev.signalbox.core.auth;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -79,16 +80,18 @@ public final class PolicyCheck {
     }
     if (policy.user().isEmpty()) {
       return Optional.of(
-          ("SB-POLICY-403: namespace %1$s has no policy, so it cannot run tasks. A cluster admin"
-                  + " sets one with: signalbox namespace policy set %1$s --user OS-USER")
-              .formatted(policy.namespace()));
+          ErrorCode.POLICY_DENIED.message(
+              ("namespace %1$s has no policy, so it cannot run tasks. A cluster admin"
+                      + " sets one with: signalbox namespace policy set %1$s --user OS-USER")
+                  .formatted(policy.namespace())));
     }
     return forbidden(policy, task)
         .map(
             what ->
-                ("SB-POLICY-403: task %s uses %s, which the policy of namespace %s does not allow."
-                        + " See: signalbox namespace policy get %3$s")
-                    .formatted(task.name(), what, policy.namespace()));
+                ErrorCode.POLICY_DENIED.message(
+                    ("task %s uses %s, which the policy of namespace %s does not allow."
+                            + " See: signalbox namespace policy get %3$s")
+                        .formatted(task.name(), what, policy.namespace())));
   }
 
   private static Optional<String> forbidden(NamespacePolicy policy, TaskSpec task) {

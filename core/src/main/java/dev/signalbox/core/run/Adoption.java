@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,11 +13,12 @@ import java.util.Optional;
  * @param startedMs when the pod began to run; 0 if nobody has reported that
  */
 public record Adoption(int number, long startedMs) {
-  private static final String CODE = "SB-CONTAINER-307";
 
   /** The end of an attempt whose pod is left to the next one. */
   public static Outcome handedOver(WorkerId from) {
-    return Outcome.lost(CODE + ": worker " + from + " is gone; the next attempt adopts its pod");
+    return Outcome.lost(
+        ErrorCode.CONTAINER_ADOPTED.message(
+            "worker " + from + " is gone; the next attempt adopts its pod"));
   }
 
   public static boolean isHandedOver(Attempt attempt) {
@@ -24,7 +26,7 @@ public record Adoption(int number, long startedMs) {
   }
 
   public static boolean isHandedOver(AttemptState state, String message) {
-    return state == AttemptState.LOST && message.startsWith(CODE);
+    return state == AttemptState.LOST && ErrorCode.CONTAINER_ADOPTED.isCodeOf(message);
   }
 
   /** What the last attempt of the task adopts, if anything. */

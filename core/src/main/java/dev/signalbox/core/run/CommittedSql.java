@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
@@ -12,13 +13,18 @@ final class CommittedSql {
   static final String NOT_RETRIED = ". It is not retried, because that could repeat its writes";
 
   /** The log replays this decision: a change to the list needs a feature level. */
-  private static final List<String> CODES =
-      List.of("SB-EXEC-030", "SB-CONTAINER-206", "SB-SQL-413", "SB-TASK-411", "SB-TASK-413");
+  private static final List<ErrorCode> CODES =
+      List.of(
+          ErrorCode.EXEC_OUTPUT_LIMIT,
+          ErrorCode.CONTAINER_OUTPUT_LOST,
+          ErrorCode.SQL_RESULT_TOO_LARGE,
+          ErrorCode.TASK_OUTPUTS_INVALID,
+          ErrorCode.TASK_OUTPUTS_TOO_LARGE);
 
   private CommittedSql() {}
 
   static boolean lostItsRows(TaskSpec task, Outcome outcome) {
     return task.action() instanceof Action.Sql
-        && CODES.stream().anyMatch(outcome.message()::startsWith);
+        && CODES.stream().anyMatch(code -> code.isCodeOf(outcome.message()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Items;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.expression.ValueType;
@@ -84,7 +85,7 @@ final class MadeTasks {
       try {
         tasks.set(maker, items ? forItems(one, run.inputs(maker)) : ofJob(one, run.inputs(maker)));
       } catch (Impossible e) {
-        refused.put(maker, code(items) + e.getMessage());
+        refused.put(maker, code(items).message(String.valueOf(e.getMessage())));
       }
       if (isTooLarge()) {
         return refuseAll(makers, TOO_LARGE);
@@ -97,7 +98,7 @@ final class MadeTasks {
 
   private JobSpec refuseAll(List<Integer> makers, String why) {
     for (int maker : makers) {
-      refused.putIfAbsent(maker, code(run.taskSpec(maker).fanOut().isDue()) + why);
+      refused.putIfAbsent(maker, code(run.taskSpec(maker).fanOut().isDue()).message(why));
     }
     return run.spec();
   }
@@ -114,8 +115,8 @@ final class MadeTasks {
     return bytes > (bounded ? Bounds.SPEC_BYTES_MAX : REPLAYED_BYTES_MAX);
   }
 
-  private static String code(boolean items) {
-    return items ? "SB-TASK-412: " : "SB-TASK-414: ";
+  private static ErrorCode code(boolean items) {
+    return items ? ErrorCode.TASK_FOR_EACH_FAILED : ErrorCode.TASK_JOB_FAILED;
   }
 
   // ---- for each item -------------------------------------------------------------------------

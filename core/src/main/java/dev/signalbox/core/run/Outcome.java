@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import java.util.Map;
@@ -60,7 +61,7 @@ public record Outcome(
   /** With what the program itself has said of it. An error code of ours says it all. */
   public Outcome because(String error) {
     String why =
-        error.isEmpty() ? message : error.startsWith("SB-") ? error : message + ": " + error;
+        error.isEmpty() ? message : ErrorCode.isCoded(error) ? error : message + ": " + error;
     return new Outcome(state, exitCode, signal, why, silent, values, artifacts);
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -183,7 +184,8 @@ public final class RunRules {
         "the tasks of the run have handed on more than "
             + limit
             + ": write what is long to a file, and hand on its name";
-    return Outcome.failed("SB-TASK-413: " + context.level().wording(current, earlier));
+    return Outcome.failed(
+        ErrorCode.TASK_OUTPUTS_TOO_LARGE.message(context.level().wording(current, earlier)));
   }
 
   private void retry(int task, double random) {

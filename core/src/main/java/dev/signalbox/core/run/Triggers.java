@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -85,7 +86,8 @@ final class Triggers {
     } catch (Condition.ConditionException e) {
       String verb = level.wording("evaluated", "decided");
       return new Verdict.Fail(
-          "SB-TASK-410: its condition cannot be " + verb + ": " + Parameters.stored(e, level));
+          ErrorCode.TASK_CONDITION_FAILED.message(
+              "its condition cannot be " + verb + ": " + Parameters.stored(e, level)));
     }
   }
 

@@ -3,6 +3,7 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import java.util.ArrayList;
@@ -66,8 +67,9 @@ public record LevelHistory(FeatureLevel first, List<Raise> raises) {
         .orElseThrow(
             () ->
                 new MalformedException(
-                    "SB-UPGRADE-505: the cluster is at feature level %d, but this server supports levels up to %d. Install the release that the other servers run"
-                        .formatted(number, FeatureLevel.CURRENT.number())));
+                    ErrorCode.UPGRADE_LEVEL_UNSUPPORTED.message(
+                        "the cluster is at feature level %d, but this server supports levels up to %d. Install the release that the other servers run"
+                            .formatted(number, FeatureLevel.CURRENT.number()))));
   }
 
   /** The cluster's level now. */

@@ -1,5 +1,6 @@
 package dev.signalbox.core.validation;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -58,21 +59,24 @@ public record Variables(Map<String, String> values, String problem) {
         continue;
       }
       if (value.isEmpty()) {
-        return new Variables(Map.of(), "SB-VARIABLE-404: " + missing(fullName));
+        return new Variables(Map.of(), ErrorCode.VARIABLE_NOT_FOUND.message(missing(fullName)));
       }
       values.put(Parameters.variable(name), value.get());
       bytes += Bounds.bytes(value.get());
     }
     if (bytes > BYTES_MAX) {
       String problem = bytes + " bytes of variables are more than the " + BYTES_MAX + " of a run";
-      return new Variables(Map.of(), "SB-VARIABLE-413: " + problem);
+      return new Variables(Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString()));
     }
     Map<String, String> all = new TreeMap<>(params);
     all.putAll(values);
     return new SpecCheck(job, all)
         .result().stream()
             .findFirst()
-            .map(problem -> new Variables(Map.of(), "SB-VARIABLE-413: " + problem))
+            .map(
+                problem ->
+                    new Variables(
+                        Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
             .orElseGet(() -> new Variables(values, ""));
   }
 

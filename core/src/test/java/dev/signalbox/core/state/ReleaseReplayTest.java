@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** At a release's feature level, this build decides and stores exactly what that release did. */
 class ReleaseReplayTest {
   static List<Path> releases() throws IOException {
-    try (Stream<Path> all = Files.list(Path.of("../compat"))) {
+    try (Stream<Path> all = Files.list(Path.of("../testing/compat"))) {
       return all.filter(path -> path.getFileName().toString().matches("\\d+\\.\\d+\\.\\d+"))
           .sorted()
           .toList();

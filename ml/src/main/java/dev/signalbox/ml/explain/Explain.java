@@ -1,5 +1,6 @@
 package dev.signalbox.ml.explain;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Picture;
 import dev.signalbox.core.output.Value;
@@ -73,7 +74,8 @@ public final class Explain {
     boolean hasTrees = model.isXgboost() && !model.estimator().equals(Estimator.GBLINEAR.label());
     if (explainer != natural && explainer != Explainer.PERMUTATION && !hasTrees) {
       throw new ExtendedException(
-          "SB-MODEL-422: %s cannot explain a %s model. Remove the USING clause, or use %s."
+          ErrorCode.MODEL_INVALID_ROWS,
+          "%s cannot explain a %s model. Remove the USING clause, or use %s."
               .formatted(explainer.label(), model.estimator(), natural.label()),
           statement.explainer().orElseThrow().offset());
     }
@@ -181,9 +183,10 @@ public final class Explain {
   private static void requireRows(long rows, int min) {
     if (rows < min) {
       throw new ExtendedException(
+          ErrorCode.MODEL_INVALID_ROWS,
           rows == 0
-              ? "SB-MODEL-422: the query returns no rows to explain, or only rows without a label."
-              : "SB-MODEL-422: permutation importance shuffles rows, so it needs at least two.");
+              ? "the query returns no rows to explain, or only rows without a label."
+              : "permutation importance shuffles rows, so it needs at least two.");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.feature;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.Expression.Call;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -23,7 +24,7 @@ record Arguments(Call call) {
   }
 
   static ExtendedException invalid(Expression at, String problem) {
-    return new ExtendedException("SB-MODEL-400: " + problem + ".", at.offset());
+    return new ExtendedException(ErrorCode.MODEL_INVALID_CLAUSE, problem + ".", at.offset());
   }
 
   Expression get(int index) {

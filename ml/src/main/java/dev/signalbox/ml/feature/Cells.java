@@ -1,5 +1,6 @@
 package dev.signalbox.ml.feature;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.math.BigDecimal;
@@ -151,8 +152,8 @@ final class Cells {
   /** The error for a value that a column must not have. */
   static ExtendedException invalid(String column, Value value, String problem) {
     return new ExtendedException(
-        "SB-MODEL-422: column \"%s\" has the value %s, %s"
-            .formatted(column, quote(value), problem));
+        ErrorCode.MODEL_INVALID_ROWS,
+        "column \"%s\" has the value %s, %s".formatted(column, quote(value), problem));
   }
 
   static String quote(Value value) {
@@ -174,7 +175,8 @@ final class Cells {
   static float finite(String column, float number) {
     if (Float.isInfinite(number)) {
       throw new ExtendedException(
-          ("SB-MODEL-422: column \"%s\" has a value that is infinite or beyond 3.4e38. Filter out"
+          ErrorCode.MODEL_INVALID_ROWS,
+          ("column \"%s\" has a value that is infinite or beyond 3.4e38. Filter out"
                   + " such rows, or replace the value with NULL.")
               .formatted(column));
     }

@@ -114,7 +114,7 @@ public final class ColumnClauses {
     try {
       position = ColumnNames.require(columns, name, "which the COLUMN clause names");
     } catch (ExtendedException e) {
-      throw new ExtendedException(String.valueOf(e.getMessage()), at.offset());
+      throw e.at(at.offset());
     }
     if (position == label) {
       throw Arguments.invalid(at, "\"" + name + "\" is the label, so it cannot be a feature");

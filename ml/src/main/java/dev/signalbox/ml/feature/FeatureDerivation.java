@@ -1,5 +1,6 @@
 package dev.signalbox.ml.feature;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.feature.Feature.Combiner;
 import dev.signalbox.ml.read.ColumnNames;
@@ -59,7 +60,8 @@ public final class FeatureDerivation {
     FeatureMapping mapping = new FeatureMapping(features, normalForm);
     if (mapping.width() == 0) {
       throw new ExtendedException(
-          "SB-MODEL-422: the query has no features. Select columns in addition to the label.");
+          ErrorCode.MODEL_INVALID_ROWS,
+          "the query has no features. Select columns in addition to the label.");
     }
     return mapping;
   }
@@ -75,7 +77,8 @@ public final class FeatureDerivation {
     } else if (first instanceof Value.Bytes
         || (first instanceof Value.Text(Value.Kind kind, _) && kind == Value.Kind.INTERVAL)) {
       throw new ExtendedException(
-          ("SB-MODEL-422: column \"%s\" has %s, which cannot be features. Convert it to a number or"
+          ErrorCode.MODEL_INVALID_ROWS,
+          ("column \"%s\" has %s, which cannot be features. Convert it to a number or"
                   + " text in the SELECT, or leave it out.")
               .formatted(
                   column.name(), first instanceof Value.Bytes ? "binary values" : "intervals"));
@@ -137,9 +140,10 @@ public final class FeatureDerivation {
         .orElseThrow(
             () ->
                 new ExtendedException(
+                    ErrorCode.MODEL_INVALID_ROWS,
                     String.format(
                         Locale.ROOT,
-                        "SB-MODEL-422: column \"%s\" has more than %,d categories, such as %s. If it"
+                        "column \"%s\" has more than %,d categories, such as %s. If it"
                             + " is an identifier, leave it out of the SELECT. Otherwise convert it"
                             + " to numbers, or use COLUMN CATEGORY_HASH(%1$s, 100).",
                         column.name(),

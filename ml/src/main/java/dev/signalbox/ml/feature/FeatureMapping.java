@@ -2,6 +2,7 @@ package dev.signalbox.ml.feature;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.read.Batch;
@@ -67,9 +68,10 @@ public final class FeatureMapping {
     long columns = features.stream().mapToLong(Feature::width).sum();
     if (columns > WIDTH_MAX) {
       throw new ExtendedException(
+          ErrorCode.MODEL_DATA_TOO_LARGE,
           String.format(
               Locale.ROOT,
-              "SB-MODEL-413: the columns expand to %,d features, and the limit is %,d. Use smaller"
+              "the columns expand to %,d features, and the limit is %,d. Use smaller"
                   + " sizes in the COLUMN clause, for example with CATEGORY_HASH.",
               columns,
               WIDTH_MAX));

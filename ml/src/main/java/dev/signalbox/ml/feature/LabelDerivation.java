@@ -1,5 +1,6 @@
 package dev.signalbox.ml.feature;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
@@ -128,6 +129,6 @@ public final class LabelDerivation {
 
   private ExtendedException error(String problem) {
     return new ExtendedException(
-        "SB-MODEL-422: the label \"" + column.name() + "\" " + problem + ".");
+        ErrorCode.MODEL_INVALID_ROWS, "the label \"" + column.name() + "\" " + problem + ".");
   }
 }

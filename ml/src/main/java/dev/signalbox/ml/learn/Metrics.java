@@ -1,5 +1,6 @@
 package dev.signalbox.ml.learn;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.Metric;
 import java.util.Arrays;
@@ -68,7 +69,8 @@ public final class Metrics {
 
   private static ExtendedException undefined(String name, int outputs) {
     return new ExtendedException(
-        "SB-MODEL-430: the metric \"%s\" is not defined for %s. Use one of %s."
+        ErrorCode.MODEL_UNDEFINED_METRIC,
+        "the metric \"%s\" is not defined for %s. Use one of %s."
             .formatted(
                 name,
                 outputs == 1 ? "a regression" : "a classifier with " + outputs + " classes",

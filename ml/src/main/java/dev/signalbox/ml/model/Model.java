@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Predictor;
@@ -84,7 +85,8 @@ public record Model(
       JsonNode tree = json.readTree(metadata);
       if (tree.path("format").asInt() > FORMAT) {
         throw new ExtendedException(
-            "SB-MODEL-422: the model was stored by a newer version of Signalbox. Upgrade this node,"
+            ErrorCode.MODEL_INVALID_ROWS,
+            "the model was stored by a newer version of Signalbox. Upgrade this node,"
                 + " or train the model again.");
       }
       Metadata read = json.readValue(metadata, Metadata.class);
@@ -99,7 +101,8 @@ public record Model(
           parameters);
     } catch (JsonProcessingException e) {
       throw new ExtendedException(
-          "SB-MODEL-422: the model's metadata is damaged (%s). Train the model again."
+          ErrorCode.MODEL_INVALID_ROWS,
+          "the model's metadata is damaged (%s). Train the model again."
               .formatted(e.getOriginalMessage()));
     }
   }

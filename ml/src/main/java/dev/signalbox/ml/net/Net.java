@@ -1,5 +1,6 @@
 package dev.signalbox.ml.net;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.learn.Predictor;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -46,9 +47,10 @@ public final class Net implements Predictor {
     }
     if (count > MAX_WEIGHTS) {
       throw new ExtendedException(
+          ErrorCode.MODEL_TOO_MANY_WEIGHTS,
           String.format(
               Locale.ROOT,
-              "SB-MODEL-432: the model would have %,.0f weights, and the limit is %,d. Use fewer hidden units or features.",
+              "the model would have %,.0f weights, and the limit is %,d. Use fewer hidden units or features.",
               count,
               MAX_WEIGHTS));
     }
@@ -91,7 +93,8 @@ public final class Net implements Predictor {
   public float[] predict(Matrix features) {
     if (features.columns() != features()) {
       throw new ExtendedException(
-          "SB-MODEL-433: the model's weights are for %d features, but its columns give %d. Train it again."
+          ErrorCode.MODEL_WEIGHTS_DAMAGED,
+          "the model's weights are for %d features, but its columns give %d. Train it again."
               .formatted(features(), features.columns()));
     }
     int outputs = outputs();

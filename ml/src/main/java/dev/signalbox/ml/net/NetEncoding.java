@@ -1,5 +1,6 @@
 package dev.signalbox.ml.net;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -57,7 +58,8 @@ final class NetEncoding {
     int version = in.getInt();
     if (version != VERSION) {
       throw new ExtendedException(
-          "SB-MODEL-433: the model's weights have format %d, and this release reads format %d. Upgrade Signalbox, or train the model again."
+          ErrorCode.MODEL_WEIGHTS_DAMAGED,
+          "the model's weights have format %d, and this release reads format %d. Upgrade Signalbox, or train the model again."
               .formatted(version, VERSION));
     }
     in.limit(bytes.length - 4);
@@ -115,7 +117,8 @@ final class NetEncoding {
 
   private static void require(boolean condition) {
     if (!condition) {
-      throw new ExtendedException("SB-MODEL-433: the model's weights are damaged. Train it again.");
+      throw new ExtendedException(
+          ErrorCode.MODEL_WEIGHTS_DAMAGED, "the model's weights are damaged. Train it again.");
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.net;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.learn.Metrics;
 import dev.signalbox.sql.extended.Attributes;
@@ -94,7 +95,8 @@ public final class NetTrainer {
         || features != start.features()
         || outputs != start.outputs()) {
       throw new ExtendedException(
-          "SB-MODEL-434: the model after USING has %d features, hidden units %s and %d outputs, but this statement has %d, %s and %d. Use the same shape, or remove USING."
+          ErrorCode.MODEL_LAYERS_DIFFER,
+          "the model after USING has %d features, hidden units %s and %d outputs, but this statement has %d, %s and %d. Use the same shape, or remove USING."
               .formatted(
                   start.features(),
                   start.hiddenUnits(),
@@ -169,7 +171,8 @@ public final class NetTrainer {
         && rule != Optimizer.Rule.SGD
         && rule != Optimizer.Rule.RMSPROP) {
       throw new ExtendedException(
-          "SB-SQL-411: optimizer.momentum needs model.optimizer=\"SGD\" or \"RMSprop\".",
+          ErrorCode.SQL_INVALID_ATTRIBUTE,
+          "optimizer.momentum needs model.optimizer=\"SGD\" or \"RMSprop\".",
           attributes.offset("optimizer.momentum"));
     }
     return rule;
@@ -229,7 +232,8 @@ public final class NetTrainer {
 
   private ExtendedException diverged() {
     return new ExtendedException(
-        "SB-MODEL-431: the training diverged: its loss grew instead of falling. Lower optimizer.learning_rate, or remove it to use the default.",
+        ErrorCode.MODEL_DIVERGED,
+        "the training diverged: its loss grew instead of falling. Lower optimizer.learning_rate, or remove it to use the default.",
         attributes.offset("optimizer.learning_rate"));
   }
 

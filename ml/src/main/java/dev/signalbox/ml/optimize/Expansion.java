@@ -1,5 +1,6 @@
 package dev.signalbox.ml.optimize;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.extended.Expression;
@@ -87,7 +88,8 @@ final class Expansion {
     double[] values = coefficients.values().stream().mapToDouble(Double::doubleValue).toArray();
     if (!inRange(constant) || !Arrays.stream(values).allMatch(Expansion::inRange)) {
       throw new ExtendedException(
-          "SB-SOLVER-422: the formula gives a number of 1e15 or more, which the solver cannot handle accurately. Use larger units.",
+          ErrorCode.SOLVER_INVALID_ROWS,
+          "the formula gives a number of 1e15 or more, which the solver cannot handle accurately. Use larger units.",
           formula.offset());
     }
     return new Problem.Linear(
@@ -162,7 +164,8 @@ final class Expansion {
     double divisor = value(division.right(), row);
     if (divisor == 0) {
       throw new ExtendedException(
-          "SB-SOLVER-422: the formula divides by 0 in the row with "
+          ErrorCode.SOLVER_INVALID_ROWS,
+          "the formula divides by 0 in the row with "
               + rows.describe(row == WHOLE_GROUP ? group[0] : row)
               + ". Replace the value or filter the row in the SELECT.",
           division.offset());
@@ -176,7 +179,8 @@ final class Expansion {
     for (int member : group) {
       if (rows.number(column, member) != value) {
         throw new ExtendedException(
-            "SB-SOLVER-422: %s is outside SUM, so it must be the same in all rows that are summed, but it differs between %s and %s. Check the GROUP BY."
+            ErrorCode.SOLVER_INVALID_ROWS,
+            "%s is outside SUM, so it must be the same in all rows that are summed, but it differs between %s and %s. Check the GROUP BY."
                 .formatted(column.text(), rows.describe(group[0]), rows.describe(member)),
             column.offset());
       }

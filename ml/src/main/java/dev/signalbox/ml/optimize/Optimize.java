@@ -1,5 +1,6 @@
 package dev.signalbox.ml.optimize;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.ml.read.ColumnNames;
@@ -92,8 +93,8 @@ public final class Optimize {
     if (declared.valueColumn().equals(declared.variable())
         && ColumnNames.find(columns, declared.variable()).isPresent()) {
       throw new ExtendedException(
-          "SB-SOLVER-422: "
-              + declared.variable()
+          ErrorCode.SOLVER_INVALID_ROWS,
+          declared.variable()
               + " is both the variable and a column of the query. Rename one of them.",
           attributes.offset("variables"));
     }
@@ -131,7 +132,8 @@ public final class Optimize {
             .orElseThrow(
                 () ->
                     new ExtendedException(
-                        "SB-SOLVER-422: the query has no column \"%s\".%s Its columns are %s."
+                        ErrorCode.SOLVER_INVALID_ROWS,
+                        "the query has no column \"%s\".%s Its columns are %s."
                             .formatted(
                                 name.text(),
                                 Nearest.hint(name.text(), names),

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.optimize;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.VariableType;
 import java.util.List;
@@ -61,9 +62,10 @@ record Problem(
 
   static ExtendedException tooLarge(int limit, String what) {
     return new ExtendedException(
+        ErrorCode.SOLVER_TOO_LARGE,
         String.format(
             Locale.ROOT,
-            "SB-SOLVER-413: the problem has more than %,d %s. Select fewer rows, or run a solver with TO RUN.",
+            "the problem has more than %,d %s. Select fewer rows, or run a solver with TO RUN.",
             limit,
             what));
   }

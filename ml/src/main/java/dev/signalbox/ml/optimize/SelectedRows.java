@@ -1,5 +1,6 @@
 package dev.signalbox.ml.optimize;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
@@ -49,13 +50,15 @@ final class SelectedRows {
     }
     if (numbers.isEmpty()) {
       throw new ExtendedException(
-          "SB-SOLVER-422: the query returns no rows, so there is nothing to optimize.");
+          ErrorCode.SOLVER_INVALID_ROWS,
+          "the query returns no rows, so there is nothing to optimize.");
     }
     Set<List<Value>> seen = new HashSet<>();
     for (int row = 0; row < count(); row++) {
       if (!seen.add(key(row))) {
         throw new ExtendedException(
-            "SB-SOLVER-422: several rows have "
+            ErrorCode.SOLVER_INVALID_ROWS,
+            "several rows have "
                 + describe(row)
                 + ". Remove the duplicates, or add a column to variables.");
       }
@@ -97,7 +100,8 @@ final class SelectedRows {
         };
     if (!Double.isFinite(number)) {
       throw new ExtendedException(
-          "SB-SOLVER-422: %s is %s in the row with %s, but the formula needs a finite number. Replace the value or filter the row in the SELECT."
+          ErrorCode.SOLVER_INVALID_ROWS,
+          "%s is %s in the row with %s, but the formula needs a finite number. Replace the value or filter the row in the SELECT."
               .formatted(column.text(), show(value), describe(row)),
           column.offset());
     }

@@ -6,6 +6,7 @@ import com.google.ortools.linearsolver.MPSolver;
 import com.google.ortools.linearsolver.MPSolver.ResultStatus;
 import com.google.ortools.linearsolver.MPSolverParameters;
 import com.google.ortools.linearsolver.MPVariable;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.extended.VariableType;
 import java.math.BigDecimal;
@@ -63,12 +64,14 @@ final class Solver {
     return switch (any.status()) {
       case INFEASIBLE ->
           new ExtendedException(
-              "SB-SOLVER-409: the problem is infeasible: no values of type "
+              ErrorCode.SOLVER_INFEASIBLE,
+              "the problem is infeasible: no values of type "
                   + problem.type().label()
                   + " satisfy all constraints. Relax a constraint, or check the rows.");
       case OPTIMAL, FEASIBLE ->
           new ExtendedException(
-              "SB-SOLVER-416: the problem is unbounded: the objective can "
+              ErrorCode.SOLVER_UNBOUNDED,
+              "the problem is unbounded: the objective can "
                   + (problem.maximize() ? "grow" : "fall")
                   + " without limit. Add a constraint, or use a narrower var_type.");
       default -> unfinished(problem, any);
@@ -86,7 +89,8 @@ final class Solver {
                     format(problem.objective().valueAt(outcome.values())), format(outcome.bound()))
             : "";
     return new ExtendedException(
-        "SB-SOLVER-408: the solver did not prove an optimum in %s seconds.%s Raise solver.time_limit_secs%s."
+        ErrorCode.SOLVER_TIMEOUT,
+        "the solver did not prove an optimum in %s seconds.%s Raise solver.time_limit_secs%s."
             .formatted(
                 format(timeLimitSeconds),
                 progress,
@@ -95,7 +99,8 @@ final class Solver {
 
   private static ExtendedException inaccurate(String reason) {
     return new ExtendedException(
-        "SB-SOLVER-500: the solver found no accurate solution: "
+        ErrorCode.SOLVER_INACCURATE,
+        "the solver found no accurate solution: "
             + reason
             + ". Choose units in which the numbers have similar sizes.");
   }

@@ -2,6 +2,7 @@ package dev.signalbox.ml.optimize;
 
 import com.google.ortools.init.CppBridge;
 import com.google.ortools.init.CppFlags;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,8 @@ final class SolverLibrary {
       unpackAndLoad(locate(System.getProperty("os.name"), System.getProperty("os.arch")));
     } catch (IOException | UnsatisfiedLinkError e) {
       throw new ExtendedException(
-          "SB-SOLVER-503: cannot load the solver's native library ("
+          ErrorCode.SOLVER_LIBRARY_UNAVAILABLE,
+          "cannot load the solver's native library ("
               + e
               + "). It needs glibc, libstdc++, and 80 MB in a temporary directory that allows execution.");
     }
@@ -55,7 +57,8 @@ final class SolverLibrary {
     URL library = SolverLibrary.class.getResource("/ortools-" + platform + "/" + ENTRY_POINT);
     if (library == null) {
       throw new ExtendedException(
-          "SB-SOLVER-503: this build has no solver for %s on %s. Use a build for this machine; the solver runs on Linux on x86-64 and arm64."
+          ErrorCode.SOLVER_LIBRARY_UNAVAILABLE,
+          "this build has no solver for %s on %s. Use a build for this machine; the solver runs on Linux on x86-64 and arm64."
               .formatted(system, architecture));
     }
     return library;

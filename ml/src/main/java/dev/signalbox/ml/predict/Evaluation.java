@@ -1,5 +1,6 @@
 package dev.signalbox.ml.predict;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.learn.Metrics;
 import dev.signalbox.ml.learn.Predictor;
@@ -79,7 +80,8 @@ public final class Evaluation {
   private Map<String, Double> report(long selected, String label) {
     if (metrics.rows() == 0) {
       throw new ExtendedException(
-          "SB-MODEL-422: the query returns no rows with a value of \"" + label + "\" to evaluate.");
+          ErrorCode.MODEL_INVALID_ROWS,
+          "the query returns no rows with a value of \"" + label + "\" to evaluate.");
     }
     if (metrics.rows() < selected) {
       context.log().line("Skipped " + (selected - metrics.rows()) + " rows without a label.");

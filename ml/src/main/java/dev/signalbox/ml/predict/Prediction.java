@@ -1,5 +1,6 @@
 package dev.signalbox.ml.predict;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
@@ -49,7 +50,8 @@ public final class Prediction {
     boolean probabilities = attributes.bool("predict.probabilities");
     if (probabilities && !model.label().classifies()) {
       throw new ExtendedException(
-          "SB-MODEL-422: a regression model has no probabilities. Remove predict.probabilities.",
+          ErrorCode.MODEL_INVALID_ROWS,
+          "a regression model has no probabilities. Remove predict.probabilities.",
           attributes.offset("predict.probabilities"));
     }
     String target = statement.target().text();

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.read;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.util.List;
@@ -24,7 +25,8 @@ public final class ColumnNames {
     }
     if (found.length > 1) {
       throw new ExtendedException(
-          "SB-MODEL-422: the query has %d columns named \"%s\". Rename or remove all but one."
+          ErrorCode.MODEL_INVALID_ROWS,
+          "the query has %d columns named \"%s\". Rename or remove all but one."
               .formatted(found.length, name));
     }
     return IntStream.of(found).findFirst();
@@ -40,7 +42,8 @@ public final class ColumnNames {
         .orElseThrow(
             () ->
                 new ExtendedException(
-                    "SB-MODEL-422: the query has no column \"%s\", %s. Its columns are %s."
+                    ErrorCode.MODEL_INVALID_ROWS,
+                    "the query has no column \"%s\", %s. Its columns are %s."
                         .formatted(
                             name, purpose, list(columns.stream().map(Column::name).toList()))));
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.read;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.child.Extension.Context;
 import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Cancellation;
@@ -29,7 +30,8 @@ public final class Select {
     Database.ResultReader first =
         rows -> {
           if (!results.isEmpty()) {
-            throw new ExtendedException("SB-MODEL-422: the query returns more than one result.");
+            throw new ExtendedException(
+                ErrorCode.MODEL_INVALID_ROWS, "the query returns more than one result.");
           }
           Batches batches = new Batches(rows, cancellation);
           results.add(reader.read(batches));
@@ -44,7 +46,8 @@ public final class Select {
       throw FailedSql.mark(withReason(context, sql, e), sql);
     }
     if (results.isEmpty()) {
-      throw new ExtendedException("SB-MODEL-422: the query returns no result. Use a SELECT.");
+      throw new ExtendedException(
+          ErrorCode.MODEL_INVALID_ROWS, "the query returns no result. Use a SELECT.");
     }
     return results.getFirst();
   }

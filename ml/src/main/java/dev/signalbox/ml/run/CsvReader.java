@@ -1,5 +1,6 @@
 package dev.signalbox.ml.run;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
@@ -107,7 +108,8 @@ final class CsvReader implements AutoCloseable {
 
   ExtendedException problem(String what) {
     return new ExtendedException(
-        "SB-TORUN-422: line %d of the image's CSV file for \"%s\": %s. No table was changed."
+        ErrorCode.TO_RUN_INVALID_CSV,
+        "line %d of the image's CSV file for \"%s\": %s. No table was changed."
             .formatted(recordLine, table.text(), what),
         table.offset());
   }

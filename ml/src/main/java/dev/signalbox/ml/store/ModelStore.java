@@ -1,5 +1,6 @@
 package dev.signalbox.ml.store;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.TableColumn;
@@ -96,9 +97,13 @@ public final class ModelStore {
         tables
             .find(name)
             .orElseThrow(
-                () -> error("SB-MODEL-404", name, "does not exist. Create it with TO TRAIN"));
+                () ->
+                    error(
+                        ErrorCode.MODEL_NOT_FOUND,
+                        name,
+                        "does not exist. Create it with TO TRAIN"));
     if (!tables.columns(table).getFirst().equals(Tables.MODEL_COLUMN)) {
-      throw error("SB-MODEL-415", name, "is not a table that TO TRAIN of Signalbox wrote");
+      throw error(ErrorCode.MODEL_DAMAGED, name, "is not a table that TO TRAIN of Signalbox wrote");
     }
     Map<String, SortedMap<Long, byte[]>> chunks = new TreeMap<>();
     // One query, so that all chunks belong to one version of the model.
@@ -120,7 +125,10 @@ public final class ModelStore {
       tables.session().checkCancelled();
       List<Value> row = rows.values();
       if (row.getFirst() instanceof Value.Int(long format) && format > FORMAT) {
-        throw error("SB-MODEL-415", name, "has format " + format + ". Upgrade Signalbox to use it");
+        throw error(
+            ErrorCode.MODEL_DAMAGED,
+            name,
+            "has format " + format + ". Upgrade Signalbox to use it");
       }
       if (row.size() != COLUMNS.size()
           || !row.getFirst().equals(new Value.Int(FORMAT))
@@ -167,11 +175,11 @@ public final class ModelStore {
   }
 
   static ExtendedException damaged(Name name, String problem) {
-    return error("SB-MODEL-415", name, "is damaged: " + problem + ". Train it again");
+    return error(ErrorCode.MODEL_DAMAGED, name, "is damaged: " + problem + ". Train it again");
   }
 
-  private static ExtendedException error(String code, Name name, String problem) {
+  private static ExtendedException error(ErrorCode code, Name name, String problem) {
     return new ExtendedException(
-        code + ": model \"" + name.text() + "\" " + problem + ".", name.offset());
+        code, "model \"" + name.text() + "\" " + problem + ".", name.offset());
   }
 }

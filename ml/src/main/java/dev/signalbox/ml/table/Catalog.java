@@ -1,5 +1,6 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -159,6 +160,6 @@ final class Catalog {
 
   static ExtendedException badTarget(Name name, String problem) {
     return new ExtendedException(
-        "SB-MODEL-409: \"" + name.text() + "\" " + problem + ".", name.offset());
+        ErrorCode.MODEL_TARGET_CONFLICT, "\"" + name.text() + "\" " + problem + ".", name.offset());
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.sql.SQLException;
 import java.util.List;
@@ -33,7 +34,8 @@ final class MySqlReplacement implements Replacement {
     if (session.database().inTransaction()
         || session.string("select @@autocommit + 0").equals("0")) {
       throw new ExtendedException(
-          "SB-MODEL-425: this statement creates a table, so MySQL would commit the open"
+          ErrorCode.MODEL_IN_TRANSACTION,
+          "this statement creates a table, so MySQL would commit the open"
               + " transaction. Run it after COMMIT, with autocommit on.");
     }
     while (!locked) {

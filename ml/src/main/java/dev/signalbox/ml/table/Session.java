@@ -1,5 +1,6 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Database;
@@ -45,7 +46,8 @@ public final class Session {
       case MYSQL, MARIADB -> Product.MYSQL;
       default ->
           throw new ExtendedException(
-              "SB-MODEL-505: extended SQL cannot store tables or models in this data source. Use"
+              ErrorCode.MODEL_UNSUPPORTED_DATABASE,
+              "extended SQL cannot store tables or models in this data source. Use"
                   + " DuckDB, SQLite, PostgreSQL, MySQL or MariaDB.");
     };
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -104,7 +105,9 @@ public final class Spool implements RowWriter, RowWriter.Source, AutoCloseable {
 
   private static ExtendedException failure(IOException e) {
     return new ExtendedException(
-        ("SB-MODEL-500: cannot write a temporary file in " + System.getProperty("java.io.tmpdir"))
+        ErrorCode.MODEL_TEMP_FILE_FAILED,
+        "cannot write a temporary file in "
+            + System.getProperty("java.io.tmpdir")
             + (": " + e.getMessage() + ". Check its free space and permissions."));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.nio.charset.StandardCharsets;
@@ -104,7 +105,10 @@ final class TransactionalReplacement implements Replacement {
         throw e;
       }
       throw new ExtendedException(
-          ("SB-MODEL-409: \"" + name + "\" would get different columns, but a view or another")
+          ErrorCode.MODEL_TARGET_CONFLICT,
+          "\""
+              + name
+              + "\" would get different columns, but a view or another"
               + " object depends on it. Drop that object first, or use another name.");
     }
     session.log("The columns of " + name + " changed, so its grants and indexes were dropped.");

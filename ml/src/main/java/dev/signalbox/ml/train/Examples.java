@@ -1,5 +1,6 @@
 package dev.signalbox.ml.train;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Matrix;
@@ -42,7 +43,8 @@ record Examples(Spool rows, int labelPosition, FeatureMapping features, Label la
     rows.close();
     if (count == 0) {
       throw new ExtendedException(
-          "SB-MODEL-422: the label \"%s\" is NULL in every row. Select rows that have a label."
+          ErrorCode.MODEL_INVALID_ROWS,
+          "the label \"%s\" is NULL in every row. Select rows that have a label."
               .formatted(label.column()));
     }
     return count == labels.length ? labels : Arrays.copyOf(labels, count);

@@ -1,6 +1,7 @@
 package dev.signalbox.ml.train;
 
 import com.sun.management.OperatingSystemMXBean;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -103,7 +104,8 @@ record MemoryBudget(
   private static ExtendedException exceeded(
       Supplier<String> data, long bytes, String limit, String advice) {
     return new ExtendedException(
-        ("SB-MODEL-413: the training data does not fit in memory: %s need about %d MiB, and %s."
+        ErrorCode.MODEL_DATA_TOO_LARGE,
+        ("the training data does not fit in memory: %s need about %d MiB, and %s."
                 + " Select fewer rows or columns, or %s.")
             .formatted(data.get(), Math.ceilDiv(bytes, MEBIBYTE), limit, advice));
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.train;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.ml.feature.ColumnClauses;
 import dev.signalbox.ml.feature.FeatureDerivation;
@@ -69,7 +70,8 @@ public final class Training implements AutoCloseable {
       model = training.train(earlier);
     } catch (OutOfMemoryError e) {
       throw new ExtendedException(
-          "SB-MODEL-413: the training data does not fit in memory. Select fewer rows or columns.");
+          ErrorCode.MODEL_DATA_TOO_LARGE,
+          "the training data does not fit in memory. Select fewer rows or columns.");
     }
     Select.checkCancelled(context.cancellation());
     Models.save(context, statement.model(), model);
@@ -146,7 +148,8 @@ public final class Training implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new ExtendedException(
-                        "SB-MODEL-400: " + estimator.label() + " needs a LABEL clause.",
+                        ErrorCode.MODEL_INVALID_CLAUSE,
+                        estimator.label() + " needs a LABEL clause.",
                         statement.estimator().offset()));
     return ColumnNames.require(columns, label.text(), "which is the label");
   }
@@ -176,7 +179,8 @@ public final class Training implements AutoCloseable {
   /** The error for a setting that must be the same as in the model after USING. */
   static ExtendedException differs(String setting, String earlier, int offset) {
     return new ExtendedException(
-        "SB-MODEL-400: %s differs from that of the model after USING (%s). Make them the same, or"
+        ErrorCode.MODEL_INVALID_CLAUSE,
+        "%s differs from that of the model after USING (%s). Make them the same, or"
                 .formatted(setting, earlier)
             + " remove USING to train a new model.",
         offset);
@@ -187,14 +191,15 @@ public final class Training implements AutoCloseable {
     try {
       return read(sql, training.features(), training.label(), VALIDATION);
     } catch (ExtendedException e) {
-      throw new ExtendedException(String.valueOf(e.getMessage()), attributes.offset(VALIDATION));
+      throw e.at(attributes.offset(VALIDATION));
     } catch (SQLException e) {
       if (e instanceof ReadOnlyException || context.cancellation().cancelled()) {
         throw e;
       }
       // The database's position would refer to the wrong text.
       throw new ExtendedException(
-          "SB-MODEL-422: validation.select failed: " + context.database().failure(e, sql).message(),
+          ErrorCode.MODEL_INVALID_ROWS,
+          "validation.select failed: " + context.database().failure(e, sql).message(),
           attributes.offset(VALIDATION));
     }
   }
@@ -225,7 +230,7 @@ public final class Training implements AutoCloseable {
       checkMemory(batches.columns().size() - 1, 1, "the first %,d rows of %,d columns");
     }
     if (rows.rows() == 0) {
-      throw new ExtendedException("SB-MODEL-422: " + query + " returned no rows.");
+      throw new ExtendedException(ErrorCode.MODEL_INVALID_ROWS, query + " returned no rows.");
     }
     return rows;
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.ml.tree;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +50,8 @@ public final class NativeLibrary {
                 + " Debian and Ubuntu, or libgomp on Fedora and RHEL."
             : "It needs glibc, libstdc++, and a writable temporary directory that allows execution.";
     return new ExtendedException(
-        "SB-MODEL-503: cannot load XGBoost's native library (" + cause + "). " + advice);
+        ErrorCode.MODEL_LIBRARY_UNAVAILABLE,
+        "cannot load XGBoost's native library (" + cause + "). " + advice);
   }
 
   // System.load is restricted; the launcher enables native access.
@@ -79,7 +81,8 @@ public final class NativeLibrary {
               .replaceFirst("(?s)\\s*Stack trace:.*", "")
               .replaceFirst("^\\[[\\d:]+] \\S+:\\d+: ", "")
               .replaceAll("\\s+", " ");
-      throw new ExtendedException("SB-MODEL-422: XGBoost failed: " + message.strip());
+      throw new ExtendedException(
+          ErrorCode.MODEL_INVALID_ROWS, "XGBoost failed: " + message.strip());
     }
   }
 }

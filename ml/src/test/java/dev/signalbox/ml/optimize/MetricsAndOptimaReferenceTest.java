@@ -82,9 +82,9 @@ class MetricsAndOptimaReferenceTest {
   }
 
   private static JsonNode generate(String kind) throws Exception {
-    Path environment = ROOT.resolve("e2e/target/python/reference");
-    run(ROOT.resolve("e2e/python/make-reference"), environment);
-    Path script = ROOT.resolve("e2e/python/metrics_and_optima.py");
+    Path environment = ROOT.resolve("testing/e2e/target/python/reference");
+    run(ROOT.resolve("testing/e2e/python/make-reference"), environment);
+    Path script = ROOT.resolve("testing/e2e/python/metrics_and_optima.py");
     // HiGHS can print notes before the result.
     return JSON.readTree(
         run(environment.resolve("bin/python"), script, kind)

@@ -22,10 +22,10 @@ class ModelReferenceTest {
 
   @Test
   void treesPredictAsXgboostAndNetworksAreWithinThreePointsOfScikitLearn() throws Exception {
-    Path environment = ROOT.resolve("e2e/target/python/reference");
-    run(ROOT.resolve("e2e/python/make-reference"), environment);
+    Path environment = ROOT.resolve("testing/e2e/target/python/reference");
+    run(ROOT.resolve("testing/e2e/python/make-reference"), environment);
     Path python = environment.resolve("bin/python");
-    Path script = ROOT.resolve("e2e/python/model_reference.py");
+    Path script = ROOT.resolve("testing/e2e/python/model_reference.py");
 
     String program =
         run(python, script, "prepare", dir, ROOT.resolve("examples/seattle-weather.csv"));

@@ -4,16 +4,16 @@ import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.TransferLeaderRequest;
 import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.text.Quoting;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.replica.ClusterAdmin;
-import dev.signalbox.server.replica.Node;
-import dev.signalbox.server.replica.WorkerStatus;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.WorkerStatus;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out what operators ask of the cluster, and forwards what only the leader can do. */
-record Administration(Cluster cluster, Node node, MemberChannels channels, Conditions conditions)
+record Administration(Cluster cluster, Replica replica, OtherServers others, Conditions conditions)
     implements ClusterAdmin {
   private static final Logger LOG = LoggerFactory.getLogger(Administration.class);
   private static final long DESCRIBE_MS_MAX = 2_000;
@@ -36,18 +36,14 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
   private static final long POLL_NS = 20_000_000;
   private static final int ATTEMPTS_SHOWN_MAX = 100;
 
-  private Optional<Member> otherLeader() {
-    return cluster.group().leader().filter(member -> !member.id().equals(cluster.id()));
-  }
-
   @Override
   public ClusterInfo describe() {
-    Optional<Member> leader = otherLeader();
+    Optional<Member> leader = others.leader();
     try {
       return leader.isEmpty()
           ? describeAsLeader()
-          : channels
-              .member(leader.get().address(), DESCRIBE_MS_MAX)
+          : others
+              .stub(leader.get(), DESCRIBE_MS_MAX)
               .describe(DescribeRequest.getDefaultInstance());
     } catch (IOException | StatusRuntimeException e) {
       LOG.debug("event=cluster-not-described reason=\"{}\"", e.getMessage());
@@ -56,11 +52,11 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
   }
 
   ClusterInfo describeAsLeader() throws IOException {
-    if (!node.leads()) {
+    if (!replica.leads()) {
       throw new IOException("this server is not the leader");
     }
     Group.Members members = cluster.membership().members();
-    conditions.tell(cluster.ownRenewal());
+    conditions.tell(cluster.leases().ownRequest());
     ClusterInfo servers =
         ClusterDescription.ofLeader(members, cluster.id(), cluster.group().progress(), conditions);
     return cluster.upgrades().describe(withWorkers(servers)).toBuilder()
@@ -69,18 +65,19 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
   }
 
   private ClusterInfo withWorkers(ClusterInfo servers) {
-    return ClusterDescription.with(servers, node.workers(ATTEMPTS_SHOWN_MAX), node.policy());
+    return ClusterDescription.with(
+        servers, replica.workerStatuses(ATTEMPTS_SHOWN_MAX), replica.policy());
   }
 
   private List<String> warnings(Group.Members members) {
     List<String> warnings = new ArrayList<>(conditions.differences(members, cluster.id()));
-    for (String id : node.policy().drained()) {
+    for (String id : replica.policy().drained()) {
       warnings.add(
           "%s is drained and gets no new tasks. To resume, run: signalbox cluster undrain %s"
               .formatted(id, id));
     }
     List<String> holders =
-        node.workers(0).stream()
+        replica.workerStatuses(0).stream()
             .filter(worker -> worker.labels().contains(Labels.DEFAULT_DATABASE))
             .map(worker -> worker.id().value())
             .filter(id -> members.find(id).isPresent())
@@ -104,15 +101,18 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
     if (error.isPresent()) {
       return error;
     }
-    node.state()
+    replica
+        .state()
         .auth()
         .get(NodeIdentity.KIND, id)
         .ifPresent(
             known ->
-                node.propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
+                replica
+                    .commands()
+                    .propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
                     .toCompletableFuture()
                     .join());
-    return node.policy().drained().contains(id) ? drain(id, false) : error;
+    return replica.policy().drained().contains(id) ? drain(id, false) : error;
   }
 
   @Override
@@ -122,14 +122,14 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
 
   @Override
   public Optional<String> transferLeader(String id) {
-    Optional<Member> leader = otherLeader();
+    Optional<Member> leader = others.leader();
     try {
       Optional<String> error =
           leader.isEmpty()
               ? cluster.handOver().transfer(id)
               : Optional.of(
-                      channels
-                          .member(leader.get().address(), 2 * CHANGE_TIMEOUT.toMillis())
+                      others
+                          .stub(leader.get(), 2 * CHANGE_TIMEOUT.toMillis())
                           .transferLeader(TransferLeaderRequest.newBuilder().setId(id).build())
                           .getRefusal())
                   .filter(text -> !text.isEmpty());
@@ -140,9 +140,10 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
     } catch (StatusRuntimeException e) {
       return Optional.of(
           e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-              ? "SB-CLUSTER-409: the leader's release cannot transfer leadership; restart it"
-                  + " instead"
-              : "SB-CLUSTER-503: the leader is not responding; run the command again");
+              ? ErrorCode.CLUSTER_CONFLICT.message(
+                  "the leader's release cannot transfer leadership; restart it" + " instead")
+              : ErrorCode.CLUSTER_UNAVAILABLE.message(
+                  "the leader is not responding; run the command again"));
     }
   }
 
@@ -157,25 +158,34 @@ record Administration(Cluster cluster, Node node, MemberChannels channels, Condi
 
   @Override
   public Optional<String> drain(String id, boolean drained) {
-    TreeSet<String> known = new TreeSet<>(node.policy().drained());
+    TreeSet<String> known = new TreeSet<>(replica.policy().drained());
     cluster.group().members().all().map(Member::id).forEach(known::add);
-    node.workers(0).stream().map(WorkerStatus::id).map(WorkerId::value).forEach(known::add);
+    replica.workerStatuses(0).stream()
+        .map(WorkerStatus::id)
+        .map(WorkerId::value)
+        .forEach(known::add);
     if (!known.contains(id)) {
       return Optional.of(
-          "SB-CLUSTER-404: there is no server or worker %s; see signalbox workers"
-              .formatted(Quoting.quote(id)));
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
+              "there is no server or worker %s; see signalbox workers"
+                  .formatted(Quoting.quote(id))));
     }
     try {
       Decision decision =
-          node.report(new Command.DrainWorker(new WorkerId(id), drained))
+          replica
+              .commands()
+              .report(new Command.DrainWorker(new WorkerId(id), drained))
               .toCompletableFuture()
               .join();
       return decision instanceof Decision.Rejected rejected
           ? Optional.of(
-              "SB-UPGRADE-412: " + rejected.detail() + "; see signalbox cluster upgrade status")
+              ErrorCode.UPGRADE_REQUIRED.message(
+                  rejected.detail() + "; see signalbox cluster upgrade status"))
           : Optional.empty();
     } catch (CompletionException e) {
-      return Optional.of("SB-CLUSTER-503: the cluster has no leader; run the command again");
+      return Optional.of(
+          ErrorCode.CLUSTER_UNAVAILABLE.message(
+              "the cluster has no leader; run the command again"));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.v1.Build;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.core.level.FeatureLevel;
 import io.grpc.Status;
@@ -12,8 +13,6 @@ public final class Builds {
 
   /** Release 0.2.0, the only one with clusters that advertises nothing. */
   static final Build UNADVERTISED = of("0.2.0", FeatureLevel.L2, FeatureLevel.L2);
-
-  private static final String MISMATCH = "SB-UPGRADE-505: ";
 
   private Builds() {}
 
@@ -33,11 +32,11 @@ public final class Builds {
   static Optional<String> mismatch(Build advertised, FeatureLevel level) {
     Build build = effective(advertised);
     String start =
-        MISMATCH
-            + "the cluster is at feature level "
-            + level.number()
-            + ", but version "
-            + build.getVersion();
+        ErrorCode.UPGRADE_LEVEL_UNSUPPORTED.message(
+            "the cluster is at feature level "
+                + level.number()
+                + ", but version "
+                + build.getVersion());
     if (build.getMaxFeatureLevel() < level.number()) {
       return Optional.of(
           "%s supports levels up to %d. Install version %s on this machine"
@@ -54,6 +53,6 @@ public final class Builds {
   /** The message of a call that failed for a mismatch. Retrying such a call cannot help. */
   public static Optional<String> mismatchIn(Throwable failure) {
     return Optional.ofNullable(Status.fromThrowable(failure).getDescription())
-        .filter(text -> text.startsWith(MISMATCH));
+        .filter(ErrorCode.UPGRADE_LEVEL_UNSUPPORTED::isCodeOf);
   }
 }

@@ -6,8 +6,8 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Event;
 import dev.signalbox.core.text.Spans;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +36,7 @@ public final class ClusterWatch {
       long lostAttempts) {}
 
   private final Cluster cluster;
-  private final Node node;
+  private final Replica replica;
   private final Duration alertAfter;
   private final AtomicLong leaderChanges = new AtomicLong();
   private final AtomicLong lostWorkers = new AtomicLong();
@@ -49,16 +49,16 @@ public final class ClusterWatch {
   /**
    * @param alertAfter how long a server may be away without an alert, as for a restart
    */
-  public ClusterWatch(Cluster cluster, Node node, Duration alertAfter) {
+  public ClusterWatch(Cluster cluster, Replica replica, Duration alertAfter) {
     this.cluster = cluster;
-    this.node = node;
+    this.replica = replica;
     this.alertAfter = alertAfter;
   }
 
   /** Called every second, by one thread. */
   public void round() {
     watchLeader();
-    if (!node.leads()) {
+    if (!replica.leads()) {
       unreachable = Set.of();
       return;
     }
@@ -66,7 +66,7 @@ public final class ClusterWatch {
     List<Group.Progress> progress = cluster.group().progress();
     watchServers(members, progress);
     watchSettings(members);
-    if (node.level().has(Feature.SERVER_ALERTS) && !node.alerts().outboxes().isEmpty()) {
+    if (replica.level().has(Feature.SERVER_ALERTS) && !replica.alerts().outboxes().isEmpty()) {
       alert(members, progress);
     }
   }
@@ -74,7 +74,7 @@ public final class ClusterWatch {
   private void watchLeader() {
     String leader = cluster.group().leader().map(Group.Member::id).orElse("");
     if (leader.isEmpty()) {
-      if (!leaderless && node.barrier().cutOff()) {
+      if (!leaderless && replica.barrier().cutOff()) {
         leaderless = true;
         LOG.warn("event=no-leader reason=\"this server cannot reach a quorum\" writes=rejected");
       }
@@ -121,7 +121,7 @@ public final class ClusterWatch {
   }
 
   private void alert(Group.Members members, List<Group.Progress> progress) {
-    List<String> down = node.alerts().serversDown();
+    List<String> down = replica.alerts().serversDown();
     for (Group.Progress each : progress) {
       String id = each.member();
       if (each.silentMs() > alertAfter.toMillis() && !down.contains(id)) {
@@ -139,7 +139,7 @@ public final class ClusterWatch {
   }
 
   private void report(String server, boolean down, String detail) {
-    var _ = node.report(new Command.ReportServer(server, down, detail));
+    var _ = replica.commands().report(new Command.ReportServer(server, down, detail));
   }
 
   /** Called on the leader, with the state's lock held, when a worker's lease has expired. */
@@ -157,7 +157,7 @@ public final class ClusterWatch {
     List<Group.Member> voters = cluster.group().members().voters();
     Set<String> silent = unreachable;
     return new Counts(
-        cluster.led(),
+        cluster.hasLeader(),
         cluster.group().members().all().count(),
         silent.size(),
         voters.size(),

@@ -1,9 +1,9 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.members.v1.RenewRequest;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Members;
-import dev.signalbox.server.log.Group.Progress;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Members;
+import dev.signalbox.server.raft.log.Group.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

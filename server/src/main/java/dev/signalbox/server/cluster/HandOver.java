@@ -1,10 +1,11 @@
 package dev.signalbox.server.cluster;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Quoting;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Progress;
-import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Progress;
+import dev.signalbox.server.raft.replica.Replica;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -20,24 +21,25 @@ public final class HandOver {
 
   private final String self;
   private final Group group;
-  private final Node node;
+  private final Replica replica;
   private final Conditions conditions;
   private final Membership membership;
   private final SlowDisk disk = new SlowDisk();
 
-  HandOver(String self, Group group, Node node, Conditions conditions, Membership membership) {
+  HandOver(
+      String self, Group group, Replica replica, Conditions conditions, Membership membership) {
     this.membership = membership;
     this.self = self;
     this.group = group;
-    this.node = node;
+    this.replica = replica;
     this.conditions = conditions;
   }
 
   /** Called every second or so. */
   public void check() {
-    List<Progress> progress = node.leads() ? group.progress() : List.of();
+    List<Progress> progress = replica.leads() ? group.progress() : List.of();
     boolean slow = disk.isSlow(self, progress);
-    Optional<String> reason = node.leads() ? reasonToStepDown(slow) : Optional.empty();
+    Optional<String> reason = replica.leads() ? reasonToStepDown(slow) : Optional.empty();
     if (reason.isPresent()) {
       successor("")
           .ifPresent(
@@ -52,47 +54,50 @@ public final class HandOver {
     if (slowDisk) {
       return Optional.of("slow disk");
     }
-    if (node.policy().drained().contains(self)) {
+    if (replica.policy().drained().contains(self)) {
       return Optional.of("drained");
     }
-    return membership.hasMoved() ? Optional.of("new address") : node.refusalHere();
+    return membership.hasMoved() ? Optional.of("new address") : replica.commands().refusalHere();
   }
 
   private Optional<Member> successor(String wanted) {
-    List<String> drained = node.policy().drained();
+    List<String> drained = replica.policy().drained();
     return conditions.successor(
         group.members(),
         id -> !id.equals(self) && !drained.contains(id) && (wanted.isEmpty() || wanted.equals(id)),
         group.progress());
   }
 
-  /** See {@link dev.signalbox.server.replica.ClusterAdmin#transferLeader}; on the leader. */
+  /** See {@link ClusterAdmin#transferLeader}; on the leader. */
   Optional<String> transfer(String id) {
-    if (!node.leads()) {
-      return Optional.of("SB-CLUSTER-503: the cluster has no leader; run the command again");
+    if (!replica.leads()) {
+      return Optional.of(
+          ErrorCode.CLUSTER_UNAVAILABLE.message(
+              "the cluster has no leader; run the command again"));
     }
     if (id.equals(self)) {
       return Optional.empty();
     }
     if (!id.isEmpty() && group.members().find(id).isEmpty()) {
       return Optional.of(
-          "SB-CLUSTER-404: there is no server %s; see signalbox cluster status"
-              .formatted(Quoting.quote(id)));
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
+              "there is no server %s; see signalbox cluster status".formatted(Quoting.quote(id))));
     }
     Optional<Member> next = successor(id);
     if (next.isEmpty()) {
       return Optional.of(
-          ("SB-CLUSTER-409: %s become the leader now. A leader must be a voter that is"
-                  + " responding, has free disk space and is not drained")
-              .formatted(id.isEmpty() ? "no other server can" : id + " cannot"));
+          ErrorCode.CLUSTER_CONFLICT.message(
+              ("%s become the leader now. A leader must be a voter that is"
+                      + " responding, has free disk space and is not drained")
+                  .formatted(id.isEmpty() ? "no other server can" : id + " cannot")));
     }
     try {
       group.handOver(next.get()).toCompletableFuture().join();
       return Optional.empty();
     } catch (CompletionException e) {
       return Optional.of(
-          "SB-CLUSTER-503: %s did not take over in time; run the command again"
-              .formatted(next.get().id()));
+          ErrorCode.CLUSTER_UNAVAILABLE.message(
+              "%s did not take over in time; run the command again".formatted(next.get().id())));
     }
   }
 

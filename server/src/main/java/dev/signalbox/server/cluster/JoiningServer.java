@@ -8,8 +8,10 @@ import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.BuildVersion;
-import dev.signalbox.server.tls.ClientTls;
+import dev.signalbox.server.platform.tls.ClientTls;
 import dev.signalbox.wire.ClusterTrust;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -159,8 +161,9 @@ public final class JoiningServer {
       }
       LockSupport.parkNanos(PAUSE_NS);
     } while (endless || System.nanoTime() - deadlineNs < 0);
-    throw new IOException(
-        "SB-CLUSTER-503: no member of the cluster is responding ("
+    throw new CodedIOException(
+        ErrorCode.CLUSTER_UNAVAILABLE,
+        "no member of the cluster is responding ("
             + failures
             + "). Check that one is running, and that --join has its gRPC address"
             + (token.isPresent()
@@ -174,14 +177,18 @@ public final class JoiningServer {
     if (Throwables.getCausalChain(failure).stream()
         .anyMatch(NotSslRecordException.class::isInstance)) {
       return Optional.of(
-          "SB-TLS-495: the server at "
-              + address
-              + " does not use TLS; if its cluster is not secured, omit --join-token");
+          ErrorCode.TLS_UNTRUSTED.message(
+              "the server at "
+                  + address
+                  + " does not use TLS; if its cluster is not secured, omit --join-token"));
     }
-    return description.startsWith("SB-AUTH-")
+    return ErrorCode.parse(description).filter(code -> code.area().equals("AUTH")).isPresent()
         ? Optional.of(description)
         : ClusterTrust.rejection(failure)
-            .map(cause -> "SB-TLS-495: cannot trust the server at " + address + ": " + cause);
+            .map(
+                cause ->
+                    ErrorCode.TLS_UNTRUSTED.message(
+                        "cannot trust the server at " + address + ": " + cause));
   }
 
   private <T> T ask(String address, Function<Channel, T> question) {

@@ -9,15 +9,17 @@ import dev.signalbox.api.members.v1.PositionRequest;
 import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.ProposeRequest;
 import dev.signalbox.api.members.v1.ProposeResponse;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Log.Origin;
-import dev.signalbox.server.log.LogException;
-import dev.signalbox.server.log.LogException.Kind;
-import dev.signalbox.server.replica.Forwarder;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import dev.signalbox.server.raft.log.LogException.Kind;
+import dev.signalbox.server.raft.replica.LeaderPort;
 import dev.signalbox.worker.background.Uncaught;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -28,12 +30,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes single calls to the current leader. The callers decide what is sent again. */
-final class LeaderCalls {
+public final class LeaderCalls implements LeaderPort {
   private static final long CALL_MS_MAX = 5_000;
 
   /** A call carries as much as an entry of the log. */
@@ -42,42 +45,33 @@ final class LeaderCalls {
   private final String self;
   private final Supplier<Optional<Member>> leader;
   private final MemberChannels channels;
-  private final Here here;
   private final Executor blocking;
 
-  /** Has this member decide, which leads by then. */
-  @FunctionalInterface
-  interface Here {
-    List<CompletableFuture<Decision>> propose(List<Command> commands, Origin origin);
-  }
-
   /**
-   * @param leader whoever leads, as far as it is known now
+   * @param leader the leader as far as this server knows
    */
-  LeaderCalls(
-      String self,
-      Supplier<Optional<Member>> leader,
-      MemberChannels channels,
-      Here here,
-      Executor blocking) {
+  public LeaderCalls(
+      String self, Supplier<Optional<Member>> leader, MemberChannels channels, Executor blocking) {
     this.self = self;
     this.leader = leader;
     this.channels = channels;
-    this.here = here;
     this.blocking = blocking;
+  }
+
+  @Override
+  public long senderId() {
+    // Not a SecureRandom, which would slow the start of every server.
+    return ThreadLocalRandom.current().nextLong() ^ self.hashCode();
   }
 
   /** A command on its way. */
   private record Sent(byte[] bytes, CompletableFuture<Decision> outcome) {}
 
-  /** See {@link Forwarder.Transport}. */
-  List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
+  @Override
+  public List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
     Member to = leader.get().orElse(null);
-    if (to == null) {
-      return Collections.nCopies(commands.size(), noLeader());
-    }
-    if (to.id().equals(self)) {
-      return here.propose(commands, origin);
+    if (to == null || to.id().equals(self)) {
+      return Collections.nCopies(commands.size(), LeaderPort.noLeader());
     }
     List<Sent> all =
         commands.stream()
@@ -117,19 +111,16 @@ final class LeaderCalls {
     return response.getPropose();
   }
 
-  /**
-   * Asks for the leader's read index.
-   *
-   * @param linked whether all servers accept this call on the Link stream
-   */
-  CompletionStage<Long> readIndex(boolean linked) {
+  @Override
+  public CompletionStage<Long> readIndex(FeatureLevel level) {
     Member to = leader.get().orElse(null);
     if (to == null || to.id().equals(self)) {
-      return noLeader();
+      return LeaderPort.noLeader();
     }
     PositionRequest request = PositionRequest.getDefaultInstance();
     return Optional.of(LinkRequest.newBuilder().setPosition(request))
-        .filter(_ -> linked)
+        // Earlier releases do not accept this call on the Link stream.
+        .filter(_ -> level.has(Feature.FORWARDED_COMMANDS))
         .flatMap(call -> channels.send(to.address(), call, CALL_MS_MAX))
         .map(sent -> sent.thenApply(LinkResponse::getPosition))
         .orElseGet(() -> call(to, stub -> stub.position(request)))
@@ -139,11 +130,6 @@ final class LeaderCalls {
   private <T> CompletableFuture<T> call(Member to, Function<MembersBlockingStub, T> call) {
     return CompletableFuture.completedFuture(to.address())
         .thenApplyAsync(address -> call.apply(channels.member(address, CALL_MS_MAX)), blocking);
-  }
-
-  private static <T> CompletableFuture<T> noLeader() {
-    return CompletableFuture.failedFuture(
-        new LogException(Kind.NOT_LEADER, "the cluster has no leader"));
   }
 
   private static List<List<Sent>> parts(List<Sent> all) {

@@ -8,10 +8,10 @@ import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
 import dev.signalbox.api.members.v1.RaftMessage;
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.members.v1.RenewResponse;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Log;
-import dev.signalbox.server.log.MemberCalls;
-import dev.signalbox.server.tls.ClientTls;
+import dev.signalbox.server.platform.tls.ClientTls;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Log;
+import dev.signalbox.server.raft.log.MemberCalls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -28,7 +28,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Connections to other members, two for each address (Raft has its own), made when they are needed.
@@ -121,7 +119,7 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   /** To call a member; throws {@link StatusRuntimeException} if there is no answer in time. */
-  MembersBlockingStub member(String address, long msMax) {
+  public MembersBlockingStub member(String address, long msMax) {
     return stub(awake(address), msMax);
   }
 
@@ -147,13 +145,8 @@ public final class MemberChannels implements MemberCalls, AutoCloseable {
   }
 
   /** Whether its last call ran out of time. */
-  boolean isSilent(Member member) {
+  public boolean isSilent(Member member) {
     return silent.contains(member.address());
-  }
-
-  /** The same members, those last that did not answer when they were asked last. */
-  List<Member> answeringFirst(Stream<Member> members) {
-    return members.sorted(Comparator.comparing(this::isSilent)).toList();
   }
 
   private ManagedChannel connect(String address) {

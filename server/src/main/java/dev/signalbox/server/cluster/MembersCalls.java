@@ -3,11 +3,10 @@ package dev.signalbox.server.cluster;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.AdmitResponse;
-import dev.signalbox.api.members.v1.KeepOutputResponse;
 import dev.signalbox.api.members.v1.LinkRequest;
 import dev.signalbox.api.members.v1.LinkResponse;
-import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
+import dev.signalbox.api.members.v1.PositionResponse;
 import dev.signalbox.api.members.v1.ProposeRequest;
 import dev.signalbox.api.members.v1.ProposeResponse;
 import dev.signalbox.api.members.v1.RaftMessage;
@@ -21,10 +20,10 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.server.log.Log.Origin;
-import dev.signalbox.server.log.LogException;
-import dev.signalbox.server.operation.Handler;
-import dev.signalbox.server.operation.OperationTable;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import dev.signalbox.server.rpc.Handler;
+import dev.signalbox.server.rpc.OperationTable;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -40,21 +39,28 @@ import java.util.concurrent.Executor;
  * loop.
  */
 public final class MembersCalls implements AutoCloseable {
-  private interface Work<A, B> {
+  /** Handles one call. */
+  public interface Work<A, B> {
     B apply(A request) throws Exception;
   }
 
   private final Cluster cluster;
-  private final ClusterOutput outputs;
+  private final Administration admin;
+  private final InputRelay inputs;
   private final StateCheck states;
   private final Executor blocking;
   private final InboundLinks links = new InboundLinks(this::linked);
 
-  public MembersCalls(
-      Cluster cluster, ClusterOutput outputs, StateCheck states, Executor blocking) {
+  MembersCalls(
+      Cluster cluster,
+      Administration admin,
+      InputRelay inputs,
+      StateCheck states,
+      Executor blocking) {
     this.blocking = blocking;
     this.cluster = cluster;
-    this.outputs = outputs;
+    this.admin = admin;
+    this.inputs = inputs;
     this.states = states;
   }
 
@@ -67,33 +73,21 @@ public final class MembersCalls implements AutoCloseable {
     add(table, MembersGrpc.getRaftMethod(), this::raft);
     add(table, MembersGrpc.getProposeMethod(), request -> propose(request).join());
     table.add(MembersGrpc.getLinkMethod(), new Handler.Raw<>(caller -> links::start));
-    add(
-        table,
-        MembersGrpc.getPositionMethod(),
-        _ -> cluster.position().toCompletableFuture().join());
+    add(table, MembersGrpc.getPositionMethod(), _ -> position().toCompletableFuture().join());
     add(
         table,
         MembersGrpc.getStateHashesMethod(),
         request -> StateHashesResponse.newBuilder().addAllHashes(states.hashes(request)).build());
-    add(table, MembersGrpc.getDescribeMethod(), request -> cluster.described());
+    add(table, MembersGrpc.getDescribeMethod(), request -> admin.describeAsLeader());
     add(
         table,
         MembersGrpc.getRenewMethod(),
-        request -> cluster.renew(request).toCompletableFuture().join());
-    add(table, MembersGrpc.getReadOutputMethod(), outputs::read);
-    add(table, MemberOutputsGrpc.getQueryOutputMethod(), outputs::answer);
-    add(
-        table,
-        MembersGrpc.getKeepOutputMethod(),
-        request -> KeepOutputResponse.newBuilder().setMore(!outputs.keep(request)).build());
-    add(table, MembersGrpc.getInputMethod(), cluster::input);
-    add(table, MembersGrpc.getFindMethod(), request -> cluster.histories().answer(request));
-    add(table, MembersGrpc.getCountMethod(), request -> cluster.histories().answer(request));
-    add(table, MembersGrpc.getListMethod(), request -> cluster.histories().answer(request));
+        request -> cluster.leases().grant(request).toCompletableFuture().join());
+    add(table, MembersGrpc.getInputMethod(), inputs::receive);
   }
 
-  /** A failure is UNAVAILABLE, so that the calling server retries. */
-  private static <A, B> void add(
+  /** Adds a blocking handler. Its failures are UNAVAILABLE, so that the calling server retries. */
+  public static <A, B> void add(
       OperationTable table, MethodDescriptor<A, B> method, Work<A, B> work) {
     table.blocking(
         method,
@@ -150,10 +144,10 @@ public final class MembersCalls implements AutoCloseable {
               .thenApply(response::setRaft);
       case PROPOSE -> propose(request.getPropose()).thenApply(response::setPropose);
       case RENEW ->
-          offload(cluster::renew, request.getRenew())
+          offload(cluster.leases()::grant, request.getRenew())
               .thenCompose(renewed -> renewed)
               .thenApply(response::setRenew);
-      case POSITION -> cluster.position().thenApply(response::setPosition);
+      case POSITION -> position().thenApply(response::setPosition);
       case CALL_NOT_SET -> CompletableFuture.completedStage(response.setError("unknown call"));
     };
   }
@@ -181,7 +175,8 @@ public final class MembersCalls implements AutoCloseable {
   private CompletableFuture<ProposeResponse> propose(ProposeRequest request) {
     List<Command> commands = Entry.decode(request.getCommands().toByteArray()).commands();
     Origin origin = request.getInternal() ? Origin.INTERNAL : Origin.CLIENT;
-    List<CompletableFuture<Decision>> decisions = cluster.decide(commands, origin);
+    List<CompletableFuture<Decision>> decisions =
+        cluster.replica().commands().proposeHere(commands, origin);
     return CompletableFuture.allOf(decisions.toArray(CompletableFuture<?>[]::new))
         .handle(
             (all, failure) -> {
@@ -205,5 +200,12 @@ public final class MembersCalls implements AutoCloseable {
                   .setMessage(String.valueOf(failure.getMessage())))
           .build();
     }
+  }
+
+  private CompletionStage<PositionResponse> position() {
+    return cluster
+        .replica()
+        .readIndex()
+        .thenApply(index -> PositionResponse.newBuilder().setIndex(index).build());
   }
 }

@@ -4,10 +4,10 @@ import dev.signalbox.api.members.v1.AdmitRequest;
 import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.members.v1.Identity;
 import dev.signalbox.api.members.v1.RemoveRequest;
-import dev.signalbox.api.v1.ClusterInfo;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Members;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Members;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -34,12 +34,14 @@ public final class Membership {
   private final Cluster.Self self;
   private final Group group;
   private final MemberChannels channels;
+  private final OtherServers others;
   private String lastProblem = "";
 
-  Membership(Cluster.Self self, Group group, MemberChannels channels) {
+  Membership(Cluster.Self self, OtherServers others) {
     this.self = self;
-    this.group = group;
-    this.channels = channels;
+    this.others = others;
+    this.group = others.group();
+    this.channels = others.channels();
   }
 
   /** Called every second: asks to be admitted, or tells the others a new address. May block. */
@@ -171,7 +173,8 @@ public final class Membership {
     try {
       if (leads.isEmpty()) {
         return Optional.of(
-            "SB-CLUSTER-503: the cluster has no leader, so its members cannot be changed now");
+            ErrorCode.CLUSTER_UNAVAILABLE.message(
+                "the cluster has no leader, so its members cannot be changed now"));
       }
       return leads.get().id().equals(self.id())
           ? removeHere(id)
@@ -182,10 +185,10 @@ public final class Membership {
                       .getRefusal())
               .filter(refusal -> !refusal.isEmpty());
     } catch (IOException | StatusRuntimeException e) {
-      return Optional.of("SB-CLUSTER-503: " + e.getMessage());
+      return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message(String.valueOf(e.getMessage())));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.of("SB-CLUSTER-503: this server is stopping");
+      return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message("this server is stopping"));
     }
   }
 
@@ -194,13 +197,14 @@ public final class Membership {
     Optional<Member> gone = now.find(id);
     if (gone.isEmpty()) {
       String all = now.all().map(Member::id).collect(Collectors.joining(", "));
-      return Optional.of("SB-CLUSTER-404: there is no server " + id + "; the servers are " + all);
+      return Optional.of(
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
+              "there is no server " + id + "; the servers are " + all));
     }
     if (!ClusterDescription.silent(id, group.progress())) {
       return Optional.of(
-          "SB-CLUSTER-409: "
-              + id
-              + " is still responding; stop it, wait a few seconds, and remove it again");
+          ErrorCode.CLUSTER_CONFLICT.message(
+              id + " is still responding; stop it, wait a few seconds, and remove it again"));
     }
     change(Voters.after(now, gone.get(), self.id()));
     LOG.info("event=removed id={}", id);
@@ -222,25 +226,29 @@ public final class Membership {
     return members.find(self.id()).isPresent() ? Voters.with(members, me) : members;
   }
 
-  /** Whether the others have let go of this server while it was away. May block. */
-  public boolean isRemoved() {
+  /** Whether the cluster has removed this server while it was away. May block. */
+  boolean isRemoved() {
     if (group.members().find(self.id()).isEmpty() || group.leader().isPresent()) {
       return false;
     }
-    for (Member other : group.members().all().toList()) {
-      try {
-        ClusterInfo known =
-            channels
-                .member(other.address(), CALL_MS_MAX)
-                .describe(DescribeRequest.getDefaultInstance());
-        return known.getMembersList().stream().noneMatch(each -> each.getId().equals(self.id()));
-      } catch (StatusRuntimeException e) {
-        if (String.valueOf(e.getMessage()).contains(self.id() + " was revoked")) {
-          return true;
-        }
-        LOG.debug("event=not-described by={} reason=\"{}\"", other.id(), e.getMessage());
-      }
-    }
-    return false;
+    var replies =
+        others.ask(
+            server ->
+                Optional.of(
+                    others
+                        .stub(server, CALL_MS_MAX)
+                        .describe(DescribeRequest.getDefaultInstance())));
+    return replies.failures().values().stream().anyMatch(this::isRevocation)
+        || replies
+            .result()
+            .filter(
+                known ->
+                    known.getMembersList().stream()
+                        .noneMatch(each -> each.getId().equals(self.id())))
+            .isPresent();
+  }
+
+  private boolean isRevocation(Exception failure) {
+    return String.valueOf(failure.getMessage()).contains(self.id() + " was revoked");
   }
 }

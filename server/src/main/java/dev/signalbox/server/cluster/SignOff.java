@@ -1,7 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.state.Command;
-import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.raft.replica.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Takes a stopping server out of service. Otherwise the leader would assign it tasks for a few more
  * seconds, and they would be lost without ever starting.
  */
-public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
+public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable {
   /** The other servers may be stopping too. */
   private static final Duration TIMEOUT = Duration.ofSeconds(6);
 
@@ -21,7 +21,7 @@ public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
 
   @Override
   public void close() {
-    if (cluster.alone() || !cluster.led()) {
+    if (cluster.alone() || !cluster.hasLeader()) {
       return;
     }
     Thread thread = Thread.ofVirtual().name("signalbox-sign-off").start(this::run);
@@ -34,17 +34,19 @@ public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
 
   private void run() {
     try {
-      cluster.stopTakingWork();
-      if (node.leads()) {
+      cluster.leases().stopTakingWork();
+      if (replica.leads()) {
         var _ = cluster.handOver().transfer("");
       }
       // An entry that changes nothing, behind every entry that could still assign a task here.
       var _ =
-          node.report(new Command.FillSlots(List.of()))
+          replica
+              .commands()
+              .report(new Command.FillSlots(List.of()))
               .toCompletableFuture()
               .handle((decision, failure) -> true)
               .join();
-      node.barrier().await();
+      replica.barrier().await();
       long startNs = System.nanoTime();
       while (hasTasks() && System.nanoTime() - startNs < TASKS_TIMEOUT.toNanos()) {
         TimeUnit.MILLISECONDS.sleep(POLL_MS);
@@ -55,7 +57,7 @@ public record SignOff(Cluster cluster, Node node) implements AutoCloseable {
   }
 
   private boolean hasTasks() {
-    return node.workers(0).stream()
+    return replica.workerStatuses(0).stream()
         .anyMatch(worker -> worker.id().value().equals(cluster.id()) && worker.running() > 0);
   }
 }

@@ -1,8 +1,7 @@
 package dev.signalbox.server.cluster;
 
 import dev.signalbox.api.members.v1.StateHashesRequest;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Member;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,9 +34,7 @@ public final class StateCheck {
     OPEN
   }
 
-  private final String self;
-  private final Group group;
-  private final MemberChannels channels;
+  private final OtherServers servers;
   private final NavigableMap<Long, Long> hashes;
   private final LongConsumer differs;
   private long agreed;
@@ -46,22 +43,15 @@ public final class StateCheck {
    * @param hashes of the state after some entries
    * @param differs is told the entry after which this member's state is wrong
    */
-  public StateCheck(
-      String self,
-      Group group,
-      MemberChannels channels,
-      NavigableMap<Long, Long> hashes,
-      LongConsumer differs) {
-    this.self = self;
-    this.group = group;
-    this.channels = channels;
+  public StateCheck(OtherServers servers, NavigableMap<Long, Long> hashes, LongConsumer differs) {
+    this.servers = servers;
     this.hashes = hashes;
     this.differs = differs;
   }
 
   /** Called every second or so. */
   public void compare() {
-    List<Member> others = group.members().except(self).toList();
+    List<Member> others = servers.all();
     List<Map.Entry<Long, Long>> open =
         hashes.descendingMap().headMap(agreed, false).entrySet().stream()
             .limit(COMPARED_MAX)
@@ -95,8 +85,7 @@ public final class StateCheck {
   /** Its hashes after these entries, 0 for each that it lacks. */
   private List<Long> ask(Member member, StateHashesRequest request) {
     try {
-      List<Long> answer =
-          channels.member(member.address(), CALL_MS_MAX).stateHashes(request).getHashesList();
+      List<Long> answer = servers.stub(member, CALL_MS_MAX).stateHashes(request).getHashesList();
       if (answer.size() == request.getEntriesCount()) {
         return answer;
       }

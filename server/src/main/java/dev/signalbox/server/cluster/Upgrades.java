@@ -3,13 +3,14 @@ package dev.signalbox.server.cluster;
 import dev.signalbox.api.members.v1.RaiseLevelRequest;
 import dev.signalbox.api.v1.Build;
 import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.state.Command;
-import dev.signalbox.server.leader.RenewalInterval;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.log.Log;
-import dev.signalbox.server.replica.Node;
+import dev.signalbox.server.raft.leader.RenewalInterval;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Log;
+import dev.signalbox.server.raft.replica.Replica;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -43,30 +44,29 @@ public final class Upgrades {
   private record Report(Build build, long atNs) {}
 
   private final String self;
-  private final Group group;
-  private final Node node;
-  private final MemberChannels channels;
+  private final OtherServers others;
+  private final Replica replica;
+
   private final Map<String, Report> reports = new ConcurrentHashMap<>();
 
   /** A rejected server of release 0.2.0 retries for a minute; one warning is enough. */
   private volatile String lastWarning = "";
 
-  Upgrades(String self, Group group, Node node, MemberChannels channels) {
-    this.self = self;
-    this.group = group;
-    this.node = node;
-    this.channels = channels;
+  Upgrades(OtherServers others, Replica replica) {
+    this.self = others.self();
+    this.others = others;
+    this.replica = replica;
   }
 
   /** Records the build of a server or worker; false if it must not get a lease. */
   boolean report(String id, Build build) {
     reports.put(id, new Report(Builds.effective(build), System.nanoTime()));
-    return Builds.mismatch(build, node.level()).isEmpty();
+    return Builds.mismatch(build, replica.level()).isEmpty();
   }
 
   /** Rejects a server or worker that does not support the cluster's level. */
   public void requireSupported(Build caller) throws StatusException {
-    String mismatch = Builds.mismatch(caller, node.level()).orElse(null);
+    String mismatch = Builds.mismatch(caller, replica.level()).orElse(null);
     if (mismatch != null) {
       if (!mismatch.equals(lastWarning)) {
         lastWarning = mismatch;
@@ -79,10 +79,10 @@ public final class Upgrades {
   private UpgradePlan plan(long reportedSinceNs) {
     SortedMap<String, Optional<Build>> builds = new TreeMap<>();
     Stream.concat(
-            group.members().all().map(Group.Member::id),
+            others.group().members().all().map(Group.Member::id),
 
             // The worker of a removed server stays registered until its lease expires.
-            node.workers(0).stream()
+            replica.workerStatuses(0).stream()
                 .filter(worker -> !worker.labels().contains(Labels.SERVER))
                 .map(worker -> worker.id().value()))
         .forEach(
@@ -93,11 +93,11 @@ public final class Upgrades {
                         .filter(report -> report.atNs() - reportedSinceNs >= 0)
                         .map(Report::build)));
     builds.put(self, Optional.of(Builds.OWN));
-    return new UpgradePlan(node.level().number(), builds);
+    return new UpgradePlan(replica.level().number(), builds);
   }
 
   private Duration reportTimeout() {
-    return REPORT_TIMEOUT.plus(RenewalInterval.slack(RenewalInterval.of(node.state())));
+    return REPORT_TIMEOUT.plus(RenewalInterval.slack(RenewalInterval.of(replica.state())));
   }
 
   private long recentNs() {
@@ -122,10 +122,10 @@ public final class Upgrades {
   public void round() {
     long recentNs = recentNs();
     reports.values().removeIf(report -> recentNs - report.atNs() > REPORT_TIMEOUT.toNanos());
-    if (node.level().isBelow(FeatureLevel.CURRENT)
-        && node.leads()
-        && node.alone()
-        && node.refusalHere().isEmpty()
+    if (replica.level().isBelow(FeatureLevel.CURRENT)
+        && replica.leads()
+        && replica.alone()
+        && replica.commands().refusalHere().isEmpty()
         && plan(recentNs).blockers().isEmpty()) {
       finalizeHere().ifPresent(why -> LOG.warn("event=upgrade-not-finalized reason=\"{}\"", why));
     }
@@ -137,18 +137,18 @@ public final class Upgrades {
    * @return the error, or empty if the cluster is at the highest level now
    */
   Optional<String> finalizeUpgrade() {
-    Optional<Group.Member> leader = group.leader().filter(member -> !member.id().equals(self));
+    Optional<Group.Member> leader = others.leader();
     if (leader.isEmpty()) {
       return finalizeHere();
     }
     try {
       String refusal =
-          channels
-              .member(leader.get().address(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis())
+          others
+              .stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis())
               .raiseLevel(RaiseLevelRequest.getDefaultInstance())
               .getRefusal();
       // The caller's next request to this server may need the new level.
-      node.barrier().await();
+      replica.barrier().await();
       return Optional.of(refusal).filter(text -> !text.isEmpty());
     } catch (StatusRuntimeException e) {
       return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
@@ -161,7 +161,7 @@ public final class Upgrades {
 
   /** Like {@link #finalizeUpgrade}, on the leader. */
   Optional<String> finalizeHere() {
-    if (!node.leads()) {
+    if (!replica.leads()) {
       return unavailable("the cluster has no leader. Check that all servers are running");
     }
     try {
@@ -172,12 +172,15 @@ public final class Upgrades {
       if (plan.pending() && !plan.blockers().isEmpty()) {
         return blocked(plan.advice());
       }
-      node.proposeHere(List.of(new Command.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
+      replica
+          .commands()
+          .proposeHere(List.of(new Command.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
           .getFirst()
           .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       return Optional.empty();
     } catch (ExecutionException | TimeoutException e) {
-      return unavailable(node.refusalHere().orElse("a quorum did not confirm the change"));
+      return unavailable(
+          replica.commands().refusalHere().orElse("a quorum did not confirm the change"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return unavailable("this server is stopping");
@@ -196,10 +199,11 @@ public final class Upgrades {
   }
 
   private static Optional<String> blocked(String advice) {
-    return Optional.of("SB-UPGRADE-409: the upgrade cannot be finalized yet. " + advice);
+    return Optional.of(
+        ErrorCode.UPGRADE_BLOCKED.message("the upgrade cannot be finalized yet. " + advice));
   }
 
   private static Optional<String> unavailable(String why) {
-    return Optional.of("SB-CLUSTER-503: " + why + "; run the command again");
+    return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message(why + "; run the command again"));
   }
 }

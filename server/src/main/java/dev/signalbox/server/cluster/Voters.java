@@ -1,7 +1,7 @@
 package dev.signalbox.server.cluster;
 
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Members;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Members;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

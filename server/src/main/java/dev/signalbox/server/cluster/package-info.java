@@ -1,7 +1,8 @@
 /**
- * Who the members of the cluster are, and what they say to each other: joining, the log's messages,
- * commands for the leader, leases, outputs that lie elsewhere. Knows how to carry commands, not
- * what they mean.
+ * Membership, and the calls between servers: joining, Raft messages, forwarded commands, leases and
+ * upgrades. Must not know history, outputs or blobs.
  */
-@org.jspecify.annotations.NullMarked
+@NullMarked
 package dev.signalbox.server.cluster;
+
+import org.jspecify.annotations.NullMarked;

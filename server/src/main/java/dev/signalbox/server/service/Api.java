@@ -1,6 +1,6 @@
 package dev.signalbox.server.service;
 
-import dev.signalbox.server.operation.OperationTable;
+import dev.signalbox.server.rpc.OperationTable;
 
 /**
  * What the two ports serve.

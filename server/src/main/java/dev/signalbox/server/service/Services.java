@@ -2,12 +2,40 @@ package dev.signalbox.server.service;
 
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.token.TokenCodec;
-import dev.signalbox.server.operation.OperationTable;
-import dev.signalbox.server.output.OutputSource;
-import dev.signalbox.server.replica.ReplicatedState;
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.ClusterAdmin;
+import dev.signalbox.server.cluster.TaskInput;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.admin.AlertService;
+import dev.signalbox.server.service.admin.ClusterService;
+import dev.signalbox.server.service.admin.LimitService;
+import dev.signalbox.server.service.admin.ServerFacts;
+import dev.signalbox.server.service.admin.ValueService;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.file.AssetService;
+import dev.signalbox.server.service.file.BlobPermits;
+import dev.signalbox.server.service.file.FileService;
+import dev.signalbox.server.service.job.BackfillService;
+import dev.signalbox.server.service.job.JobDetailService;
+import dev.signalbox.server.service.job.JobService;
+import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.output.FetchService;
+import dev.signalbox.server.service.run.ChangeService;
+import dev.signalbox.server.service.run.EventService;
+import dev.signalbox.server.service.run.RunControl;
+import dev.signalbox.server.service.run.RunDetailService;
+import dev.signalbox.server.service.run.RunService;
+import dev.signalbox.server.service.run.SubmitService;
+import dev.signalbox.server.store.Store;
+import dev.signalbox.server.store.output.OutputSource;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
-/** The services of the public API, wired. */
+/** Builds the service layer: the handlers of the public API. */
 public record Services(
     SubmitService submits,
     RunService runs,
@@ -24,36 +52,55 @@ public record Services(
     LimitService limits,
     ClusterService cluster) {
   /**
-   * Creates the services.
+   * What the services use of the layers below. Tests replace it with a server in memory.
    *
-   * @param blocking runs what may block, such as one virtual thread for each task
+   * @param blocking runs what may block
    */
-  public static Services of(
+  public record Backend(
       ReplicatedState replica,
+      Proposals proposals,
+      RunHistory history,
       OutputSource output,
-      TokenCodec tokens,
-      SubmissionRules rules,
+      TaskInput input,
+      ClusterAdmin admin,
       Executor blocking) {
-    RunFinder runs = new RunFinder(replica, tokens);
+    public static Backend of(Cluster cluster, Store store, Executor blocking) {
+      Replica replica = cluster.replica();
+      return new Backend(
+          replica,
+          replica.commands(),
+          store.history(),
+          store.outputs(),
+          cluster.input(),
+          cluster.admin(),
+          blocking);
+    }
+  }
+
+  public static Services of(
+      Backend backend, TokenCodec tokens, SubmissionRules rules, Supplier<ServerFacts> facts) {
+    ReplicatedState replica = backend.replica();
+    Proposals proposals = backend.proposals();
+    RunFinder runs = new RunFinder(replica, backend.history(), tokens);
     BlobPermits permits = new BlobPermits(rules.blobs(), tokens);
-    JobService jobs = new JobService(replica, rules, permits);
-    SubmitService submits = new SubmitService(runs, jobs, rules, blocking);
+    JobService jobs = new JobService(replica, proposals, rules, permits);
+    SubmitService submits = new SubmitService(runs, jobs, rules, backend.blocking());
     return new Services(
         submits,
         new RunService(runs, rules),
-        new FetchService(runs, output, rules),
-        new RunControl(runs, rules.suspensions(), blocking),
+        new FetchService(runs, backend.output(), backend.input(), rules),
+        new RunControl(runs, proposals, rules.suspensions(), backend.blocking()),
         jobs,
         new BackfillService(replica, jobs),
         new EventService(jobs, submits, rules.limits().batchMax()),
-        ValueService.ofSecrets(replica, rules.secrets()),
-        ValueService.ofVariables(replica),
+        ValueService.ofSecrets(replica, proposals, rules.secrets()),
+        ValueService.ofVariables(replica, proposals),
         new AlertService(replica, rules.alerts()),
         new AssetService(
             (caller, run) -> jobs.withAssets(runs.found(caller, Role.VIEWER, run)), permits),
         new FileService(runs, permits),
-        new LimitService(replica),
-        new ClusterService(replica));
+        new LimitService(replica, proposals),
+        new ClusterService(replica, proposals, backend.admin(), facts));
   }
 
   /** A new table with the handlers of these services. */

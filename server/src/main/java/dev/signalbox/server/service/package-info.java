@@ -1,8 +1,8 @@
 /**
- * What the API can do, once, behind both its forms (gRPC and HTTP): submissions, reads, fetching by
- * token, cancelling. Owns the checks of what comes in and the words of what goes out. Knows nothing
- * of sockets, of the log or of how runs change: the node answers the {@link
- * dev.signalbox.server.replica.ReplicatedState} port.
+ * The handlers of the public API, which gRPC and REST share. They validate requests, check roles
+ * and build responses. Must not know a transport, the log, or how runs are stored.
  */
-@org.jspecify.annotations.NullMarked
+@NullMarked
 package dev.signalbox.server.service;
+
+import org.jspecify.annotations.NullMarked;

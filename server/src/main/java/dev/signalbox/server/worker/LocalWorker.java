@@ -1,23 +1,29 @@
 package dev.signalbox.server.worker;
 
 import dev.signalbox.core.job.Action.WaitFor;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.validation.Engines;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.jobfile.template.RunAssets;
-import dev.signalbox.server.config.ServerConfig;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.output.OutputStore;
-import dev.signalbox.server.replica.Node;
-import dev.signalbox.server.runtime.SystemdService;
-import dev.signalbox.server.runtime.Ticker;
-import dev.signalbox.server.secret.DataSources;
-import dev.signalbox.server.secret.NamespaceSecrets;
-import dev.signalbox.server.service.SubmitService;
-import dev.signalbox.server.service.Suspensions;
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.runtime.SystemdService;
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.service.common.Suspensions;
+import dev.signalbox.server.service.run.SubmitService;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.service.secret.NamespaceSecrets;
+import dev.signalbox.server.store.Store;
+import dev.signalbox.server.store.output.OutputReplication;
+import dev.signalbox.server.store.output.OutputStore;
 import dev.signalbox.worker.engine.fake.FakeEngine;
 import dev.signalbox.worker.engine.fake.FakeProcesses;
 import dev.signalbox.worker.engine.probe.ProbeEngine;
@@ -33,28 +39,28 @@ import dev.signalbox.worker.session.WorkerContext;
 import dev.signalbox.worker.session.WorkerPort;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's own worker with its engines, wired. */
+/** Builds this server's own worker with its engines. */
 public final class LocalWorker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalWorker.class);
   private static final long FAKE_TICK_MS = 10;
 
-  private final CompletableFuture<Node> node = new CompletableFuture<>();
-  private final CompletableFuture<WorkerContext.Copies> copies = new CompletableFuture<>();
-  private final CompletableFuture<SubmitService> service = new CompletableFuture<>();
+  private final CompletableFuture<ServerPort> server = new CompletableFuture<>();
   private final Suspensions suspensions;
-  private final Supervisors keepers;
-  private final boolean ownsKeepers;
+  private final Supervisors supervisors;
+  private final boolean ownsSupervisors;
   private final ExecutorService orders =
       Executors.newSingleThreadExecutor(
           Thread.ofPlatform()
@@ -65,8 +71,7 @@ public final class LocalWorker implements AutoCloseable {
   private final Worker worker;
 
   /** Where attempts read and write. */
-  public record Stores(
-      OutputStore output, BlobPort blobs, DataSources sources, NamespaceSecrets secrets) {}
+  public record Stores(OutputStore output, DataSources sources, NamespaceSecrets secrets) {}
 
   /** Makes the worker of a server. */
   @FunctionalInterface
@@ -79,17 +84,18 @@ public final class LocalWorker implements AutoCloseable {
    * For throwaway servers: a worker that borrows this one's supervisor, see {@link WarmUpEngine}.
    */
   public Factory forWarmUp() {
-    return (config, dataDir, stores, ticker) -> new LocalWorker(keepers, dataDir, stores, ticker);
+    return (config, dataDir, stores, ticker) ->
+        new LocalWorker(supervisors, dataDir, stores, ticker);
   }
 
   private LocalWorker(Supervisors borrowed, DataDir dataDir, Stores stores, Ticker ticker)
       throws IOException {
-    keepers = borrowed;
-    ownsKeepers = false;
+    supervisors = borrowed;
+    ownsSupervisors = false;
     suspensions = Suspensions.NONE;
-    var staging = new StagingEngine.Factory(dataDir.dir("worker"), stores.blobs());
+    var staging = new StagingEngine.Factory(dataDir.dir("worker"), new Blobs(server));
     worker =
-        new Worker(context(stores, ticker), new NodeReports(node, copies))
+        new Worker(context(stores, ticker), new ServerReports(server))
             .with(
                 List.of("command"),
                 staging.around("process", listener -> new WarmUpEngine(borrowed, listener)));
@@ -97,10 +103,10 @@ public final class LocalWorker implements AutoCloseable {
 
   public LocalWorker(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
       throws IOException {
-    ownsKeepers = true;
+    ownsSupervisors = true;
     DataSources sources = stores.sources();
     Path directory = dataDir.dir("worker");
-    keepers = supervisors(directory);
+    supervisors = supervisors(directory);
     Map<String, String> env =
         SupervisedEngine.baseEnv(System.getenv(), new HashSet<>(config.worker().envPass()));
     SupervisedEngine.Config places =
@@ -114,20 +120,21 @@ public final class LocalWorker implements AutoCloseable {
             sqlEnvironment(dataDir),
             config.sql().memory().value(),
             sources::connection);
-    var staging = new StagingEngine.Factory(directory, stores.blobs());
+    var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
-        new Worker(context(stores, ticker), new NodeReports(node, copies))
+        new Worker(context(stores, ticker), new ServerReports(server))
             .with(
                 List.of("command", "script"),
-                staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
+                staging.around(
+                    "process", listener -> new ProcessEngine(places, supervisors, listener)))
             .with(List.of(WaitFor.KIND), ProbeEngine::new)
             .with(
                 List.of("sql"),
                 staging.around(
-                    "sql", listener -> new SqlEngine(sqlPlaces, child, keepers, listener)));
+                    "sql", listener -> new SqlEngine(sqlPlaces, child, supervisors, listener)));
     suspensions =
         new Containers(config, dataDir, staging)
-            .addTo(worker, keepers, new WorkflowRuns(node, service, sources));
+            .addTo(worker, supervisors, new WorkflowRuns(server, sources));
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());
       worker.with(List.of("fake"), listener -> new FakeEngine(place, listener));
@@ -141,7 +148,7 @@ public final class LocalWorker implements AutoCloseable {
         orders,
         ticker::later,
         () -> ThreadLocalRandom.current().nextDouble(),
-        (key, bytes) -> copies.thenCompose(to -> to.copied(key, bytes)),
+        (key, bytes) -> server.thenCompose(to -> to.copies().copied(key, bytes)),
         stores.secrets()::open,
         LocalWorker::compile);
   }
@@ -159,7 +166,7 @@ public final class LocalWorker implements AutoCloseable {
     return SystemdService.isActive() ? supervisors.replaceInherited() : supervisors;
   }
 
-  /** The program's own launcher with a word that only it and the server know. */
+  /** The command line that starts one of the internal programs. */
   static List<String> launcher(String program) {
     String launcher = System.getProperty("signalbox.launcher", "bin/signalbox");
     return List.of(Path.of(launcher).toAbsolutePath().toString(), program);
@@ -180,43 +187,64 @@ public final class LocalWorker implements AutoCloseable {
 
   /** The process id of the task supervisor; 0 while none is connected. */
   public long supervisorPid() {
-    return keepers.pid();
+    return supervisors.pid();
   }
 
   public Suspensions suspensions() {
     return suspensions;
   }
 
-  public void reportTo(Node to, WorkerContext.Copies outputs, SubmitService runs) {
-    service.complete(runs);
-    copies.complete(outputs);
-    node.complete(to);
+  /** The registration of a server's own worker, which has the server's id. */
+  public static Command.RegisterWorker registration(ServerConfig config, String id) {
+    List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
+    labels.addAll(Containers.labels(config.worker()));
+    config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
+    return new Command.RegisterWorker(new WorkerId(id), config.worker().slots(), labels);
   }
 
-  /** Finds or starts what runs processes: until then orders wait. */
+  /** Reports and file transfers wait until this is called. */
+  public void connect(Cluster cluster, Store store, SubmitService submits, Executor blocking) {
+    var copies = new OutputReplication(cluster.others(), store.outputs(), blocking);
+    server.complete(new ServerPort(cluster.replica(), store, copies, submits));
+  }
+
+  /** Connects to the task supervisor, or starts it. Orders wait until then. */
   public void begin() {
-    if (ownsKeepers) {
-      keepers.begin();
+    if (ownsSupervisors) {
+      supervisors.begin();
     }
   }
 
-  /** Reports wait for the node, which is wired after the worker. */
-  private record NodeReports(
-      CompletableFuture<Node> node, CompletableFuture<WorkerContext.Copies> copies)
-      implements Reports {
+  private record ServerReports(CompletableFuture<ServerPort> server) implements Reports {
     @Override
     public CompletionStage<Decision> report(Command command) {
-      return node.thenCompose(to -> to.report(command));
+      return server.thenCompose(to -> to.replica().commands().report(command));
     }
 
     @Override
     public void grown(AttemptKey key, long bytes) {
-      var _ = node.thenAccept(to -> to.wakeups().wake(key.run()));
-      var _ = copies.thenAccept(to -> to.grown(key, bytes));
+      var _ =
+          server.thenAccept(
+              to -> {
+                to.replica().wakeups().wake(key.run());
+                to.copies().grown(key, bytes);
+              });
     }
   }
 
-  /** Whoever waits for the keeper when the room is closed is interrupted. */
+  private record Blobs(CompletableFuture<ServerPort> server) implements BlobPort {
+    @Override
+    public Progress write(Blob blob, Progress at, byte[] data) throws IOException {
+      return server.join().store().blobs().write(blob, at, data);
+    }
+
+    @Override
+    public byte[] read(Blob blob, long offset, int bytesMax) throws IOException {
+      return server.join().store().blobs().read(blob, offset, bytesMax);
+    }
+  }
+
+  /** Closing interrupts an order that waits for the supervisor, which is not an error. */
   private void failed(Thread thread, Throwable e) {
     if (e instanceof Error) {
       thread.getThreadGroup().uncaughtException(thread, e);
@@ -229,8 +257,8 @@ public final class LocalWorker implements AutoCloseable {
   public void close() {
     orders.shutdownNow();
     worker.close();
-    if (ownsKeepers) {
-      keepers.close();
+    if (ownsSupervisors) {
+      supervisors.close();
     }
   }
 }

@@ -1,10 +1,10 @@
 package dev.signalbox.server.worker;
 
 import dev.signalbox.core.job.Action.WaitFor;
-import dev.signalbox.server.config.ServerConfig;
-import dev.signalbox.server.datadir.DataDir;
-import dev.signalbox.server.runtime.Ticker;
-import dev.signalbox.server.session.ServerSession;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.worker.session.ServerSession;
 import dev.signalbox.worker.engine.probe.ProbeEngine;
 import dev.signalbox.worker.engine.process.ProcessEngine;
 import dev.signalbox.worker.engine.process.SupervisedEngine;

@@ -13,12 +13,10 @@ import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.core.validation.Engines;
-import dev.signalbox.server.access.Caller;
-import dev.signalbox.server.access.Refusals;
-import dev.signalbox.server.access.ServiceException;
-import dev.signalbox.server.replica.ReplicatedState;
-import dev.signalbox.server.secret.DataSources;
-import dev.signalbox.server.service.SubmitService;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.sql.split.Steps;
 import dev.signalbox.worker.engine.argo.Runs;
 import java.util.ArrayDeque;
@@ -34,14 +32,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Answers workflows from this server's state, which is wired after its worker. */
-record WorkflowRuns(
-    CompletableFuture<? extends ReplicatedState> replica,
-    CompletableFuture<SubmitService> service,
-    DataSources sources)
-    implements Runs {
+record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) implements Runs {
   private Run run(AttemptKey key) {
-    return replica
+    return server
         .join()
+        .store()
+        .history()
         .find(key.run())
         .orElseThrow(() -> new IllegalStateException(key.run() + " is not known here"));
   }
@@ -93,7 +89,7 @@ record WorkflowRuns(
 
   @Override
   public int plannedSteps(RunId id) {
-    return replica.join().live(id).stream()
+    return server.join().replica().live(id).stream()
         .flatMap(
             run ->
                 IntStream.range(0, run.tasks().size())
@@ -106,13 +102,13 @@ record WorkflowRuns(
 
   @Override
   public boolean isStopping(RunId run) {
-    return replica.join().live(run).filter(live -> live.stop().requested()).isPresent();
+    return server.join().replica().live(run).filter(live -> live.stop().requested()).isPresent();
   }
 
   @Override
   public boolean hasWorkflow(RunId id) {
     List<Attempt> attempts =
-        replica.join().live(id).stream().flatMap(WorkflowRuns::attemptsOnArgo).toList();
+        server.join().replica().live(id).stream().flatMap(WorkflowRuns::attemptsOnArgo).toList();
     return attempts.stream().anyMatch(attempt -> attempt.startedMs() > 0)
         && attempts.stream().noneMatch(attempt -> attempt.message().equals(DELETED));
   }
@@ -126,13 +122,19 @@ record WorkflowRuns(
 
   @Override
   public Optional<RunState> end(RunId run) {
-    return replica.join().find(run).map(Run::state).filter(RunState::terminal);
+    return server.join().store().history().find(run).map(Run::state).filter(RunState::terminal);
   }
 
   @Override
   public void cancel(RunId run, String why) {
     try {
-      replica.join().cancel(run, StopCause.AT_ONCE, why).toCompletableFuture().join();
+      server
+          .join()
+          .replica()
+          .commands()
+          .cancel(run, StopCause.AT_ONCE, why)
+          .toCompletableFuture()
+          .join();
     } catch (CompletionException e) {
       throw new IllegalStateException(e.getCause());
     }
@@ -153,10 +155,16 @@ record WorkflowRuns(
     try {
       return run
           + " was retried as "
-          + service.join().run(Caller.SYSTEM, request).toCompletableFuture().join().getId();
+          + server
+              .join()
+              .submits()
+              .run(Caller.SYSTEM, request)
+              .toCompletableFuture()
+              .join()
+              .getId();
     } catch (ServiceException | CompletionException e) {
-      ServiceException refusal = Refusals.from(e);
-      return switch (refusal.kind()) {
+      ServiceException refusal = ApiErrors.from(e);
+      return switch (refusal.status()) {
         case UNAVAILABLE, OUTCOME_UNKNOWN, DISK_FULL -> throw new IllegalStateException(refusal);
         default -> run + " was not retried: " + refusal.getMessage();
       };

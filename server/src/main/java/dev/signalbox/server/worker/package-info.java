@@ -1,6 +1,8 @@
 /**
- * Wires a worker and its engines, inside a server or as a process of its own. Must not know the
- * API.
+ * Builds a worker and its engines, inside a server or as a process of its own. Must not know the
+ * transports.
  */
-@org.jspecify.annotations.NullMarked
+@NullMarked
 package dev.signalbox.server.worker;
+
+import org.jspecify.annotations.NullMarked;

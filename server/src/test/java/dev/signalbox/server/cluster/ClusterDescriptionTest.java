@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.members.v1.RenewRequest;
 import dev.signalbox.api.v1.ClusterInfo;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Members;
-import dev.signalbox.server.log.Group.Progress;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Members;
+import dev.signalbox.server.raft.log.Group.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

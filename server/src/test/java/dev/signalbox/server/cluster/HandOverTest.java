@@ -2,7 +2,7 @@ package dev.signalbox.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.server.log.Group.Progress;
+import dev.signalbox.server.raft.log.Group.Progress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

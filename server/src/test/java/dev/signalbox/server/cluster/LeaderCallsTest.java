@@ -17,11 +17,11 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
 import dev.signalbox.core.state.Entry;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Log.Origin;
-import dev.signalbox.server.log.LogException;
-import dev.signalbox.server.replica.Forwarder;
-import dev.signalbox.server.replica.Timers;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import dev.signalbox.server.raft.replica.Forwarder;
+import dev.signalbox.server.raft.replica.Timers;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -96,17 +96,10 @@ class LeaderCallsTest {
   }
 
   private CompletableFuture<Decision> submit(String requestId) {
-    LeaderCalls calls =
-        new LeaderCalls(
-            "n1",
-            this::leader,
-            channels,
-            (commands, origin) -> {
-              throw new IllegalStateException("this server does not lead");
-            },
-            threads);
+    LeaderCalls calls = new LeaderCalls("n1", this::leader, channels, threads);
+
     Command command = new Command.SubmitRun(SUBMISSION.withRequestId(requestId));
-    var forwarder = new Forwarder(1, () -> FeatureLevel.L3, calls::send, Timers.on(threads));
+    var forwarder = new Forwarder(1, () -> FeatureLevel.L3, calls, Timers.on(threads));
     return forwarder.propose(List.of(command), Origin.CLIENT).getFirst();
   }
 

@@ -21,11 +21,11 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.DecisionCodec;
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Log.Origin;
-import dev.signalbox.server.log.LogException;
-import dev.signalbox.server.replica.Forwarder;
-import dev.signalbox.server.replica.Timers;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import dev.signalbox.server.raft.replica.Forwarder;
+import dev.signalbox.server.raft.replica.Timers;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -139,14 +139,10 @@ final class MemberLinkTest {
 
   private CompletableFuture<Decision> submitWithoutId() {
     var calls =
-        new LeaderCalls(
-            "n1",
-            () -> Optional.of(new Member("n2", address)),
-            channels,
-            (_, _) -> List.of(),
-            threads);
+        new LeaderCalls("n1", () -> Optional.of(new Member("n2", address)), channels, threads);
+
     var job = JobSpec.of("job", TaskSpec.of("task", new Action.Command(List.of("true"))));
-    return new Forwarder(1, () -> FeatureLevel.L3, calls::send, Timers.on(threads))
+    return new Forwarder(1, () -> FeatureLevel.L3, calls, Timers.on(threads))
         .propose(List.of(new Command.SubmitRun(Submission.of(job))), Origin.CLIENT)
         .getFirst();
   }

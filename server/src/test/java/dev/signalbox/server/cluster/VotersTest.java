@@ -2,8 +2,8 @@ package dev.signalbox.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.server.log.Group.Member;
-import dev.signalbox.server.log.Group.Members;
+import dev.signalbox.server.raft.log.Group.Member;
+import dev.signalbox.server.raft.log.Group.Members;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -26,25 +26,33 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.core.validation.DefaultEngines;
-import dev.signalbox.server.access.ServiceLimits;
-import dev.signalbox.server.blob.BlobStore;
-import dev.signalbox.server.cluster.ClusterBlobs;
+import dev.signalbox.server.cluster.ClusterAdmin;
 import dev.signalbox.server.cluster.MemberChannels;
-import dev.signalbox.server.log.Group;
-import dev.signalbox.server.notify.Receivers;
-import dev.signalbox.server.output.OutputSource;
-import dev.signalbox.server.replica.ChangeLog;
-import dev.signalbox.server.replica.ClusterAdmin;
-import dev.signalbox.server.replica.ReadBarrier;
-import dev.signalbox.server.replica.ReplicatedState;
-import dev.signalbox.server.replica.RunQuery;
-import dev.signalbox.server.replica.ServerFacts;
-import dev.signalbox.server.replica.Wakeups;
-import dev.signalbox.server.search.RunRow;
-import dev.signalbox.server.search.RunSearch;
-import dev.signalbox.server.search.RunSet;
-import dev.signalbox.server.secret.DataSources;
-import dev.signalbox.server.secret.NamespaceSecrets;
+import dev.signalbox.server.cluster.OtherServers;
+import dev.signalbox.server.cluster.TaskInput;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.replica.ChangeLog;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReadBarrier;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.replica.Wakeups;
+import dev.signalbox.server.raft.search.RunRow;
+import dev.signalbox.server.raft.search.RunSearch;
+import dev.signalbox.server.raft.search.RunSet;
+import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.server.service.admin.ServerFacts;
+import dev.signalbox.server.service.alert.Receivers;
+import dev.signalbox.server.service.common.Suspensions;
+import dev.signalbox.server.service.job.Pinning;
+import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.service.secret.NamespaceSecrets;
+import dev.signalbox.server.store.blob.BlobStore;
+import dev.signalbox.server.store.blob.ClusterBlobs;
+import dev.signalbox.server.store.output.OutputSource;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +77,8 @@ import org.jspecify.annotations.Nullable;
  * A node in memory, driven by the test: runs go where the test moves them, outputs grow when it
  * says so.
  */
-public final class FakeReplica implements ReplicatedState, OutputSource {
+public final class FakeReplica
+    implements ReplicatedState, Proposals, RunHistory, TaskInput, OutputSource {
   public volatile boolean cutOff;
   private static final WorkerId WORKER = new WorkerId("w1");
 
@@ -101,16 +110,15 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
         new Receivers(new TreeMap<>(), variable -> null),
         Suspensions.NONE,
         new ClusterBlobs(
-            "n1",
-            Group.ALONE,
-            new MemberChannels(new byte[32], Runnable::run),
+            new OtherServers("n1", Group.ALONE, new MemberChannels(new byte[32], Runnable::run)),
             new BlobStore(Path.of("/nonexistent"), 0)),
         new Pinning(false, DefaultEngines.NONE, sources));
   }
 
   /** All of the API before this node. */
   public Services service(ServiceLimits limits, Executor executor) {
-    return Services.of(this, this, new TokenCodec(new byte[32]), rules(limits), executor);
+    var backend = new Services.Backend(this, this, this, this, this, new OneServer(), executor);
+    return Services.of(backend, new TokenCodec(new byte[32]), rules(limits), this::facts);
   }
 
   // ---- what the test does --------------------------------------------------------------------
@@ -127,7 +135,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   }
 
   /** From now on it acts as a server that is still copying the history. */
-  void lackRuns() {
+  public void lackRuns() {
     lacksRuns = true;
   }
 
@@ -285,7 +293,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
   }
 
   @Override
-  public boolean knowsAll() {
+  public boolean isComplete() {
     return !lacksRuns;
   }
 
@@ -343,8 +351,7 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
     fetches.incrementAndGet();
   }
 
-  @Override
-  public ServerFacts facts() {
+  private ServerFacts facts() {
     return new ServerFacts(
         "0.1.0",
         "n1",
@@ -359,12 +366,37 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
         ServerFacts.Web.NONE);
   }
 
-  @Override
-  public ClusterAdmin admin() {
-    return new ClusterAdmin.Fixed(
-        ClusterInfo.newBuilder()
-            .addMembers(ClusterInfo.Member.newBuilder().setId("n1").setLeads(true).setBehind(0))
-            .build());
+  /** Describes one server, and changes nothing. */
+  private static final class OneServer implements ClusterAdmin {
+    private static final Optional<String> UNAVAILABLE =
+        Optional.of("SB-CLUSTER-503: the log is being opened");
+
+    @Override
+    public ClusterInfo describe() {
+      return ClusterInfo.newBuilder()
+          .addMembers(ClusterInfo.Member.newBuilder().setId("n1").setLeads(true).setBehind(0))
+          .build();
+    }
+
+    @Override
+    public Optional<String> remove(String id) {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> finalizeUpgrade() {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> transferLeader(String id) {
+      return UNAVAILABLE;
+    }
+
+    @Override
+    public Optional<String> drain(String id, boolean drained) {
+      return UNAVAILABLE;
+    }
   }
 
   @Override
@@ -421,5 +453,9 @@ public final class FakeReplica implements ReplicatedState, OutputSource {
           .filter(Frame.Head.class::isInstance)
           .map(Frame.Head.class::cast);
     }
+  }
+
+  public AuthStore authStore() {
+    return new AuthStore(this, this);
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.sql.database.RefusedException;
 import dev.signalbox.sql.database.Workdir;
@@ -49,7 +50,8 @@ final class ChainStage {
     int before = stage.runs();
     boolean exchanges = stage.kind() != RunStage.Kind.SQL;
     if (before + (exchanges ? 1 : 0) > runs.size()) {
-      throw new RefusedException("SB-SQL-400: " + RunStage.VARIABLE + " does not fit the program.");
+      throw new RefusedException(
+          ErrorCode.SQL_INVALID_INPUT.message(RunStage.VARIABLE + " does not fit the program."));
     }
     if (exchanges) {
       return new OrderRunner.Range(runs.get(before), runs.get(before));

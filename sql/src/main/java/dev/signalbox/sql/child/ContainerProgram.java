@@ -1,6 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.sql.FrameLine;
 import dev.signalbox.core.sql.SqlOrder;
@@ -47,7 +48,7 @@ public final class ContainerProgram {
               ContainerOrder.fromBytes(order),
               new SqlProgram(terminal, cancellation, log.frames()));
     } catch (IOException | MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read the SQL request: " + e);
+      terminal.line(ErrorCode.SQL_INVALID_INPUT.message("cannot read the SQL request: " + e));
     }
     log.end();
     cancellation.end();

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.RefusedException;
 import dev.signalbox.sql.extended.Attributes;
@@ -74,7 +75,8 @@ final class ExtendedStatements {
   private void addRun(ExtendedStatement.Run run, Statement statement) {
     if (stage == null) {
       throw new ExtendedException(
-          "SB-TORUN-400: TO RUN must be in the text that is submitted, so it cannot run at the"
+          ErrorCode.TO_RUN_INVALID,
+          "TO RUN must be in the text that is submitted, so it cannot run at the"
               + " prompt, in a template or in a file over 2 MiB. Use signalbox sql -e, or the sql"
               + " key of a job.",
           run.image().offset());
@@ -92,9 +94,10 @@ final class ExtendedStatements {
       return Extension.load();
     } catch (ReflectiveOperationException | LinkageError e) {
       throw new RefusedException(
-          "SB-SQL-501: this installation cannot run extended statements such as TO TRAIN, because"
-              + " it lacks the ml module. Install a complete package or image. "
-              + NOTHING_RAN);
+          ErrorCode.SQL_EXTENDED_UNAVAILABLE.message(
+              "this installation cannot run extended statements such as TO TRAIN, because"
+                  + " it lacks the ml module. Install a complete package or image. "
+                  + NOTHING_RAN));
     }
   }
 

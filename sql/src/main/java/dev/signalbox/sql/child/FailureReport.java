@@ -1,15 +1,12 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.database.Failure;
-import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.split.Excerpt;
 import dev.signalbox.sql.split.Statement;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Shows a failure in the program as the user wrote it. */
 final class FailureReport {
-  private static final Pattern CODE = Pattern.compile("SB-[A-Z]+-\\d{3}: ");
 
   private FailureReport() {}
 
@@ -27,16 +24,17 @@ final class FailureReport {
   private static String coded(
       String subject, String program, Statement statement, Failure failure) {
     String message = failure.message();
-    Matcher code = CODE.matcher(message);
-    boolean own =
-        statement.kind() == Statement.Kind.EXTENDED || message.startsWith(LimitExceeded.CODE);
-    if (!own || !code.lookingAt()) {
-      return text("SB-SQL-422: " + subject, program, statement, failure);
+    boolean extended = statement.kind() == Statement.Kind.EXTENDED;
+    ErrorCode code =
+        ErrorCode.parse(message)
+            .filter(own -> extended || own == ErrorCode.SQL_RESULT_TOO_LARGE)
+            .orElse(null);
+    if (code == null) {
+      return text(ErrorCode.SQL_STATEMENT_FAILED.message(subject), program, statement, failure);
     }
     Failure rest =
-        new Failure(
-            message.substring(code.end()), failure.sqlState(), failure.line(), failure.column());
-    return text(code.group() + subject, program, statement, rest);
+        new Failure(code.textOf(message), failure.sqlState(), failure.line(), failure.column());
+    return text(code.message(subject), program, statement, rest);
   }
 
   /**

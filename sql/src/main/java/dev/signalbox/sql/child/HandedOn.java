@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.sql.database.RefusedException;
 import java.io.IOException;
@@ -58,7 +59,8 @@ final class HandedOn {
     try {
       Files.write(Path.of(file), lines);
     } catch (IOException e) {
-      throw new RefusedException("SB-TASK-411: cannot write the task's outputs: " + e);
+      throw new RefusedException(
+          ErrorCode.TASK_OUTPUTS_INVALID.message("cannot write the task's outputs: " + e));
     }
   }
 }

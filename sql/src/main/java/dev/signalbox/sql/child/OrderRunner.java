@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.sql.SqlOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
@@ -128,13 +129,14 @@ final class OrderRunner {
     if (dialect == Dialect.POSTGRES && !program.defects().isEmpty()) {
       Defect first = program.defects().getFirst();
       throw new RefusedException(
-          "SB-SQL-401: line "
-              + first.place().line()
-              + ", column "
-              + first.place().column()
-              + ": "
-              + first.message()
-              + ". No statement of the program was run.");
+          ErrorCode.SQL_SYNTAX.message(
+              "line "
+                  + first.place().line()
+                  + ", column "
+                  + first.place().column()
+                  + ": "
+                  + first.message()
+                  + ". No statement of the program was run."));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.Failure;
@@ -61,7 +62,9 @@ final class SessionSetup {
         throw new InterruptedException();
       }
       Failure failure = database.failure(e, body).without(terminal.secrets());
-      String subject = "SB-SQL-424: statement " + statement.number() + " of the setup failed";
+      String subject =
+          ErrorCode.SQL_SETUP_FAILED.message(
+              "statement " + statement.number() + " of the setup failed");
       throw new RefusedException(FailureReport.text(subject, setup, statement, failure));
     }
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
@@ -72,7 +73,7 @@ public final class SqlProgram {
               ? ConnectionCheck.run(orders, frames)
               : new SqlProgram(terminal, cancellation, frames).serve(orders, answers);
     } catch (IOException | MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read the SQL request: " + e);
+      terminal.line(ErrorCode.SQL_INVALID_INPUT.message("cannot read the SQL request: " + e));
       code = 2;
     }
     cancellation.end();
@@ -141,8 +142,9 @@ public final class SqlProgram {
       return order.withProgram(text.startsWith("\ufeff") ? text.substring(1) : text);
     } catch (CharacterCodingException e) {
       throw new RefusedException(
-          "SB-SQL-400: the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
-              + " MySQL or MariaDB is text if it was made with --hex-blob");
+          ErrorCode.SQL_INVALID_INPUT.message(
+              "the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
+                  + " MySQL or MariaDB is text if it was made with --hex-blob"));
     }
   }
 
@@ -158,13 +160,18 @@ public final class SqlProgram {
     } catch (RefusedException e) {
       terminal.line(String.valueOf(e.getMessage()));
     } catch (SQLException e) {
-      terminal.line("SB-SQL-500: the database failed outside of a statement: " + e.getMessage());
+      terminal.line(
+          ErrorCode.SQL_FAILED.message(
+              "the database failed outside of a statement: " + e.getMessage()));
     } catch (MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read the SQL request " + orderFile + ": " + e);
+      terminal.line(
+          ErrorCode.SQL_INVALID_INPUT.message(
+              "cannot read the SQL request " + orderFile + ": " + e));
       return 2;
     } catch (IOException e) {
       reuse.spoiled();
-      terminal.line("SB-SQL-500: cannot read the SQL request or write the output: " + e);
+      terminal.line(
+          ErrorCode.SQL_FAILED.message("cannot read the SQL request or write the output: " + e));
     } catch (InterruptedException e) {
       terminal.line("cancelled before the first statement");
     }

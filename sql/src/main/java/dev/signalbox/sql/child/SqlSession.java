@@ -1,6 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.sql.SqlMessage;
@@ -81,7 +82,9 @@ final class SqlSession {
       ended();
       output.flush();
       if (database.connection().isClosed()) {
-        terminal.line("SB-SQL-503: the connection to the database is lost, and the session ends.");
+        terminal.line(
+            ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+                "the connection to the database is lost, and the session ends."));
         return false;
       }
       if (!succeeded) {
@@ -153,11 +156,12 @@ final class SqlSession {
     OrderRunner.rejectUnrunnable(split, database.dialect());
     if (split.statements().size() > 1) {
       throw new RefusedException(
-          "SB-SQL-402: the text contains "
-              + split.statements().size()
-              + " statements; send them one at a time (the SQL prompt does so with --dialect "
-              + database.dialect().label()
-              + ")");
+          ErrorCode.SQL_SEVERAL_STATEMENTS.message(
+              "the text contains "
+                  + split.statements().size()
+                  + " statements; send them one at a time (the SQL prompt does so with --dialect "
+                  + database.dialect().label()
+                  + ")"));
     }
     return split.statements().stream()
         .findFirst()
@@ -178,7 +182,8 @@ final class SqlSession {
         }
       }
     } catch (IOException | MalformedException e) {
-      terminal.line("SB-SQL-400: cannot read further statements: " + e.getMessage());
+      terminal.line(
+          ErrorCode.SQL_INVALID_INPUT.message("cannot read further statements: " + e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return;

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
@@ -191,7 +192,8 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     }
     if (!Datasource.isUrl(source.url())) {
       throw new RefusedException(
-          "SB-SQL-404: there is no data source \"" + source.url() + "\" in the server's config.");
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
+              "there is no data source \"" + source.url() + "\" in the server's config."));
     }
     SourceUrl url = source.parts();
     try {
@@ -204,7 +206,8 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
       };
     } catch (SQLException e) {
       throw new RefusedException(
-          "SB-SQL-503: cannot connect to the data source " + source + ": " + e.getMessage());
+          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+              "cannot connect to the data source " + source + ": " + e.getMessage()));
     }
   }
 }

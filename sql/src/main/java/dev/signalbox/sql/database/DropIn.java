@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
@@ -59,13 +60,14 @@ public final class DropIn extends JdbcDatabase {
       }
     }
     throw new RefusedException(
-        "SB-SQL-404: no driver for the data source "
-            + source
-            + ": put the jar of a JDBC driver for \"jdbc:"
-            + jdbc.split(":", -1)[1]
-            + ":\" into "
-            + source.drivers()
-            + ", or name one of duckdb, sqlite, postgresql, mysql, mariadb.");
+        ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
+            "no driver for the data source "
+                + source
+                + ": put the jar of a JDBC driver for \"jdbc:"
+                + jdbc.split(":", -1)[1]
+                + ":\" into "
+                + source.drivers()
+                + ", or name one of duckdb, sqlite, postgresql, mysql, mariadb."));
   }
 
   /** Those in the directory, and in the directories in it: a driver of many jars has one. */
@@ -76,7 +78,9 @@ public final class DropIn extends JdbcDatabase {
         collect(Path.of(directory), true, jars);
       }
     } catch (IOException e) {
-      throw new RefusedException("SB-SQL-503: cannot read the drivers in " + directory + ": " + e);
+      throw new RefusedException(
+          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+              "cannot read the drivers in " + directory + ": " + e));
     }
     return jars.toArray(URL[]::new);
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,7 +48,8 @@ public final class DuckDbs {
       return DatabaseLock.acquire(Path.of(path + ".lock"), readOnly, terminal);
     } catch (IOException e) {
       throw new RefusedException(
-          "SB-SQL-503: cannot lock the database " + path + ": " + e + ". Is its disk writable?");
+          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+              "cannot lock the database " + path + ": " + e + ". Is its disk writable?"));
     }
   }
 
@@ -82,7 +84,8 @@ public final class DuckDbs {
       throw cannotOpen(":memory:", e);
     } catch (IOException e) {
       throw new RefusedException(
-          "SB-SQL-503: cannot create a spill directory next to " + beside + ": " + e);
+          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+              "cannot create a spill directory next to " + beside + ": " + e));
     }
   }
 
@@ -125,7 +128,8 @@ public final class DuckDbs {
         }
       } catch (IOException e) {
         throw new RefusedException(
-            "SB-SQL-503: cannot create a spill directory for " + path + ": " + e);
+            ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+                "cannot create a spill directory for " + path + ": " + e));
       }
       if (waitedMs == LOCKED_SILENT_MS) {
         terminal.line("waiting for another process that has this database open (" + path + ")");
@@ -136,10 +140,11 @@ public final class DuckDbs {
 
   private static RefusedException cannotOpen(String path, SQLException error) {
     return new RefusedException(
-        "SB-SQL-503: cannot open the DuckDB database "
-            + path
-            + ": "
-            + new DuckDbErrors().failure(error, "").message());
+        ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
+            "cannot open the DuckDB database "
+                + path
+                + ": "
+                + new DuckDbErrors().failure(error, "").message()));
   }
 
   private void discard() {

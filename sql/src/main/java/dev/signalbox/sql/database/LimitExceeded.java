@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.RowPieces;
@@ -9,8 +10,6 @@ import java.util.Locale;
 
 /** Something that the output does not take. Its statement fails: nothing is cut in silence. */
 public final class LimitExceeded extends RuntimeException {
-  /** What its message begins with in a {@link Failure}. */
-  public static final String CODE = "SB-SQL-413: ";
 
   /** Of the standard's errors, the one for limits of a program. */
   private static final String SQL_STATE = "54000";
@@ -93,6 +92,7 @@ public final class LimitExceeded extends RuntimeException {
   }
 
   public Failure failure() {
-    return Failure.withoutPlace(CODE + getMessage(), SQL_STATE);
+    return Failure.withoutPlace(
+        ErrorCode.SQL_RESULT_TOO_LARGE.message(String.valueOf(getMessage())), SQL_STATE);
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -99,8 +100,9 @@ public record SourceUrl(
     int end = place.indexOf(')');
     if (end < 0) {
       throw new RefusedException(
-          "SB-SQL-400: the data source's URL has \"tcp(\" without \")\": write"
-              + " mysql://USER:PASSWORD@tcp(HOST:PORT)/DATABASE");
+          ErrorCode.SQL_INVALID_INPUT.message(
+              "the data source's URL has \"tcp(\" without \")\": write"
+                  + " mysql://USER:PASSWORD@tcp(HOST:PORT)/DATABASE"));
     }
     return place.substring("tcp(".length(), end) + place.substring(end + 1);
   }

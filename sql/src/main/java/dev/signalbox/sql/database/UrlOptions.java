@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -86,6 +87,7 @@ final class UrlOptions {
   }
 
   static RefusedException refused(String problem) {
-    return new RefusedException("SB-SQL-400: the data source's URL " + problem + ".");
+    return new RefusedException(
+        ErrorCode.SQL_INVALID_INPUT.message("the data source's URL " + problem + "."));
   }
 }

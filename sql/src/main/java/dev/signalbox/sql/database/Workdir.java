@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -33,7 +34,9 @@ public final class Workdir {
       return;
     }
     if (Native.change(directory) != 0) {
-      throw new RefusedException("SB-SQL-404: cannot change to the working directory " + directory);
+      throw new RefusedException(
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
+              "cannot change to the working directory " + directory));
     }
     current = directory;
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.sql.extended.Expression.ListOf;
 import java.math.BigDecimal;
@@ -139,7 +140,9 @@ public record AttributeSpec(
   private void require(boolean condition, Expression value, String advice) {
     if (!condition) {
       throw new ExtendedException(
-          "SB-SQL-411: " + name + " must be " + accepts() + "." + advice, value.offset());
+          ErrorCode.SQL_INVALID_ATTRIBUTE,
+          name + " must be " + accepts() + "." + advice,
+          value.offset());
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.sql.extended.Expression.ListOf;
 import dev.signalbox.sql.extended.Expression.Name;
@@ -35,9 +36,8 @@ public final class Attributes {
       AttributeSpec spec = spec(key.text()).orElseThrow(() -> unknown(key));
       if (!seen.add(key.text().toLowerCase(Locale.ROOT))) {
         throw new ExtendedException(
-            "SB-SQL-411: the attribute "
-                + Scanner.quoted(key.text())
-                + " is set twice. Remove one.",
+            ErrorCode.SQL_INVALID_ATTRIBUTE,
+            "the attribute " + Scanner.quoted(key.text()) + " is set twice. Remove one.",
             key.offset());
       }
       spec.check(attribute.value());
@@ -81,7 +81,9 @@ public final class Attributes {
             .map(near -> " Did you mean \"" + near + "\"?")
             .orElse(" The attributes are listed in docs/reference/extended-sql.md.");
     return new ExtendedException(
-        "SB-SQL-411: unknown attribute " + Scanner.quoted(key.text()) + "." + advice, key.offset());
+        ErrorCode.SQL_INVALID_ATTRIBUTE,
+        "unknown attribute " + Scanner.quoted(key.text()) + "." + advice,
+        key.offset());
   }
 
   private static String leaf(String name) {

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.sql.extended.Expression.Call;
 import dev.signalbox.sql.extended.Expression.ListOf;
@@ -109,6 +110,6 @@ final class ColumnFunctions {
   }
 
   private static ExtendedException error(String message, Expression at) {
-    return new ExtendedException("SB-SQL-412: " + message, at.offset());
+    return new ExtendedException(ErrorCode.SQL_UNSUPPORTED_FUNCTION, message, at.offset());
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import java.util.Arrays;
 import java.util.List;
@@ -46,7 +47,8 @@ public enum Estimator {
     }
     List<String> labels = Arrays.stream(values()).map(Estimator::label).toList();
     throw new ExtendedException(
-        "SB-SQL-412: the estimator %s is not supported.%s\nThe estimators are %s. To train another kind of model, run its image with TO RUN."
+        ErrorCode.SQL_UNSUPPORTED_FUNCTION,
+        "the estimator %s is not supported.%s\nThe estimators are %s. To train another kind of model, run its image with TO RUN."
             .formatted(
                 Scanner.quoted(name.text()),
                 Nearest.hint(name.text().replaceFirst(".*\\.(?=[A-Z])", ""), labels),

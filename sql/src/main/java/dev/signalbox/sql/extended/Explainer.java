@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,8 @@ public enum Explainer {
     }
     List<String> labels = Arrays.stream(values()).map(Explainer::label).toList();
     throw new ExtendedException(
-        "SB-SQL-412: the explainer %s is not supported.%s\nThe explainers are %s."
+        ErrorCode.SQL_UNSUPPORTED_FUNCTION,
+        "the explainer %s is not supported.%s\nThe explainers are %s."
             .formatted(
                 Scanner.quoted(name.text()),
                 Nearest.hint(name.text(), labels),

@@ -1,21 +1,36 @@
 package dev.signalbox.sql.extended;
 
-/** An extended statement is wrong, or has failed. The message starts with its error code. */
-public final class ExtendedException extends RuntimeException {
+import dev.signalbox.core.error.Coded;
+import dev.signalbox.core.error.ErrorCode;
+
+/** An extended statement is invalid, or has failed. */
+public final class ExtendedException extends RuntimeException implements Coded {
   private static final long serialVersionUID = 1;
 
   /** For a failure that has no place in the text. */
   public static final int NO_OFFSET = -1;
 
+  private final ErrorCode code;
   private final int offset;
 
-  public ExtendedException(String message) {
-    this(message, NO_OFFSET);
+  public ExtendedException(ErrorCode code, String text) {
+    this(code, text, NO_OFFSET);
   }
 
-  public ExtendedException(String message, int offset) {
-    super(message);
+  public ExtendedException(ErrorCode code, String text, int offset) {
+    super(code.message(text));
+    this.code = code;
     this.offset = offset;
+  }
+
+  /** The same error at another position. */
+  public ExtendedException at(int other) {
+    return new ExtendedException(code, code.textOf(String.valueOf(getMessage())), other);
+  }
+
+  @Override
+  public ErrorCode code() {
+    return code;
   }
 
   /** In chars of the program's text. */

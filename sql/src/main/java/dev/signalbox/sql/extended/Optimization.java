@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.extended.Expression.Binary;
 import dev.signalbox.sql.extended.Expression.Call;
 import dev.signalbox.sql.extended.Expression.Name;
@@ -191,6 +192,6 @@ public record Optimization(String variable, List<String> keys, VariableType type
   }
 
   private static ExtendedException error(String message, int offset) {
-    return new ExtendedException("SB-SOLVER-400: " + message, offset);
+    return new ExtendedException(ErrorCode.SOLVER_INVALID_PROBLEM, message, offset);
   }
 }

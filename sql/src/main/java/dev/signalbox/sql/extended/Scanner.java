@@ -1,5 +1,6 @@
 package dev.signalbox.sql.extended;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.Expression.Numeral;
@@ -214,7 +215,7 @@ final class Scanner {
   }
 
   static ExtendedException error(String message, int offset) {
-    return new ExtendedException("SB-SQL-410: " + message, offset);
+    return new ExtendedException(ErrorCode.SQL_EXTENDED_SYNTAX, message, offset);
   }
 
   /** A user's word for an error message. */

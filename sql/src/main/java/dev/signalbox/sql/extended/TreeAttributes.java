@@ -8,6 +8,7 @@ import static dev.signalbox.sql.extended.AttributeSpec.Type.NUMBER;
 import static dev.signalbox.sql.extended.AttributeSpec.Type.TEXT;
 import static dev.signalbox.sql.extended.AttributeSpec.Type.TEXTS;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import java.util.ArrayList;
 import java.util.List;
@@ -204,6 +205,7 @@ public final class TreeAttributes {
   }
 
   private static ExtendedException invalid(Attributes attributes, String name, String problem) {
-    return new ExtendedException("SB-SQL-411: " + name + " " + problem, attributes.offset(name));
+    return new ExtendedException(
+        ErrorCode.SQL_INVALID_ATTRIBUTE, name + " " + problem, attributes.offset(name));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.files.Archives;
@@ -84,7 +85,8 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
 
   private static FileProblem conflict(String other, Artifact artifact, String name) {
     return new FileProblem(
-        "SB-FILE-409: tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from"
+        ErrorCode.FILE_CHANGED,
+        "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from"
             .formatted(other, artifact.task(), name));
   }
 

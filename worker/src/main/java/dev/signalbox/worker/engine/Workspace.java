@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
@@ -144,9 +145,8 @@ public final class Workspace {
   public AttemptOrder stage(AttemptOrder order) throws IOException {
     if (hasAssetsInWorkdir() && !PathPattern.isValid(task.files().workspace())) {
       throw new FileProblem(
-          "SB-FILE-400: the workdir "
-              + task.files().workspace()
-              + " is outside the job's directory");
+          ErrorCode.FILE_INVALID,
+          "the workdir " + task.files().workspace() + " is outside the job's directory");
     }
     String assets = hasAssetsInWorkdir() ? WORK : ASSETS;
     if (hasAssetsInWorkdir() || transfer.largeAssets().isPresent()) {
@@ -340,7 +340,7 @@ public final class Workspace {
     Collected all = collect(outputs, true);
     // In a shared directory, a received file that is still changing is a parallel task's.
     boolean shared = !workdir().startsWith(home);
-    return shared && all.problem().startsWith("SB-FILE-409") ? collect(outputs, false) : all;
+    return shared && ErrorCode.FILE_CHANGED.isCodeOf(all.problem()) ? collect(outputs, false) : all;
   }
 
   private Collected collect(Map<String, String> outputs, boolean withUndeclared)
@@ -351,8 +351,9 @@ public final class Workspace {
       for (String pattern : task.files().artifacts()) {
         if (!files.addMatches(collectedFrom(), PathPattern.of(pattern)) && problem.isEmpty()) {
           problem =
-              "SB-FILE-404: the task declares the artifact %s, but its working directory has no such file"
-                  .formatted(Quoting.quote(pattern));
+              ErrorCode.FILE_NOT_FOUND.message(
+                  "the task declares the artifact %s, but its working directory has no such file"
+                      .formatted(Quoting.quote(pattern)));
         }
       }
       for (String name : namedFiles(outputs)) {

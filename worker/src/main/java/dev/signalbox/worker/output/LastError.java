@@ -2,6 +2,7 @@ package dev.signalbox.worker.output;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -46,7 +47,7 @@ final class LastError {
           said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")
               ? said
               : last;
-      coded = said.startsWith("SB-") ? said : coded;
+      coded = ErrorCode.isCoded(said) ? said : coded;
     }
     String told = coded.isEmpty() ? last : coded;
     return told.length() <= CHARS_MAX ? told : told.substring(0, CHARS_MAX - 1) + "…";

@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT_UNALIGNED;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.worker.posix.Libc;
@@ -136,9 +137,10 @@ public final class OutputFile {
     if (count > 0 && !cut) {
       cut = true;
       appendNotice(
-          "SB-EXEC-030: output is truncated here: the limit of "
-              + bytesMax
-              + " bytes (output.max, sql.output-max) is reached, and further output is dropped",
+          ErrorCode.EXEC_OUTPUT_LIMIT.message(
+              "output is truncated here: the limit of "
+                  + bytesMax
+                  + " bytes (output.max, sql.output-max) is reached, and further output is dropped"),
           0);
     }
     dropped += count;
@@ -148,11 +150,12 @@ public final class OutputFile {
   public void finish() {
     if (dropped > 0) {
       appendNotice(
-          "SB-EXEC-030: output was truncated at "
-              + bytesMax
-              + " bytes (output.max, sql.output-max): "
-              + dropped
-              + " bytes were dropped",
+          ErrorCode.EXEC_OUTPUT_LIMIT.message(
+              "output was truncated at "
+                  + bytesMax
+                  + " bytes (output.max, sql.output-max): "
+                  + dropped
+                  + " bytes were dropped"),
           dropped);
     }
   }

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.FrameCheck;
 import dev.signalbox.core.output.FrameCodec;
 import java.lang.foreign.MemorySegment;
@@ -209,7 +210,9 @@ public sealed interface Sink permits Sink.Lines, Sink.Frames, MaskedSink {
     private void giveUp(MemorySegment buffer) {
       broken = true;
       file.appendNotice(
-          "SB-EXEC-031: the program wrote an invalid frame; the rest is logged as raw output", 0);
+          ErrorCode.EXEC_INVALID_FRAME.message(
+              "the program wrote an invalid frame; the rest is logged as raw output"),
+          0);
       byte[] left = Arrays.copyOf(bytes, size);
       bytes = new byte[0];
       size = 0;

@@ -2,6 +2,7 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
@@ -37,9 +38,10 @@ record ImageRun(String url, List<String> secrets, Optional<String> problem) {
         || !run.taskSpec(index).parent().equals(task.parent())
         || !(run.taskSpec(index).action() instanceof Action.Sql sql)) {
       return failing(
-          "SB-TORUN-400: this task must be a container, in a run with the SQL task "
-              + Quoting.quote(name)
-              + ". Retry that task, or add --downstream");
+          ErrorCode.TO_RUN_INVALID.message(
+              "this task must be a container, in a run with the SQL task "
+                  + Quoting.quote(name)
+                  + ". Retry that task, or add --downstream"));
     }
     try {
       ImageSources.Login login = sources.login(sql.datasource());

@@ -1,5 +1,7 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 
@@ -9,7 +11,8 @@ public interface ImageSources {
   /** For workers without a server. */
   ImageSources NONE =
       _ -> {
-        throw new IOException("SB-SQL-404: only a server's worker knows data sources");
+        throw new CodedIOException(
+            ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, "only a server's worker knows data sources");
       };
 
   /**

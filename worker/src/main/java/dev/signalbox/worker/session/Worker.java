@@ -2,6 +2,7 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -263,7 +264,8 @@ public final class Worker implements WorkerPort, AttemptListener {
     context
         .compiling()
         .files(attempt.run(), attempt.task())
-        .exceptionally(e -> new TaskFiles(Map.of(), "SB-TEMPLATE-500: " + e))
+        .exceptionally(
+            e -> new TaskFiles(Map.of(), ErrorCode.TEMPLATE_PROCESS_FAILED.message(e.toString())))
         .thenAccept(files -> context.orders().execute(() -> compiled(attempt, period, files)));
   }
 
@@ -318,7 +320,8 @@ public final class Worker implements WorkerPort, AttemptListener {
       Runnable again = () -> startDelayed(attempt, period);
       context.later().run(() -> context.orders().execute(again), RETRY_MS);
     } catch (Parameters.UnknownParameterException e) {
-      ended(key, Outcome.failed("SB-PARAM-404: " + e.getMessage()), 0, 0);
+      String message = ErrorCode.PARAMETER_MISSING.message(String.valueOf(e.getMessage()));
+      ended(key, Outcome.failed(message), 0, 0);
     }
   }
 
@@ -357,7 +360,9 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private static Outcome noPlace(Held attempt) {
-    return Outcome.failed("SB-EXECUTOR-404: this worker cannot run tasks of kind " + kind(attempt));
+    return Outcome.failed(
+        ErrorCode.ENGINE_NOT_FOUND.message(
+            "this worker cannot run tasks of kind " + kind(attempt)));
   }
 
   private static Engine.StopReason reason(StopCause cause) {

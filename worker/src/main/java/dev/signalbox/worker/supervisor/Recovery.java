@@ -1,5 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.output.OutputFile;
@@ -41,8 +42,9 @@ final class Recovery {
         attempt.outcome =
             Outcome.lost(
                 sameIncarnation
-                    ? "SB-EXEC-010: the task supervisor was killed, so the attempt's remaining"
-                        + " processes were terminated"
+                    ? ErrorCode.EXEC_SUPERVISOR_KILLED.message(
+                        "the task supervisor was killed, so the attempt's remaining"
+                            + " processes were terminated")
                     : SupervisorDirectory.OTHER_INCARNATION);
         attempt.endedMs = System.currentTimeMillis();
         attempt.outputBytes = OutputFile.repair(libc, output);

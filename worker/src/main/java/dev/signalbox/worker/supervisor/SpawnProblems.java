@@ -1,5 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
@@ -17,27 +18,31 @@ final class SpawnProblems {
   static String before(Order order) {
     for (String argument : order.argv()) {
       if (argument.indexOf('\0') >= 0) {
-        return "SB-EXEC-001: an argument contains a NUL character, which is not allowed";
+        return ErrorCode.EXEC_INVALID_ARGUMENT.message(
+            "an argument contains a NUL character, which is not allowed");
       }
     }
     for (Map.Entry<String, String> variable : order.env().entrySet()) {
       if (variable.getKey().indexOf('=') >= 0
           || (variable.getKey() + variable.getValue()).indexOf('\0') >= 0) {
-        return "SB-EXEC-001: the environment variable '"
-            + variable.getKey().replace('\0', '?')
-            + "' has a NUL character, or a '=' in its name; remove that character";
+        return ErrorCode.EXEC_INVALID_ARGUMENT.message(
+            "the environment variable '"
+                + variable.getKey().replace('\0', '?')
+                + "' has a NUL character, or a '=' in its name; remove that character");
       }
     }
     if (!order.workdir().startsWith("/") || order.workdir().indexOf('\0') >= 0) {
-      return "SB-EXEC-003: the working directory '"
-          + order.workdir().replace('\0', '?')
-          + "' is not an absolute path; it must begin with '/'";
+      return ErrorCode.EXEC_NO_WORKDIR.message(
+          "the working directory '"
+              + order.workdir().replace('\0', '?')
+              + "' is not an absolute path; it must begin with '/'");
     }
     ResourceLimits limits = order.limits();
     if (!limits.umask().matches("[0-7]{0,4}")
         || Math.min(limits.memoryBytes(), limits.cpuSeconds()) < 0
         || Math.min(limits.openFiles(), limits.fileBytes()) < 0) {
-      return "SB-EXEC-002: the limits " + limits + " must be non-negative numbers";
+      return ErrorCode.EXEC_INVALID_LIMIT.message(
+          "the limits " + limits + " must be non-negative numbers");
     }
     return "";
   }
@@ -50,46 +55,54 @@ final class SpawnProblems {
     if (directory >= 0) {
       libc.close(directory);
     } else if (directory == -Libc.ENOENT || directory == -Libc.ENOTDIR) {
-      return "SB-EXEC-003: the working directory "
-          + workdir
-          + " does not exist on this worker; create it, or set another workdir. A registered job"
-          + " without a workdir runs in the directory that its file was applied from: apply it"
-          + " again from a permanent location";
+      return ErrorCode.EXEC_NO_WORKDIR.message(
+          "the working directory "
+              + workdir
+              + " does not exist on this worker; create it, or set another workdir. A registered job"
+              + " without a workdir runs in the directory that its file was applied from: apply it"
+              + " again from a permanent location");
     }
     return switch (error) {
       case Libc.ENOENT, Libc.ENOTDIR -> notFound(libc, program, order);
       case Libc.EACCES ->
-          "SB-EXEC-005: '"
-              + program
-              + "' cannot be executed (permission denied); check that it is a file with mode +x,"
-              + " and that "
-              + workdir
-              + " is accessible";
+          ErrorCode.EXEC_PERMISSION_DENIED.message(
+              "'"
+                  + program
+                  + "' cannot be executed (permission denied); check that it is a file with mode +x,"
+                  + " and that "
+                  + workdir
+                  + " is accessible");
       case Libc.ENOEXEC ->
-          "SB-EXEC-006: '"
-              + program
-              + "' is not a valid executable for this machine; a script needs a first line like"
-              + " #!/bin/sh";
+          ErrorCode.EXEC_INVALID_FORMAT.message(
+              "'"
+                  + program
+                  + "' is not a valid executable for this machine; a script needs a first line like"
+                  + " #!/bin/sh");
       case E2BIG ->
-          "SB-EXEC-013: the arguments and variables of '"
-              + program
-              + "' exceed the system's limit, usually 2 MiB in total and 128 KiB each; pass them"
-              + " in a file or as the task's input";
+          ErrorCode.EXEC_ARGUMENTS_TOO_LONG.message(
+              "the arguments and variables of '"
+                  + program
+                  + "' exceed the system's limit, usually 2 MiB in total and 128 KiB each; pass them"
+                  + " in a file or as the task's input");
       case Libc.EMFILE, Libc.EAGAIN, Libc.ENOMEM ->
-          "SB-EXEC-007: the worker is out of processes, descriptors or memory (errno "
-              + error
-              + "); run fewer attempts at once or raise its limits";
-      default -> "SB-EXEC-008: '" + program + "' could not be started (errno " + error + ")";
+          ErrorCode.EXEC_OUT_OF_RESOURCES.message(
+              "the worker is out of processes, descriptors or memory (errno "
+                  + error
+                  + "); run fewer attempts at once or raise its limits");
+      default ->
+          ErrorCode.EXEC_START_FAILED.message(
+              "'" + program + "' could not be started (errno " + error + ")");
     };
   }
 
   private static String notFound(Libc libc, String program, Order order) {
     if (program.indexOf('/') < 0) {
-      return "SB-EXEC-004: there is no program '"
-          + program
-          + "' in PATH="
-          + order.env().getOrDefault("PATH", PATH_DEFAULT)
-          + "; install it on this worker or give its full path";
+      return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
+          "there is no program '"
+              + program
+              + "' in PATH="
+              + order.env().getOrDefault("PATH", PATH_DEFAULT)
+              + "; install it on this worker or give its full path");
     }
     int file =
         libc.open(
@@ -98,10 +111,12 @@ final class SpawnProblems {
             0);
     if (file >= 0) {
       libc.close(file);
-      return "SB-EXEC-004: the interpreter named in the first line of '"
-          + program
-          + "' is missing, or that line ends with CRLF";
+      return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
+          "the interpreter named in the first line of '"
+              + program
+              + "' is missing, or that line ends with CRLF");
     }
-    return "SB-EXEC-004: there is no program '" + program + "' on this worker";
+    return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
+        "there is no program '" + program + "' on this worker");
   }
 }

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.posix.ProcessTable;
@@ -115,7 +116,8 @@ final class Spawner {
       return start(order, marker);
     } catch (RuntimeException e) {
       // One order that the code does not expect must not end all other attempts.
-      return new Spawned.Failed("SB-EXEC-008: the program could not be started: " + e);
+      return new Spawned.Failed(
+          ErrorCode.EXEC_START_FAILED.message("the program could not be started: " + e));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.InputPart;
@@ -149,7 +150,9 @@ final class SupervisedAttempt {
   Outcome outcomeWith(Outcome ofProcess) {
     boolean lost = pipes.stream().anyMatch(PipeReader::lost);
     if (lost && ofProcess.state() == AttemptState.SUCCEEDED) {
-      return Outcome.failed("SB-EXEC-030: some results could not be stored; see the task's log");
+      return Outcome.failed(
+          ErrorCode.EXEC_OUTPUT_LIMIT.message(
+              "some results could not be stored; see the task's log"));
     }
     String error = file == null ? "" : file.lastError();
     return ofProcess.state() == AttemptState.FAILED && ofProcess.exitCode() > 0

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -16,8 +17,9 @@ import java.util.List;
 public final class SupervisorDirectory {
   /** What is told of an attempt of which nothing can be known. */
   public static final String OTHER_INCARNATION =
-      "SB-EXEC-011: the machine was rebooted, or the data directory was copied, while the attempt"
-          + " was running";
+      ErrorCode.EXEC_REBOOTED.message(
+          "the machine was rebooted, or the data directory was copied, while the attempt"
+              + " was running");
 
   /** The socket that a supervisor listens at. */
   public static final String SOCKET = "keeper.sock";

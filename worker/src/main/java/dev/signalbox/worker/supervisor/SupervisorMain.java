@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.worker.output.PipeReader;
 import dev.signalbox.worker.output.Sink;
 import dev.signalbox.worker.posix.BootClock;
@@ -73,8 +74,9 @@ public final class SupervisorMain {
   private static void stop(Thread thread, Throwable failure) {
     try {
       System.err.println(
-          "SB-EXEC-022: the task supervisor is stopping after an internal error in thread "
-              + thread.getName());
+          ErrorCode.EXEC_SUPERVISOR_FAILED.message(
+              "the task supervisor is stopping after an internal error in thread "
+                  + thread.getName()));
       failure.printStackTrace(System.err);
       ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
     } finally {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.user;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.files.FileProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +84,8 @@ public record OsUser(String name, long uid, long gid, String groups, String home
   }
 
   private static FileProblem problem(String user, String why) {
-    return new FileProblem("SB-POLICY-500: cannot run as the OS user " + user + ": " + why);
+    return new FileProblem(
+        ErrorCode.POLICY_OS_USER_FAILED, "cannot run as the OS user " + user + ": " + why);
   }
 
   /** The command that runs a shell script as this user, without any way to gain privileges. */

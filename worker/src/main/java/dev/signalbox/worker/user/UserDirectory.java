@@ -1,5 +1,6 @@
 package dev.signalbox.worker.user;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.FileProblem;
@@ -127,7 +128,8 @@ public record UserDirectory(OsUser user, Path path) {
   private Subprocess.Result check(Subprocess.Result result) throws FileProblem {
     if (result.code() != 0) {
       throw new FileProblem(
-          "SB-POLICY-500: the OS user %s cannot access the task's files: %s"
+          ErrorCode.POLICY_OS_USER_FAILED,
+          "the OS user %s cannot access the task's files: %s"
               .formatted(user.name(), result.error().isEmpty() ? "wrong owner" : result.error()));
     }
     return result;

@@ -22,6 +22,7 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -105,7 +106,8 @@ public final class ArmadaCommand extends ClientCommand {
   public Integer call() {
     if (!new Actions().contains(action) || (!action.equals("sets") && jobSet.isEmpty())) {
       throw CliException.usage(
-          "SB-CLI-402: usage: signalbox armada status QUEUE JOBSET, or signalbox armada sets");
+          ErrorCode.CLI_INVALID_VALUE,
+          "usage: signalbox armada status QUEUE JOBSET, or signalbox armada sets");
     }
     try (Session session = open()) {
       switch (action) {
@@ -137,8 +139,9 @@ public final class ArmadaCommand extends ClientCommand {
   private static StatusRuntimeException noArmada() {
     return Status.UNIMPLEMENTED
         .withDescription(
-            "SB-ARMADA-501: this server is not configured for Armada; start it with --armada.target"
-                + " HOST:PORT")
+            ErrorCode.ARMADA_NOT_CONFIGURED.message(
+                "this server is not configured for Armada; start it with --armada.target"
+                    + " HOST:PORT"))
         .asRuntimeException();
   }
 
@@ -194,10 +197,11 @@ public final class ArmadaCommand extends ClientCommand {
 
   private String unknown(ArmadaJobsAnswer answer) {
     String why = answer.getProblem();
-    return why.startsWith("SB-")
+    return ErrorCode.isCoded(why)
         ? why
-        : "SB-ARMADA-504: the jobs of job set \"%s\" of queue \"%s\" are not known yet: %s; try again"
-            .formatted(jobSet, queue, why);
+        : ErrorCode.ARMADA_JOB_SET_PENDING.message(
+            "the jobs of job set \"%s\" of queue \"%s\" are not known yet: %s; try again"
+                .formatted(jobSet, queue, why));
   }
 
   /** Asks what is new, and remembers it. */

@@ -9,6 +9,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -59,11 +60,12 @@ public final class BackupCommand extends ClientCommand {
   @Override
   public Integer call() {
     if (file.toString().equals("-")) {
-      throw CliException.usage("SB-BACKUP-507: a backup cannot go to standard output; name a file");
+      throw CliException.usage(
+          ErrorCode.BACKUP_NOT_WRITTEN, "a backup cannot go to standard output; name a file");
     }
     Path to = context.directory().resolve(file);
     if (Files.exists(to) && !Files.isRegularFile(to)) {
-      throw CliException.usage("SB-BACKUP-507: " + to + " is not a regular file");
+      throw CliException.usage(ErrorCode.BACKUP_NOT_WRITTEN, to + " is not a regular file");
     }
     try (Session session = open()) {
       if (Files.exists(to)) {
@@ -84,7 +86,8 @@ public final class BackupCommand extends ClientCommand {
                       .formatted(file, bytes, outputs ? "with" : "without"));
       return ExitCode.SUCCEEDED;
     } catch (IOException | UncheckedIOException e) {
-      throw CliException.usage("SB-BACKUP-507: cannot write " + to + ": " + reason(e), e);
+      throw CliException.usage(
+          ErrorCode.BACKUP_NOT_WRITTEN.message("cannot write " + to + ": " + reason(e)), e);
     }
   }
 

@@ -14,6 +14,7 @@ import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +95,7 @@ public final class ClusterCommand extends ClientCommand {
   @Override
   public Integer call() {
     if (wait && !action.equals("drain")) {
-      throw CliException.usage("SB-CLI-402: --wait requires the action drain");
+      throw CliException.usage(ErrorCode.CLI_INVALID_VALUE, "--wait requires the action drain");
     }
     if (action.equals("upgrade")) {
       return new ClusterUpgrade(context, target).run(server);
@@ -122,22 +123,24 @@ public final class ClusterCommand extends ClientCommand {
   private void checkArguments() {
     if (!new Actions().contains(action)) {
       throw CliException.usage(
-          "SB-CLI-402: unknown cluster action \"%s\"; use one of: %s"
+          ErrorCode.CLI_INVALID_VALUE,
+          "unknown cluster action \"%s\"; use one of: %s"
               .formatted(action, String.join(", ", new Actions())));
     }
     if (action.equals("recover")) {
       throw CliException.usage(
-          "SB-CLI-406: recover is part of the server's program; run it with: signalbox cluster"
+          ErrorCode.CLI_WRONG_PROGRAM,
+          "recover is part of the server's program; run it with: signalbox cluster"
               + " recover --data-dir DIR");
     }
     if (action.equals("status") && !server.isEmpty()) {
       throw CliException.usage(
-          "SB-CLI-402: unexpected argument \"" + server + "\" for cluster status");
+          ErrorCode.CLI_INVALID_VALUE, "unexpected argument \"" + server + "\" for cluster status");
     }
     if (server.isEmpty() && (action.equals("remove") || action.endsWith("drain"))) {
       throw CliException.usage(
-          "SB-CLI-402: %s requires a server id; usage: signalbox cluster %s SERVER"
-              .formatted(action, action));
+          ErrorCode.CLI_INVALID_VALUE,
+          "%s requires a server id; usage: signalbox cluster %s SERVER".formatted(action, action));
     }
   }
 

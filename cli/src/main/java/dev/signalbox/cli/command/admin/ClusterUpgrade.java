@@ -10,6 +10,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Table;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.Labels;
 
 /** {@code signalbox cluster upgrade status|finalize}. */
@@ -18,7 +19,8 @@ record ClusterUpgrade(ProcessContext context, TargetOptions target) {
     boolean finalize = action.equals("finalize");
     if (!finalize && !action.equals("status")) {
       throw CliException.usage(
-          "SB-CLI-402: use \"signalbox cluster upgrade status\" or \"signalbox cluster upgrade"
+          ErrorCode.CLI_INVALID_VALUE,
+          "use \"signalbox cluster upgrade status\" or \"signalbox cluster upgrade"
               + " finalize\"");
     }
     try (Session session = Session.open(context, target)) {

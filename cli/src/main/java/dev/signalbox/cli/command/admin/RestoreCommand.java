@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.admin;
 
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,6 +34,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: restore is part of the server's program; run it with: signalbox restore");
+        ErrorCode.CLI_WRONG_PROGRAM,
+        "restore is part of the server's program; run it with: signalbox restore");
   }
 }

@@ -14,6 +14,7 @@ import dev.signalbox.cli.terminal.TtyCheck;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import java.io.Console;
 import java.io.IOException;
@@ -160,7 +161,8 @@ public final class SecretCommand extends CommandGroup {
       if (console.isEmpty()) {
         // Typed without it, the value would be seen.
         throw CliException.usage(
-            "SB-CLI-402: cannot prompt for the value because the output is redirected; use standard"
+            ErrorCode.CLI_INVALID_VALUE,
+            "cannot prompt for the value because the output is redirected; use standard"
                 + " input or --from-file");
       }
       char[] typed = console.get().readPassword("Value of %s (not shown): ", name);
@@ -187,8 +189,8 @@ public final class SecretCommand extends CommandGroup {
     }
     if (!rest.toString().isBlank()) {
       throw CliException.usage(
-          "SB-CLI-402: the secret was not set because the value has several lines; use"
-              + " --from-file");
+          ErrorCode.CLI_INVALID_VALUE,
+          "the secret was not set because the value has several lines; use" + " --from-file");
     }
   }
 
@@ -215,6 +217,6 @@ public final class SecretCommand extends CommandGroup {
         e instanceof CharacterCodingException
             ? "is not UTF-8 text, or is longer than 64 KiB; base64-encode binary values"
             : "cannot be read: " + e;
-    return CliException.usage("SB-CLI-402: " + what + " " + why);
+    return CliException.usage(ErrorCode.CLI_INVALID_VALUE, what + " " + why);
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.cli.command.admin;
 
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,7 @@ public final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: the server is a separate program; start it with: signalbox server");
+        ErrorCode.CLI_WRONG_PROGRAM,
+        "the server is a separate program; start it with: signalbox server");
   }
 }

@@ -1,6 +1,7 @@
 package dev.signalbox.cli.command.admin;
 
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -68,6 +69,7 @@ public final class WorkerCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CliException.usage(
-        "SB-CLI-406: the worker is a separate program; start it with: signalbox worker");
+        ErrorCode.CLI_WRONG_PROGRAM,
+        "the worker is a separate program; start it with: signalbox worker");
   }
 }

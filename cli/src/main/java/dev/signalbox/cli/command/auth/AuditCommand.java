@@ -14,6 +14,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Spans;
 import java.io.IOException;
 import java.io.Writer;
@@ -96,7 +97,8 @@ public final class AuditCommand extends CommandGroup {
       if (!allowIncomplete) {
         throw new CliException(
             ExitCode.UNREACHABLE,
-            "SB-AUDIT-503: " + problem + ". Try again, or add --allow-incomplete");
+            ErrorCode.AUDIT_EXPORT_INCOMPLETE.message(
+                problem + ". Try again, or add --allow-incomplete"));
       }
       Session.say(context, problem);
     }
@@ -145,7 +147,8 @@ public final class AuditCommand extends CommandGroup {
         replace(file, export);
       }
     } catch (IOException e) {
-      throw CliException.usage("SB-AUDIT-507: cannot write " + file + ": " + reason(e), e);
+      throw CliException.usage(
+          ErrorCode.AUDIT_NOT_WRITTEN.message("cannot write " + file + ": " + reason(e)), e);
     }
   }
 

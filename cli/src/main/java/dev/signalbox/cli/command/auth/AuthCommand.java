@@ -11,6 +11,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -67,7 +68,8 @@ public final class AuthCommand extends CommandGroup {
         target.call(
             context, AuthGrpc.getGetStatusMethod(), GetAuthStatusRequest.getDefaultInstance());
     if (status.getCaCertificate().isEmpty()) {
-      throw CliException.usage("SB-AUTH-409: the cluster has no CA yet; run: signalbox auth init");
+      throw CliException.usage(
+          ErrorCode.AUTH_CONFLICT, "the cluster has no CA yet; run: signalbox auth init");
     }
     target.printer(context).document(status, status::getCaCertificate);
   }
@@ -94,7 +96,8 @@ public final class AuthCommand extends CommandGroup {
           @Nullable String workers,
       @Mixin HelpOption help) {
     throw CliException.usage(
-        "SB-CLI-406: auth bootstrap takes no options before its name; run: signalbox auth bootstrap DIR");
+        ErrorCode.CLI_WRONG_PROGRAM,
+        "auth bootstrap takes no options before its name; run: signalbox auth bootstrap DIR");
   }
 
   @Command(

@@ -19,6 +19,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
 import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.wire.GrantMessages;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +73,7 @@ final class InitCommand extends ClientCommand {
   @Override
   public Integer call() {
     if ((caFile == null) != (keyFile == null)) {
-      throw CliException.usage("SB-CLI-400: --ca-cert and --ca-key need each other");
+      throw CliException.usage(ErrorCode.CLI_USAGE, "--ca-cert and --ca-key need each other");
     }
     InitAuthRequest request =
         InitAuthRequest.newBuilder().setCaCertificate(read(caFile)).setCaKey(read(keyFile)).build();
@@ -82,8 +83,8 @@ final class InitCommand extends ClientCommand {
     if (started && Files.exists(dataDir.resolve("server.key"))) {
       // A server without its configuration would apply the default retention and queues.
       throw CliException.usage(
-          "SB-AUTH-409: "
-              + dataDir
+          ErrorCode.AUTH_CONFLICT,
+          dataDir
               + " has data, and its server is not running; start it with its usual configuration and run this command again, or choose a new --data-dir");
     }
     try {
@@ -122,7 +123,8 @@ final class InitCommand extends ClientCommand {
       AuthStatus status = session.call(AuthGrpc.getInitMethod(), request);
       if (status.getEnforced()) {
         throw CliException.usage(
-            "SB-AUTH-409: the cluster is secured already. For another admin token, run: signalbox auth token create --role admin --namespace '*'");
+            ErrorCode.AUTH_CONFLICT,
+            "the cluster is secured already. For another admin token, run: signalbox auth token create --role admin --namespace '*'");
       }
       for (int poll = 0; poll < POLLS_MAX && status.getPendingNodesCount() > 0; poll++) {
         Pause.millis(POLL_MS);
@@ -178,7 +180,7 @@ final class InitCommand extends ClientCommand {
           : new String(
               Files.readAllBytes(context.directory().resolve(file)), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      throw CliException.usage("SB-CLI-402: " + file + " cannot be read: " + e);
+      throw CliException.usage(ErrorCode.CLI_INVALID_VALUE, file + " cannot be read: " + e);
     }
   }
 }

@@ -22,6 +22,7 @@ import dev.signalbox.cli.terminal.Pause;
 import dev.signalbox.cli.terminal.TtyCheck;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.Console;
@@ -136,7 +137,8 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
             .orElseThrow(
                 () ->
                     CliException.usage(
-                        "SB-CLI-400: there is no cluster to log in to; add --server HOST:PORT"));
+                        ErrorCode.CLI_USAGE,
+                        "there is no cluster to log in to; add --server HOST:PORT"));
     if (name != null) {
       return new Target(found.endpoint(), name);
     }
@@ -180,7 +182,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
       if (e.getCause() != null && ClusterTrust.rejection(e.getCause()).isPresent()) {
         // A token identifies its cluster's CA, so it may still work.
         Session.say(process, "cannot check for single sign-on: " + e.line());
-      } else if (!e.line().startsWith("SB-SSO-404")) {
+      } else if (!e.is(ErrorCode.SSO_NOT_CONFIGURED)) {
         throw e;
       }
       return Optional.empty();
@@ -203,7 +205,8 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
             .orElseThrow(
                 () ->
                     CliException.usage(
-                        "SB-CLI-402: cannot prompt for a token without a terminal; use --token-file"));
+                        ErrorCode.CLI_INVALID_VALUE,
+                        "cannot prompt for a token without a terminal; use --token-file"));
     char[] typed = console.readPassword("Token (not shown): ");
     return Credentials.checkToken(typed == null ? "" : new String(typed), "the input");
   }
@@ -211,7 +214,8 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
   private String read(Path tokenFile) {
     if (Credential.looksLike(tokenFile.toString())) {
       throw CliException.usage(
-          "SB-CLI-402: --token-file takes the name of a file, not a token; to pipe a token in, use --token-file -");
+          ErrorCode.CLI_INVALID_VALUE,
+          "--token-file takes the name of a file, not a token; to pipe a token in, use --token-file -");
     }
     boolean piped = tokenFile.toString().equals("-");
     try (InputStream in =
@@ -220,7 +224,7 @@ public final class LoginCommand extends HelpOption implements Callable<Integer> 
           new String(in.readNBytes(TOKEN_FILE_BYTES_MAX), StandardCharsets.UTF_8),
           piped ? "standard input" : tokenFile.toString());
     } catch (IOException e) {
-      throw CliException.usage("SB-CLI-402: " + tokenFile + " cannot be read: " + e);
+      throw CliException.usage(ErrorCode.CLI_INVALID_VALUE, tokenFile + " cannot be read: " + e);
     }
   }
 }

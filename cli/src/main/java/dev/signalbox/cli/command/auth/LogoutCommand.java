@@ -10,6 +10,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.Target;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import picocli.CommandLine.Command;
 
 /** {@code signalbox logout}. */
@@ -35,14 +36,15 @@ public final class LogoutCommand extends ClientCommand {
             .orElseThrow(
                 () ->
                     CliException.usage(
-                        "SB-CONTEXT-404: there is no saved login for this server; see: signalbox context list"));
+                        ErrorCode.CONTEXT_NOT_FOUND,
+                        "there is no saved login for this server; see: signalbox context list"));
     Contexts.Context saved = Contexts.read(context).named(name);
     Contexts.change(context, all -> all.with(name, saved.withoutToken()));
     if (!saved.token().isEmpty()) {
       try (Session session = Session.open(context, saved.endpoint())) {
         var _ = session.call(AuthGrpc.getLogoutMethod(), LogoutRequest.getDefaultInstance());
       } catch (CliException e) {
-        if (!e.line().startsWith("SB-AUTH-401")) {
+        if (!e.is(ErrorCode.UNAUTHENTICATED)) {
           Session.say(
               context,
               "the token was removed here, but the cluster could not revoke a session: "

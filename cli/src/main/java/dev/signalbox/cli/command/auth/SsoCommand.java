@@ -14,6 +14,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Spans;
 import java.io.IOException;
 import java.io.InputStream;
@@ -131,7 +132,7 @@ final class SsoCommand extends CommandGroup {
           .call(SsoGrpc.getGetProviderMethod(), GetProviderRequest.getDefaultInstance())
           .getSettings();
     } catch (CliException e) {
-      if (e.line().startsWith("SB-SSO-404")) {
+      if (e.is(ErrorCode.SSO_NOT_CONFIGURED)) {
         return ProviderSettings.getDefaultInstance();
       }
       throw e;
@@ -170,7 +171,8 @@ final class SsoCommand extends CommandGroup {
       next.setSessionLifetime(Times.duration(Duration.ofMillis(ms)));
     }
     if (next.getIssuer().isEmpty() || next.getClientId().isEmpty()) {
-      throw CliException.usage("SB-CLI-400: an identity provider needs --issuer and --client-id");
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE, "an identity provider needs --issuer and --client-id");
     }
     return next.build();
   }
@@ -186,12 +188,14 @@ final class SsoCommand extends CommandGroup {
               .replace("\uFEFF", "")
               .strip();
       if (secret.isEmpty()) {
-        throw CliException.usage("SB-CLI-402: the file in --client-secret-file is empty");
+        throw CliException.usage(
+            ErrorCode.CLI_INVALID_VALUE, "the file in --client-secret-file is empty");
       }
       return secret;
     } catch (IOException e) {
       throw CliException.usage(
-          "SB-CLI-402: cannot read the file in --client-secret-file; give the name of a file, or - for standard input");
+          ErrorCode.CLI_INVALID_VALUE,
+          "cannot read the file in --client-secret-file; give the name of a file, or - for standard input");
     }
   }
 

@@ -18,6 +18,7 @@ import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -94,7 +95,8 @@ final class TokenCommand extends CommandGroup {
       List<String> where = parts.length == 2 ? List.of(parts[1]) : namespaces;
       if (where == null) {
         throw CliException.usage(
-            "SB-CLI-400: say where the role applies: --namespace NAME, or --namespace '*' for all");
+            ErrorCode.CLI_USAGE,
+            "say where the role applies: --namespace NAME, or --namespace '*' for all");
       }
       where.forEach(
           namespace ->

@@ -12,6 +12,7 @@ import dev.signalbox.cli.session.Target;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Durations;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.wire.doctor.Checks;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -97,7 +98,8 @@ public final class DoctorCommand extends ClientCommand {
   private List<Check> checkConfigured(Duration limit) throws InterruptedException {
     if (target.server != null || target.context != null) {
       throw CliException.usage(
-          "SB-CLI-403: --config, --worker and server options check this machine; omit --server and"
+          ErrorCode.CLI_OPTION_CONFLICT,
+          "--config, --worker and server options check this machine; omit --server and"
               + " --context");
     }
     List<String> arguments = new ArrayList<>(List.of(worker ? "worker" : "server"));

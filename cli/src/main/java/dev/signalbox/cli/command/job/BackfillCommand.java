@@ -13,6 +13,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import java.util.List;
 import java.util.UUID;
@@ -115,8 +116,8 @@ public final class BackfillCommand extends ClientCommand {
   public Integer call() {
     if (job.isEmpty() || from.isEmpty()) {
       throw CliException.usage(
-          "SB-CLI-400: a job and --from are required, as in: signalbox backfill JOB --from"
-              + " 2026-01-31");
+          ErrorCode.CLI_USAGE,
+          "a job and --from are required, as in: signalbox backfill JOB --from" + " 2026-01-31");
     }
     if (atMost < 1) {
       throw CliException.invalid("--at-most", atMost, "1 to 100");

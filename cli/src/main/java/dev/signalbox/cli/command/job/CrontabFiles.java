@@ -3,6 +3,7 @@ package dev.signalbox.cli.command.job;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Terminal;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.crontab.Crontab;
 import dev.signalbox.jobfile.crontab.Crontab.Format;
@@ -111,7 +112,7 @@ final class CrontabFiles {
             : Files.newInputStream(context.directory().resolve(file))) {
       byte[] bytes = in.readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
-        throw CliException.usage("SB-CLI-413: " + file + " is larger than 1 MiB");
+        throw CliException.usage(ErrorCode.CLI_FILE_TOO_LARGE, file + " is larger than 1 MiB");
       }
       return bytes;
     } catch (IOException e) {

@@ -36,12 +36,15 @@ final class ExtendedProblems {
       } catch (ExtendedException e) {
         TextPosition at =
             TextPosition.of(text, Math.max(e.offset(), statement.body().startOffset()));
-        String[] parts = String.valueOf(e.getMessage()).split(": ", 2);
-        String message = parts[1] + "\n" + Excerpt.of(text, at).stripTrailing();
+
+        String message =
+            e.code().textOf(String.valueOf(e.getMessage()))
+                + "\n"
+                + Excerpt.of(text, at).stripTrailing();
         problems.add(
             new Problem(
                 new Problem.Place(at.line(), at.column()),
-                parts[0],
+                e.code(),
                 ControlCharacters.escape(message)));
       }
     }

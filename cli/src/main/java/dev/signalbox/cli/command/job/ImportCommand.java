@@ -5,6 +5,7 @@ import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.jobfile.optimus.OptimusImport;
 import dev.signalbox.jobfile.optimus.OptimusImport.Imported;
@@ -133,7 +134,7 @@ public final class ImportCommand extends CommandGroup {
             plugins.isEmpty() ? Map.of() : files.read(plugins),
             startMs.getAsLong());
     if (imported.jobs().isEmpty() && imported.problems().isEmpty()) {
-      throw CliException.usage("SB-CLI-404: no job.yaml was found in " + project);
+      throw CliException.usage(ErrorCode.CLI_FILE_NOT_FOUND, "no job.yaml was found in " + project);
     }
     files.write(imported, into);
     return imported.problems().isEmpty() ? ExitCode.SUCCEEDED : ExitCode.FAILED;

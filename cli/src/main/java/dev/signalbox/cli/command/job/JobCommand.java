@@ -22,6 +22,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.JobSchema;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -153,10 +154,8 @@ public final class JobCommand extends CommandGroup {
         .orElseThrow(
             () ->
                 CliException.usage(
-                    "SB-CLI-411: "
-                        + job.getName()
-                        + " has no stored version before version "
-                        + job.getVersion()));
+                    ErrorCode.CLI_NO_EARLIER_VERSION,
+                    job.getName() + " has no stored version before version " + job.getVersion()));
   }
 
   @Command(

@@ -15,6 +15,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Times;
@@ -89,7 +90,8 @@ public final class NextCommand extends ClientCommand {
     Schedule schedule = schedule();
     if (schedule.isNone()) {
       throw CliException.usage(
-          "SB-CLI-416: " + job + " has no \"schedule\"; add one, such as schedule: \"0 3 * * *\"");
+          ErrorCode.CLI_NO_SCHEDULE,
+          job + " has no \"schedule\"; add one, such as schedule: \"0 3 * * *\"");
     }
     Instant now = context.clock().instant();
     ZoneId zone = ZoneId.of(schedule.timezone());
@@ -115,8 +117,8 @@ public final class NextCommand extends ClientCommand {
     return parsed.orElseThrow(
         () ->
             CliException.usage(
-                "SB-CLI-402: "
-                    + option
+                ErrorCode.CLI_INVALID_VALUE,
+                option
                     + " must be a date such as 2026-01-31, or a time such as"
                     + " 2026-01-31T12:00:00Z"));
   }

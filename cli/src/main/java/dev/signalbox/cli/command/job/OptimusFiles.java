@@ -2,6 +2,7 @@ package dev.signalbox.cli.command.job;
 
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Terminal;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.optimus.OptimusImport.Imported;
 import dev.signalbox.jobfile.optimus.OptimusImport.ImportedJob;
 import java.io.IOException;
@@ -41,9 +42,8 @@ final class OptimusFiles {
           bytes += Files.size(file);
           if (bytes > BYTES_MAX) {
             throw CliException.usage(
-                "SB-CLI-413: the files in "
-                    + root
-                    + " exceed 256 MiB; import its directories one by one");
+                ErrorCode.CLI_FILE_TOO_LARGE,
+                "the files in " + root + " exceed 256 MiB; import its directories one by one");
           }
           files.put(path, Files.readAllBytes(file));
         }

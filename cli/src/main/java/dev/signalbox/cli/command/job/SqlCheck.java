@@ -9,6 +9,7 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.jobfile.yaml.Problem;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SplitProgram;
@@ -65,7 +66,7 @@ final class SqlCheck {
 
   private static Problem problem(dev.signalbox.sql.split.Defect defect) {
     var place = new Problem.Place(defect.place().line(), defect.place().column());
-    return new Problem(place, "SB-SQL-401", defect.message());
+    return new Problem(place, ErrorCode.SQL_SYNTAX, defect.message());
   }
 
   private String summary(SplitProgram program) {

@@ -17,6 +17,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
@@ -108,7 +109,8 @@ public final class ValidateCommand implements Callable<Integer> {
     }
     List<String> files = JobFiles.below(directory, file);
     if (files.isEmpty()) {
-      throw CliException.usage("SB-CLI-404: no .yaml or .yml files were found in " + file);
+      throw CliException.usage(
+          ErrorCode.CLI_FILE_NOT_FOUND, "no .yaml or .yml files were found in " + file);
     }
     int code = files.stream().mapToInt(this::check).max().orElse(ExitCode.SUCCEEDED);
     context.terminal().flush();
@@ -146,7 +148,8 @@ public final class ValidateCommand implements Callable<Integer> {
 
   private static void refuseForJob(boolean given, String option) {
     if (given) {
-      throw CliException.usage("SB-CLI-403: " + option + " applies only to SQL programs");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, option + " applies only to SQL programs");
     }
   }
 
@@ -202,7 +205,7 @@ public final class ValidateCommand implements Callable<Integer> {
     for (Problem problem : problems) {
       ObjectNode item = list.addObject();
       item.put("line", problem.place().line()).put("column", problem.place().column());
-      item.put("code", problem.code()).put("message", problem.message());
+      item.put("code", problem.code().id()).put("message", problem.message());
     }
     return json;
   }

@@ -12,6 +12,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Table;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.files.Archives;
@@ -75,7 +76,8 @@ public final class ArtifactsCommand extends SingleRunCommand {
   public Integer call() {
     Path directory = into;
     if (print && (directory != null || target.json)) {
-      throw CliException.usage("SB-CLI-403: --print cannot be combined with --into or --json");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "--print cannot be combined with --into or --json");
     }
     try (Session session = open()) {
       ListArtifactsResponse all = list(session);
@@ -112,15 +114,13 @@ public final class ArtifactsCommand extends SingleRunCommand {
     for (String path : paths) {
       if (names.stream().noneMatch(PathPattern.of(path)::matches)) {
         throw CliException.usage(
-            "SB-FILE-404: "
-                + all.getRun()
-                + " has no artifact "
-                + path
-                + Nearest.sentence(path, names));
+            ErrorCode.FILE_NOT_FOUND,
+            all.getRun() + " has no artifact " + path + Nearest.sentence(path, names));
       }
     }
     if (names.isEmpty() && (print || into != null)) {
-      throw CliException.usage("SB-FILE-404: " + all.getRun() + " has no artifacts to download");
+      throw CliException.usage(
+          ErrorCode.FILE_NOT_FOUND, all.getRun() + " has no artifacts to download");
     }
     List<PathPattern> patterns = paths.stream().map(PathPattern::of).toList();
     return all.getArtifactsList().stream()
@@ -132,7 +132,8 @@ public final class ArtifactsCommand extends SingleRunCommand {
   private void print(Session session, List<Artifact> chosen) throws IOException {
     if (chosen.size() > 1) {
       throw CliException.usage(
-          "SB-CLI-403: --print writes one artifact, but %d match; select one with PATH and --task"
+          ErrorCode.CLI_OPTION_CONFLICT,
+          "--print writes one artifact, but %d match; select one with PATH and --task"
               .formatted(chosen.size()));
     }
     Artifact one = chosen.getFirst();

@@ -24,6 +24,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,7 +94,7 @@ public final class FetchCommand extends ClientCommand {
     Duration patience = wait == null ? Duration.ZERO : JobSource.duration("--wait", wait);
     if (patience.compareTo(WAIT_MAX) > 0) {
       throw CliException.usage(
-          "SB-CLI-402: --wait must be at most 60s; use --follow to wait longer");
+          ErrorCode.CLI_INVALID_VALUE, "--wait must be at most 60s; use --follow to wait longer");
     }
     FetchRequest request =
         FetchRequest.newBuilder()

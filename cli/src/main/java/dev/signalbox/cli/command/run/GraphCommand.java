@@ -15,6 +15,7 @@ import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.ProtoJson;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -80,7 +81,7 @@ public final class GraphCommand extends ClientCommand {
       try {
         return session.call(stub -> stub.get(request));
       } catch (CliException e) {
-        if (!e.line().startsWith("SB-RUN-404") || RunId.parse(of).isPresent()) {
+        if (!e.is(ErrorCode.RUN_NOT_FOUND) || RunId.parse(of).isPresent()) {
           throw e;
         }
         return kept(session, request.getRun());

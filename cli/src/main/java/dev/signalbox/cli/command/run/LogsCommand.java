@@ -17,6 +17,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Screen;
+import dev.signalbox.core.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -116,7 +117,7 @@ public final class LogsCommand extends SingleRunCommand {
   @Override
   public Integer call() {
     if (ignoreCase && grep == null) {
-      throw CliException.usage("SB-CLI-400: --ignore-case needs --grep");
+      throw CliException.usage(ErrorCode.CLI_USAGE, "--ignore-case needs --grep");
     }
     return tail == null && grep == null ? printAll() : printSelected();
   }

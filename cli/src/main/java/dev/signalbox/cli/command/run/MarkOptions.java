@@ -8,6 +8,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Mixin;
@@ -28,7 +29,8 @@ final class MarkOptions {
    */
   int mark(ProcessContext context, List<String> words, String state) {
     if (words.size() > 2) {
-      throw CliException.usage("SB-CLI-403: too many arguments; specify one run and one task");
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "too many arguments; specify one run and one task");
     }
     String run = words.size() > 1 ? words.getFirst() : "";
     boolean many = filters.given(run);

@@ -9,6 +9,7 @@ import dev.signalbox.cli.session.SessionBlobs;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.FileProblem;
@@ -60,7 +61,8 @@ public final class RunFiles {
                   file + "  " + Math.max(each.getSize(), each.getContent().size()) + " bytes\n"));
     } else if (asset == null) {
       throw CliException.usage(
-          "SB-CLI-404: the run has no asset " + name + Nearest.sentence(name, assets.keySet()));
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          "the run has no asset " + name + Nearest.sentence(name, assets.keySet()));
     } else if (asset.hasArchive()) {
       print(session, terminal, asset.getArchive(), asset.getArchivePath());
     } else {

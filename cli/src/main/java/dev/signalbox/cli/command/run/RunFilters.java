@@ -10,6 +10,7 @@ import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +53,11 @@ final class RunFilters {
     if (any == !run.isEmpty()) {
       throw CliException.usage(
           any
-              ? "SB-CLI-403: RUN cannot be combined with --name, --queue or --since"
-              : "SB-CLI-402: no run specified; give a run id, or select runs with --name, --queue"
-                  + " or --since");
+              ? ErrorCode.CLI_OPTION_CONFLICT.message(
+                  "RUN cannot be combined with --name, --queue or --since")
+              : ErrorCode.CLI_INVALID_VALUE.message(
+                  "no run specified; give a run id, or select runs with --name, --queue"
+                      + " or --since"));
     }
     return any;
   }

@@ -11,6 +11,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.text.Nearest;
 import java.util.List;
@@ -68,11 +69,8 @@ public final class WhyCommand extends SingleRunCommand {
     List<String> names = whole.getTasksList().stream().map(Task::getName).toList();
     if (!names.contains(task)) {
       throw CliException.usage(
-          "SB-TASK-404: run "
-              + whole.getId()
-              + " has no task "
-              + task
-              + Nearest.sentence(task, names));
+          ErrorCode.TASK_NOT_FOUND,
+          "run " + whole.getId() + " has no task " + task + Nearest.sentence(task, names));
     }
     WhyResponse.Builder only = why.toBuilder().clearReasons();
     why.getReasonsList().stream()

@@ -13,6 +13,7 @@ import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.TtyCheck;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
@@ -95,10 +96,11 @@ public final class SqlCommand extends ClientCommand {
   public Integer call() {
     if (target.json) {
       throw CliException.usage(
-          "SB-CLI-402: sql does not support --json; use --output json, or run --json");
+          ErrorCode.CLI_INVALID_VALUE,
+          "sql does not support --json; use --output json, or run --json");
     }
     if (!statements.isEmpty() && file != null) {
-      throw CliException.usage("SB-CLI-400: -e cannot be combined with -f");
+      throw CliException.usage(ErrorCode.CLI_USAGE, "-e cannot be combined with -f");
     }
     ResultShape shape = output.shape(false);
     Dialect spoken = dialect();
@@ -144,7 +146,8 @@ public final class SqlCommand extends ClientCommand {
     try {
       SqlShell.onThisTerminal(typed, spoken, name, history());
     } catch (IOException e) {
-      throw CliException.usage("SB-CLI-402: this terminal cannot be used: " + e.getMessage());
+      throw CliException.usage(
+          ErrorCode.CLI_INVALID_VALUE, "this terminal cannot be used: " + e.getMessage());
     }
   }
 

@@ -11,6 +11,7 @@ import dev.signalbox.cli.follow.Follower;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.sql.SqlMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A run whose program takes statements as its input: sends them, and hears what comes of each. */
 final class TypedRun implements FollowView {
-  /** The notice after which no end of a statement can be heard. */
-  private static final String OUTPUT_IS_CUT = "SB-EXEC-030";
 
   /** A statement that has not ended yet. */
   private record Awaited(FollowView view, CompletableFuture<Boolean> succeeded) {}
@@ -124,7 +123,7 @@ final class TypedRun implements FollowView {
         Awaited first = awaited.remove();
         show(first.view());
         first.succeeded().complete(response.getStatementEnd().getError().isEmpty());
-      } else if (response.getNotice().getText().startsWith(OUTPUT_IS_CUT)) {
+      } else if (ErrorCode.EXEC_OUTPUT_LIMIT.isCodeOf(response.getNotice().getText())) {
         Thread.startVirtualThread(() -> cancel("the session reached its output limit"));
       }
     }

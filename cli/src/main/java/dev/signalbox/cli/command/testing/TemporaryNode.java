@@ -20,6 +20,7 @@ import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.cli.text.Times;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.jobfile.JobWriter;
@@ -64,7 +65,8 @@ final class TemporaryNode implements TestNode {
     } catch (IOException e) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          "SB-NODE-502: cannot create a temporary directory for the test server: " + e.getMessage(),
+          ErrorCode.LOCAL_SERVER_START_FAILED.message(
+              "cannot create a temporary directory for the test server: " + e.getMessage()),
           e);
     }
     target.dataDir = dataDir();

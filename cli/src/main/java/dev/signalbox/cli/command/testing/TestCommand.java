@@ -9,6 +9,7 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Style;
 import dev.signalbox.cli.text.Cells;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.testing.JobTest;
@@ -91,7 +92,8 @@ public final class TestCommand implements Callable<Integer> {
     List<String> files = paths.stream().flatMap(path -> files(path).stream()).distinct().toList();
     if (files.isEmpty()) {
       throw CliException.usage(
-          "SB-CLI-404: no *" + ENDING + " files were found in " + String.join(", ", paths));
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          "no *" + ENDING + " files were found in " + String.join(", ", paths));
     }
     files.forEach(this::test);
     Path report = junit;

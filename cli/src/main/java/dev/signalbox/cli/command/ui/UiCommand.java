@@ -14,6 +14,7 @@ import dev.signalbox.cli.session.UiLinks;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Pause;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.TokenCodec;
 import java.net.InetSocketAddress;
@@ -94,7 +95,8 @@ public final class UiCommand extends ClientCommand {
         .orElseThrow(
             () ->
                 CliException.usage(
-                    "SB-CLI-426: the server (%s) is too old to have a web UI. Upgrade and restart the server. For a local server: kill $(cat DIR/server.pid)"
+                    ErrorCode.CLI_SERVER_TOO_OLD,
+                    "the server (%s) is too old to have a web UI. Upgrade and restart the server. For a local server: kill $(cat DIR/server.pid)"
                         .formatted(session.link().describe())));
   }
 
@@ -112,14 +114,14 @@ public final class UiCommand extends ClientCommand {
       GetJobRequest job = GetJobRequest.newBuilder().setJob(name).build();
       return "jobs/" + session.jobs(stub -> stub.get(job)).getName();
     } catch (CliException noJob) {
-      if (!noJob.line().startsWith("SB-JOB-410")) {
+      if (!noJob.is(ErrorCode.JOB_NOT_FOUND)) {
         throw noJob;
       }
       try {
         // A job that is not registered has no page, but its latest run has one.
         return runPage(session, name);
       } catch (CliException noRun) {
-        throw noRun.line().startsWith("SB-RUN-404") ? noJob : noRun;
+        throw noRun.is(ErrorCode.RUN_NOT_FOUND) ? noJob : noRun;
       }
     }
   }

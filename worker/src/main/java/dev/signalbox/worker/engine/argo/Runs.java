@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.argo;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -12,7 +13,7 @@ import java.util.Optional;
  */
 public interface Runs {
   /** The message of an attempt that was lost with its workflow. */
-  String DELETED = "SB-ARGO-410: the run's workflow was deleted";
+  String DELETED = ErrorCode.ARGO_WORKFLOW_DELETED.message("the run's workflow was deleted");
 
   /** The tasks that have ended and that the attempt's task came after. */
   List<String> before(AttemptKey key);

@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.argo;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodSecurity;
@@ -83,8 +84,9 @@ record StepTemplate(ObjectNode json) {
     json.put("podSpecPatch", Serialization.asJson(pod.getSpec()));
     if (json.toString().contains("{{")) {
       throw new CannotRunException(
-          "SB-ARGO-400: a path of the task, or the pod template in kubernetes.pod, contains {{,"
-              + " which Argo would expand: remove it, or use runs-on: kubernetes");
+          ErrorCode.ARGO_INVALID_TASK.message(
+              "a path of the task, or the pod template in kubernetes.pod, contains {{,"
+                  + " which Argo would expand: remove it, or use runs-on: kubernetes"));
     }
     return new StepTemplate(json);
   }

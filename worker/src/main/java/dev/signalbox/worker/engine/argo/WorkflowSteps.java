@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.argo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -59,9 +60,10 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     }
     if (workflow.steps(name).isEmpty()) {
       throw new CannotRunException(
-          "SB-ARGO-413: with this task's steps the workflow would exceed "
-              + SPEC_CHARS_MAX
-              + " bytes: split the job, or use runs-on: kubernetes");
+          ErrorCode.ARGO_TOO_MANY_STEPS.message(
+              "with this task's steps the workflow would exceed "
+                  + SPEC_CHARS_MAX
+                  + " bytes: split the job, or use runs-on: kubernetes"));
     }
     pods.create(secret, workflow.resource());
   }
@@ -147,13 +149,16 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     if (hasSucceeded(node)) {
       return new Step.Never(
           Outcome.lost(
-              "SB-CONTAINER-206: step "
-                  + step.name()
-                  + " has succeeded, but its pod was removed before its output was read"));
+              ErrorCode.CONTAINER_OUTPUT_LOST.message(
+                  "step "
+                      + step.name()
+                      + " has succeeded, but its pod was removed before its output was read")));
     }
     if (node.has("hostNodeName") || step.isWithdrawn() || workflow.isShutDown()) {
       return new Step.Never(
-          Outcome.lost("SB-CONTAINER-410: the pod of step " + step.name() + " no longer exists"));
+          Outcome.lost(
+              ErrorCode.CONTAINER_REMOVED.message(
+                  "the pod of step " + step.name() + " no longer exists")));
     }
     if (RunWorkflow.isFinished(node)) {
       boolean omitted = index > 0 && node.path("phase").asText().equals("Omitted");
@@ -174,7 +179,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
   private static Step givenUp(JsonNode status) {
     return new Step.Never(
         Outcome.failed(
-            "SB-ARGO-500: Argo did not run the step: " + status.path("message").asText()));
+            ErrorCode.ARGO_FAILED.message(
+                "Argo did not run the step: " + status.path("message").asText())));
   }
 
   private static String why(RunWorkflow workflow, JsonNode node) {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.argo;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -140,15 +141,17 @@ public final class Workflows implements Workload.Kind {
       } catch (KubernetesClientException e) {
         if (e.getCode() == Pods.NOT_FOUND) {
           throw new CannotRunException(
-              "SB-ARGO-404: the Kubernetes cluster has no Argo Workflows, or no namespace "
-                  + pods.namespace()
-                  + ": see docs/guides/argo.md");
+              ErrorCode.ARGO_NOT_INSTALLED.message(
+                  "the Kubernetes cluster has no Argo Workflows, or no namespace "
+                      + pods.namespace()
+                      + ": see docs/guides/argo.md"));
         }
         if (e.getCode() == INVALID && Pods.words(e).contains("Too many")) {
           throw new CannotRunException(
-              "SB-ARGO-413: the run has more steps than this Argo allows in a workflow, which is "
-                  + ALWAYS_ALLOWED_STEPS
-                  + " with the default CRDs of Argo 4: split the job, or use runs-on: kubernetes");
+              ErrorCode.ARGO_TOO_MANY_STEPS.message(
+                  "the run has more steps than this Argo allows in a workflow, which is "
+                      + ALWAYS_ALLOWED_STEPS
+                      + " with the default CRDs of Argo 4: split the job, or use runs-on: kubernetes"));
         }
         throw e;
       }

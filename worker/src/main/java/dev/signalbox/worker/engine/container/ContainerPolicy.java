@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.container;
 
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -58,6 +59,7 @@ public final class ContainerPolicy {
 
   private static FileProblem refused(Path source, String why, Path root) {
     return new FileProblem(
-        "SB-POLICY-403: cannot mount %s, because %s. Mount %s itself".formatted(source, why, root));
+        ErrorCode.POLICY_DENIED,
+        "cannot mount %s, because %s. Mount %s itself".formatted(source, why, root));
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.container;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Optional;
@@ -19,8 +20,8 @@ public record RegistryLogin(String registry, String user, String password) {
     String[] login = secret.strip().split(":", 2);
     if (login.length < 2) {
       throw new CannotRunException(
-          "SB-CONTAINER-400: the secret named by container.credentials must have the form"
-              + " USER:PASSWORD");
+          ErrorCode.CONTAINER_REJECTED.message(
+              "the secret named by container.credentials must have the form" + " USER:PASSWORD"));
     }
     return Optional.of(new RegistryLogin(registryOf(task.container().image()), login[0], login[1]));
   }

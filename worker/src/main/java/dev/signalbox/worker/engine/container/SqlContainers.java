@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.container;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
@@ -39,7 +40,7 @@ public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long
     // Nobody has checked a run that a schedule began on its queue's default engine.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
-      throw new CannotRunException("SB-SPEC-400: " + problem.get());
+      throw new CannotRunException(ErrorCode.SPEC_INVALID.message(problem.get()));
     }
     long asked = task.limits().memoryBytes();
     long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);

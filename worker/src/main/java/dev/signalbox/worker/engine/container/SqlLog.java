@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.container;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -69,7 +70,8 @@ public final class SqlLog extends LineSink {
     return whole || outcome.state() != AttemptState.SUCCEEDED
         ? outcome
         : Outcome.lost(
-            "SB-CONTAINER-206: the statements have run, but their results are incomplete: the"
-                + " container's log is gone, or the results exceed sql.output-max");
+            ErrorCode.CONTAINER_OUTPUT_LOST.message(
+                "the statements have run, but their results are incomplete: the"
+                    + " container's log is gone, or the results exceed sql.output-max"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.AttemptKey;
@@ -12,6 +13,7 @@ import dev.signalbox.worker.engine.LeasePeriod;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
+import dev.signalbox.worker.engine.container.AttemptThread;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.container.SqlLog;
@@ -28,20 +30,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt and its container, on a thread of its own: made, started, read to its end, judged.
- * Whatever becomes of the daemon or of this program meanwhile, it goes on from what the daemon has.
+ * Creates, starts and reads the container of one attempt. After a restart of the daemon or the
+ * worker, it continues from the state that the daemon has.
  */
 final class ContainerAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttempt.class);
-  private static final long RETRY_MS_MAX = 2_000;
-  private static final String LEASE_EXPIRED =
-      "the worker's lease expired because it could not reach the cluster";
 
   /**
    * What all attempts share.
    *
-   * @param secrets what their output must not show, of those that have any
-   * @param workspaces of those that receive or pass on files
+   * @param secrets the values to mask, for the attempts that have any
+   * @param workspaces for the attempts that receive or produce files
    */
   record Tools(
       DockerApi docker,
@@ -64,43 +63,37 @@ final class ContainerAttempt {
   private final AttemptKey key;
   private final String container;
   private final Note noted;
-  private final Thread thread;
+  private final AttemptThread thread;
   private final LeasePeriod lease;
   private final LeasePeriod orderedUnder;
 
-  /** What each stop came to: whether it found the container running. */
+  /** For each stop, whether it found the container running. */
   private final List<CompletableFuture<Boolean>> stops = new ArrayList<>();
 
-  private Optional<AttemptState> stop = Optional.empty();
-  private long graceMs = Long.MAX_VALUE;
-
-  /** Nothing has started yet: to stop it, its thread need only be told. */
+  /** The container has not started, so a stop only interrupts the thread. */
   private boolean preparing = true;
 
-  /** Empty when the container is known to be made. */
+  /** Empty once the container exists. */
   private Optional<ContainerMaker> maker;
 
-  private boolean startTold;
   private boolean resultsWhole;
   private boolean outputWhole;
 
-  /** And the container was not seen running since. */
+  /** Whether Docker was unavailable since the container was last seen running. */
   private boolean daemonWasAway;
 
   private volatile boolean ended;
-  private volatile boolean closed;
 
-  /** One that begins. */
+  /** A new attempt. */
   ContainerAttempt(Tools tools, ContainerMaker maker) {
     this(tools, maker.order().key(), maker.container(), Note.of(maker.order()), Optional.of(maker));
   }
 
-  /** One whose container an earlier life of this program has made. */
+  /** An attempt whose container was created before the worker restarted. */
   ContainerAttempt(Tools tools, AttemptKey key, String container, Note note) {
     this(tools, key, container, note, Optional.empty());
-    stop = note.stop();
-    if (stop.isPresent()) {
-      graceMs = TaskSpec.GRACE_MS_DEFAULT;
+    if (note.stop().isPresent()) {
+      thread.requestStop(note.stop().get(), TaskSpec.GRACE_MS_DEFAULT);
       stops.add(CompletableFuture.completedFuture(true));
     }
   }
@@ -114,8 +107,7 @@ final class ContainerAttempt {
     this.maker = maker;
     lease = tools.lease().period();
     orderedUnder = maker.map(each -> each.order().lease()).orElse(lease);
-    // Not a virtual one: it writes to the disk in calls that would hold up others.
-    thread = Thread.ofPlatform().daemon().name("container-" + key).unstarted(this::run);
+    thread = new AttemptThread("container", key, tools.listener(), this::run);
   }
 
   ContainerAttempt begin() {
@@ -125,17 +117,12 @@ final class ContainerAttempt {
 
   /** Leaves the container alone. */
   void close() {
-    closed = true;
-    thread.interrupt();
+    thread.close();
   }
-
-  // ---- its end, if somebody wants it -----------------------------------------------------------
 
   /** As {@link dev.signalbox.worker.engine.Engine#stop}. */
   synchronized void stop(AttemptState state, long afterMs) {
-    if (!ended && afterMs < graceMs) {
-      stop = stop.or(() -> Optional.of(state));
-      graceMs = afterMs;
+    if (!ended && thread.requestStop(state, afterMs)) {
       if (preparing) {
         thread.interrupt();
       } else {
@@ -145,46 +132,35 @@ final class ContainerAttempt {
   }
 
   private void endContainer() {
-    long seconds = Math.ceilDiv(graceMs, 1_000);
-    stops.add(
-        CompletableFuture.supplyAsync(
-            () -> endContainer(seconds),
-            task -> Thread.ofVirtual().name("stop-" + key).start(task)));
+    stops.add(thread.stopInBackground(this::stopOnce));
   }
 
-  /** Whether it ran; it has ended when this comes back. */
-  private boolean endContainer(long seconds) {
-    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
-    while (!closed && !ended) {
-      try {
-        // Noted before, so that an end that comes while this program is away is known for what it
-        // is.
-        note(stop);
-        boolean ran = tools.docker().stop(container, seconds);
-        if (!ran) {
-          note(Optional.empty());
-        }
-        return ran;
-      } catch (RefusedException e) {
-        LOG.info("attempt={} action=stop refused=\"{}\"", key, e.getMessage());
-        return false;
-      } catch (IOException e) {
-        LOG.debug("attempt={} action=stop cause=\"{}\"", key, e.toString());
-        pause(backoff.nextMs());
-      }
+  /** Returns whether the container was running. It has ended when this returns. */
+  private boolean stopOnce(long graceSeconds) throws IOException {
+    if (ended) {
+      return false;
     }
-    return false;
+    try {
+      // The note comes first, so that a restarted worker knows why the container has ended.
+      note(thread.requestedStop());
+      boolean ran = tools.docker().stop(container, graceSeconds);
+      if (!ran) {
+        note(Optional.empty());
+      }
+      return ran;
+    } catch (RefusedException e) {
+      LOG.info("attempt={} action=stop refused=\"{}\"", key, e.getMessage());
+      return false;
+    }
   }
 
   private void note(Optional<AttemptState> asked) throws IOException {
     tools.notes().write(container, noted.withStop(asked));
   }
 
-  // ---- its life --------------------------------------------------------------------------------
-
   private void run() {
-    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
-    while (!closed) {
+    Backoff backoff = AttemptThread.newBackoff();
+    while (!thread.isClosed()) {
       try {
         end(live());
         return;
@@ -194,19 +170,17 @@ final class ContainerAttempt {
       } catch (InterruptedException e) {
         LOG.debug("attempt={} event=interrupted", key);
       } catch (RuntimeException e) {
-        if (!closed) {
+        if (!thread.isClosed()) {
           LOG.error("attempt={} event=failed", key, e);
-          endContainer(0);
-          end(End.now(Outcome.lost("SB-EXEC-500: internal error: " + e)));
+          thread.stop(this::stopOnce, 0);
+          end(End.now(Outcome.lost(ErrorCode.EXEC_INTERNAL.message("internal error: " + e))));
         }
         return;
       } catch (IOException e) {
-        // Interrupted by a stop, or the end of this program: both are seen at the next turn.
+        // After an interrupt, the next iteration sees the stop or the close.
         if (!Thread.interrupted()) {
-          LOG.warn("SB-CONTAINER-503: attempt={} is waiting for Docker: {}", key, e.toString());
-          tools.listener().waiting(key, "SB-CONTAINER-503: Docker is not responding");
-          daemonWasAway |= startTold && !outputWhole;
-          pause(backoff.nextMs());
+          daemonWasAway |= thread.hasStarted() && !outputWhole;
+          thread.awaitEngine("Docker", "Docker is not responding", e, backoff);
         }
       }
     }
@@ -216,15 +190,13 @@ final class ContainerAttempt {
     synchronized (this) {
       ended = true;
     }
-    if (!closed) {
-      tools.listener().ended(key, end.outcome(), end.outputBytes(), end.endedMs());
-    }
+    thread.reportEnded(end.outcome(), end.outputBytes(), end.endedMs());
   }
 
   private End live() throws IOException, InterruptedException, CannotRunException {
     synchronized (this) {
-      if (stop.isPresent() && maker.isPresent()) {
-        return End.now(new Outcome(stop.get(), -1, 0, "stopped before it started"));
+      if (thread.requestedStop().isPresent() && maker.isPresent()) {
+        return stoppedEarly();
       }
     }
     if (make()) {
@@ -243,11 +215,11 @@ final class ContainerAttempt {
     }
     synchronized (this) {
       preparing = false;
-      if (stop.isPresent()) {
+      if (thread.requestedStop().isPresent()) {
         endContainer();
       }
     }
-    started(state.startedMs());
+    thread.reportStarted(state.startedMs());
     daemonWasAway &= !state.running();
     return state.running() ? follow() : read(found);
   }
@@ -262,7 +234,7 @@ final class ContainerAttempt {
     return state.isPresent() && state.get().running() ? follow() : read(state);
   }
 
-  /** Reads the whole log of a container that has ended: who follows it may miss the last lines. */
+  /** Reads the whole log of a container that has ended: following it can miss the last lines. */
   private End read(Optional<ContainerState> state) throws IOException, InterruptedException {
     if (state.isEmpty()) {
       return gone();
@@ -296,11 +268,11 @@ final class ContainerAttempt {
 
   private End start() throws IOException, InterruptedException, CannotRunException {
     if (orderedUnder.isOver() || lease.isOver()) {
-      return End.now(Outcome.lost(LEASE_EXPIRED));
+      return End.now(Outcome.lost(AttemptThread.LEASE_EXPIRED));
     }
     synchronized (this) {
-      if (stop.isPresent()) {
-        return End.now(new Outcome(stop.get(), -1, 0, "stopped before it started"));
+      if (thread.requestedStop().isPresent()) {
+        return stoppedEarly();
       }
       preparing = false;
     }
@@ -312,12 +284,12 @@ final class ContainerAttempt {
         throw ContainerMaker.refused(e.words());
       }
       synchronized (this) {
-        if (stop.isPresent()) {
-          // What was asked meanwhile may have found nothing to end.
+        if (thread.requestedStop().isPresent()) {
+          // A stop during the start may have found no running container.
           endContainer();
         }
       }
-      started(System.currentTimeMillis());
+      thread.reportStarted(System.currentTimeMillis());
       return first ? attend(output) : follow();
     }
   }
@@ -335,11 +307,9 @@ final class ContainerAttempt {
     return follow();
   }
 
-  private void started(long startedMs) {
-    if (!startTold) {
-      startTold = true;
-      tools.listener().started(key, startedMs);
-    }
+  private End stoppedEarly() {
+    return End.now(
+        new Outcome(thread.requestedStop().orElseThrow(), -1, 0, "stopped before it started"));
   }
 
   private OutputWriter writer() throws IOException {
@@ -362,7 +332,7 @@ final class ContainerAttempt {
   }
 
   /**
-   * Its end, now that all of its output is there.
+   * Decides the outcome, once the output is complete.
    *
    * @param state empty if the container is gone
    */
@@ -378,15 +348,16 @@ final class ContainerAttempt {
       String why = asked.get() == AttemptState.TIMED_OUT ? "timed out" : "cancelled";
       outcome = new Outcome(asked.get(), code, 0, why + ", ended with exit code " + code);
     } else if (asked.isPresent() || lease.isOver()) {
-      outcome = Outcome.lost(LEASE_EXPIRED);
+      outcome = Outcome.lost(AttemptThread.LEASE_EXPIRED);
     } else if (state.isPresent()) {
       outcome = withValues(SqlLog.checked(state.get().outcome(writer.lastError()), resultsWhole));
     } else {
       outcome =
           Outcome.lost(
-              "SB-CONTAINER-410: the container "
-                  + container
-                  + " no longer exists: it was removed, or its worker's lease expired");
+              ErrorCode.CONTAINER_REMOVED.message(
+                  "the container "
+                      + container
+                      + " no longer exists: it was removed, or its worker's lease expired"));
     }
     Optional<ContainerFiles> files = files();
     if (files.isPresent() && Collected.appliesTo(outcome)) {
@@ -395,8 +366,9 @@ final class ContainerAttempt {
     if (daemonWasAway && !noted.sql() && outcome.message().isEmpty()) {
       outcome =
           outcome.because(
-              "SB-CONTAINER-206: the container exited while Docker was unavailable, so the end of"
-                  + " its log may be missing");
+              ErrorCode.CONTAINER_OUTPUT_LOST.message(
+                  "the container exited while Docker was unavailable, so the end of"
+                      + " its log may be missing"));
     }
     return new End(outcome, bytes, endedMs);
   }
@@ -420,7 +392,7 @@ final class ContainerAttempt {
     return tools.secrets().getOrDefault(key, List.of());
   }
 
-  /** As what it was ended, if it did not end by itself. */
+  /** The requested state, if a stop has ended the container. */
   private Optional<AttemptState> asked() {
     List<CompletableFuture<Boolean>> all;
     synchronized (this) {
@@ -428,15 +400,7 @@ final class ContainerAttempt {
     }
     boolean ran = all.stream().map(CompletableFuture::join).toList().contains(true);
     synchronized (this) {
-      return ran ? stop : Optional.empty();
-    }
-  }
-
-  private static void pause(long ms) {
-    try {
-      Thread.sleep(ms);
-    } catch (InterruptedException e) {
-      LOG.debug("event=interrupted");
+      return ran ? thread.requestedStop() : Optional.empty();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.docker;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.Collected;
 import dev.signalbox.worker.engine.Workspace;
@@ -21,7 +22,8 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
         docker.unpack(container, archive);
       } catch (RefusedException e) {
         throw new CannotRunException(
-            "SB-FILE-422: cannot copy files to " + upload.target() + ": " + e.words());
+            ErrorCode.FILE_COPY_FAILED.message(
+                "cannot copy files to " + upload.target() + ": " + e.words()));
       }
       Files.delete(archive);
     }
@@ -46,7 +48,8 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
         workspace.receive(root, archive.body());
       } catch (RefusedException e) {
         if (!e.notFound()) {
-          return Collected.failed("SB-FILE-422: cannot copy " + root + ": " + e.words());
+          return Collected.failed(
+              ErrorCode.FILE_COPY_FAILED.message("cannot copy " + root + ": " + e.words()));
         }
       } catch (IOException e) {
         if (!isLocal(e)) {

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Container.Pull;
@@ -63,11 +64,12 @@ record ContainerMaker(
       }
       if (asked.pull() != Pull.MISSING) {
         throw new CannotRunException(
-            "SB-CONTAINER-404: the image "
-                + asked.image()
-                + " is not on this worker, and pull is \""
-                + asked.pull().word()
-                + "\"; pull the image on the worker, or set pull: missing");
+            ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
+                "the image "
+                    + asked.image()
+                    + " is not on this worker, and pull is \""
+                    + asked.pull().word()
+                    + "\"; pull the image on the worker, or set pull: missing"));
       }
     }
     pull(asked.image());
@@ -110,12 +112,13 @@ record ContainerMaker(
       return;
     }
     throw new CannotRunException(
-        "SB-CONTAINER-404: the image "
-            + image
-            + " cannot be pulled: "
-            + String.join("; ", problems.reversed())
-            + "; check the image name, the credentials, and that this worker can reach the"
-            + " registry");
+        ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
+            "the image "
+                + image
+                + " cannot be pulled: "
+                + String.join("; ", problems.reversed())
+                + "; check the image name, the credentials, and that this worker can reach the"
+                + " registry"));
   }
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {
@@ -149,8 +152,8 @@ record ContainerMaker(
             || words.toLowerCase(Locale.ROOT).contains("no such file or directory");
     return new CannotRunException(
         noProgram
-            ? "SB-CONTAINER-422: the program or its interpreter was not found in the image: "
-                + words
-            : "SB-CONTAINER-400: Docker rejected the container: " + words);
+            ? ErrorCode.CONTAINER_PROGRAM_NOT_FOUND.message(
+                "the program or its interpreter was not found in the image: " + words)
+            : ErrorCode.CONTAINER_REJECTED.message("Docker rejected the container: " + words));
   }
 }

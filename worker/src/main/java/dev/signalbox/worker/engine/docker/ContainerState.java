@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import java.time.Instant;
@@ -75,9 +76,10 @@ record ContainerState(
           AttemptState.FAILED,
           exitCode,
           0,
-          "SB-CONTAINER-507: out of memory: the container needed more than "
-              + limit
-              + "; increase container.memory");
+          ErrorCode.CONTAINER_OUT_OF_MEMORY.message(
+              "out of memory: the container needed more than "
+                  + limit
+                  + "; increase container.memory"));
     }
     Outcome outcome = Outcome.exited(exitCode);
     return exitCode == 0 ? outcome : outcome.because(lastError);

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.fake;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,7 +60,9 @@ public record FakeScript(List<Step> steps) {
     private static final long serialVersionUID = 1;
 
     FakeScriptException(int line, String problem) {
-      super("SB-FAKE-400: line " + line + " of the fake script: " + problem);
+      super(
+          ErrorCode.FAKE_SCRIPT_INVALID.message(
+              "line " + line + " of the fake script: " + problem));
     }
   }
 

@@ -1,16 +1,19 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.worker.background.Uncaught;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.Workspace;
 import dev.signalbox.worker.engine.container.AttemptNotes;
 import dev.signalbox.worker.engine.container.AttemptNotes.Note;
 import dev.signalbox.worker.engine.container.AttemptNotes.Progress;
+import dev.signalbox.worker.engine.container.AttemptThread;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodState.Phase;
 import dev.signalbox.worker.engine.kubernetes.Workload.Step;
@@ -25,12 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt and its pods, on a thread of its own: made, read to their end, judged. Whatever
- * becomes of the API server or of this program meanwhile, it goes on from what the cluster has.
+ * Creates and reads the pods of one attempt. After an outage of the API server or a restart of the
+ * worker, it continues from the state that Kubernetes has.
  */
 final class PodAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(PodAttempt.class);
-  private static final long RETRY_MS_MAX = 2_000;
 
   /** Tries of a call that is forbidden: half a minute. */
   private static final int REFUSALS_MAX = 25;
@@ -47,8 +49,8 @@ final class PodAttempt {
   /**
    * What all attempts share.
    *
-   * @param secrets what their output must not show, of those that have any
-   * @param workspaces of those that receive or pass on files
+   * @param secrets the values to mask, for the attempts that have any
+   * @param workspaces for the attempts that receive or produce files
    */
   record Tools(
       Pods pods,
@@ -72,18 +74,15 @@ final class PodAttempt {
   private final String name;
   private final Workload workload;
   private final PodNote note;
-  private final Thread thread;
+  private final AttemptThread thread;
 
-  /** Empty when the workload is known to be made. */
+  /** Empty once the workload exists. */
   private Optional<PodSpecs> specs = Optional.empty();
 
   private Optional<Adoption> adoption = Optional.empty();
-  private String reasonTold = "";
-  private boolean startTold;
+  private String reportedReason = "";
+
   private long endedMs;
-  private volatile Optional<AttemptState> stop = Optional.empty();
-  private long graceMs = Long.MAX_VALUE;
-  private volatile boolean closed;
 
   PodAttempt(Tools tools, AttemptKey key, String name, Workload workload, Note note) {
     this.tools = tools;
@@ -91,11 +90,12 @@ final class PodAttempt {
     this.name = name;
     this.workload = workload;
     this.note = new PodNote(tools.notes(), noteName(key, name), note);
-    // Not a virtual one: it writes to the disk in calls that would hold up others.
-    thread = Thread.ofPlatform().daemon().name("pod-" + key).unstarted(this::run);
+    thread = new AttemptThread("pod", key, tools.listener(), this::run);
   }
 
-  /** That of the pod with the attempt's own number: two that share a pod do not share a note. */
+  /**
+   * The pod's name with this attempt's number, so attempts that share a pod have separate notes.
+   */
   static String noteName(AttemptKey key, String pod) {
     return pod.substring(0, pod.lastIndexOf('-') + 1) + key.number();
   }
@@ -115,7 +115,7 @@ final class PodAttempt {
     return this;
   }
 
-  /** Goes on with what an earlier life of this program has made. */
+  /** Continues with a workload that was created before the worker restarted. */
   PodAttempt resume() {
     note.get().stop().ifPresent(as -> stop(as, TaskSpec.GRACE_MS_DEFAULT));
     thread.start();
@@ -124,54 +124,42 @@ final class PodAttempt {
 
   /** Leaves the pods alone. */
   void close() {
-    closed = true;
-    thread.interrupt();
+    thread.close();
   }
 
   /** As {@link dev.signalbox.worker.engine.Engine#stop}. */
-  synchronized void stop(AttemptState as, long afterMs) {
-    if (afterMs < graceMs) {
-      stop = stop.or(() -> Optional.of(as));
-      graceMs = afterMs;
+  void stop(AttemptState as, long afterMs) {
+    if (thread.requestStop(as, afterMs)) {
       stopIfAsked();
     }
   }
 
-  private synchronized void stopIfAsked() {
-    if (stop.isPresent()) {
-      long seconds = Math.ceilDiv(graceMs, 1_000);
-      Thread.ofVirtual().name("stop-" + key).start(() -> stopWorkload(seconds));
+  private void stopIfAsked() {
+    if (thread.requestedStop().isPresent()) {
+      Uncaught.watch(thread.stopInBackground(this::stopOnce));
     }
   }
 
-  private void stopWorkload(long graceSeconds) {
-    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
-    while (!closed) {
-      try {
-        // Noted before, so that an end that comes while this program is away is understood.
-        note.change(now -> now.withStop(stop));
-        workload.stop(graceSeconds);
-        return;
-      } catch (KubernetesClientException | IllegalStateException | IOException e) {
-        LOG.debug("attempt={} action=stop cause=\"{}\"", key, e.toString());
-        pause(backoff.nextMs());
-      }
+  private boolean stopOnce(long graceSeconds) throws IOException {
+    try {
+      // The note comes first, so that a restarted worker knows why the pod has ended.
+      note.change(now -> now.withStop(thread.requestedStop()));
+      workload.stop(graceSeconds);
+      return true;
+    } catch (KubernetesClientException | IllegalStateException e) {
+      throw new IOException(e);
     }
   }
 
   private void run() {
     try (PodOutput output = new PodOutput(tools, key, workload, note)) {
-      Outcome own = patiently(output, () -> live(output));
+      Outcome own = withRetries(output, () -> live(output));
       Outcome outcome =
           own.state() == AttemptState.SUCCEEDED || specs.isPresent()
               ? own
-              : patiently(output, () -> workload.failed(note.get().progress().step(), own));
+              : withRetries(output, () -> workload.failed(note.get().progress().step(), own));
       long bytes = output.finish();
-      if (!closed) {
-        tools
-            .listener()
-            .ended(key, outcome, bytes, endedMs > 0 ? endedMs : System.currentTimeMillis());
-      }
+      thread.reportEnded(outcome, bytes, endedMs > 0 ? endedMs : System.currentTimeMillis());
     } catch (InterruptedException e) {
       LOG.debug("attempt={} event=interrupted", key);
     } catch (IOException e) {
@@ -183,33 +171,32 @@ final class PodAttempt {
     Outcome run() throws IOException, InterruptedException, CannotRunException;
   }
 
-  /** Tries again for as long as the cluster is away, or has no room. */
-  private Outcome patiently(PodOutput output, Work work) throws InterruptedException {
+  /** Retries while Kubernetes is unavailable, or a quota is exhausted. */
+  private Outcome withRetries(PodOutput output, Work work) throws InterruptedException {
     int refusals = 0;
-    Backoff backoff = new Backoff(50, RETRY_MS_MAX, Math::random);
-    while (!closed) {
+    Backoff backoff = AttemptThread.newBackoff();
+    while (!thread.isClosed()) {
       try {
         return work.run();
       } catch (CannotRunException e) {
         return e.outcome();
       } catch (Workload.NotYetException e) {
         waits(String.valueOf(e.getMessage()), output);
-        pause(RETRY_MS_MAX);
+        thread.pause(AttemptThread.RETRY_MS_MAX);
       } catch (KubernetesClientException | IllegalStateException | IOException e) {
         Optional<Outcome> refused = refusal(e);
         if (refused.isPresent() && ++refusals == REFUSALS_MAX) {
           return refused.get();
         }
         // A client that is closed throws, too.
-        if (!closed) {
-          LOG.warn("SB-CONTAINER-503: attempt={} is waiting for Kubernetes: {}", key, e.toString());
-          reasonTold = "";
-          tools.listener().waiting(key, "SB-CONTAINER-503: " + cause(e));
-          pause(backoff.nextMs());
+        if (!thread.isClosed()) {
+          reportedReason = "";
+          thread.awaitEngine("Kubernetes", cause(e), e, backoff);
         }
       } catch (RuntimeException e) {
         LOG.error("attempt={} event=failed", key, e);
-        return Outcome.lost("SB-CONTAINER-500: cannot create or watch the pod: " + e);
+        return Outcome.lost(
+            ErrorCode.CONTAINER_FAILED.message("cannot create or watch the pod: " + e));
       }
     }
     throw new InterruptedException();
@@ -223,13 +210,14 @@ final class PodAttempt {
     if (Pods.lacksRight(e)) {
       return Optional.of(
           Outcome.lost(
-              "SB-CONTAINER-403: the account lacks a permission listed in"
-                  + " docs/kubernetes-role.yaml: "
-                  + Pods.words(e)));
+              ErrorCode.CONTAINER_FORBIDDEN.message(
+                  "the account lacks a permission listed in"
+                      + " docs/kubernetes-role.yaml: "
+                      + Pods.words(e))));
     }
     // A pod that exists keeps running, and is worth waiting for.
     return Pods.lacksCredentials(e) && specs.isPresent() && adoption.isEmpty()
-        ? Optional.of(Outcome.lost("SB-CONTAINER-403: " + cause(e)))
+        ? Optional.of(Outcome.lost(ErrorCode.CONTAINER_FORBIDDEN.message(cause(e))))
         : Optional.empty();
   }
 
@@ -246,9 +234,9 @@ final class PodAttempt {
       throws IOException, InterruptedException, CannotRunException {
     if (specs.isPresent()) {
       if (specs.get().order().lease().isOver() || tools.leaseIsOver().getAsBoolean()) {
-        return Outcome.lost("the worker's lease expired because it could not reach the cluster");
+        return Outcome.lost(AttemptThread.LEASE_EXPIRED);
       }
-      if (stop.isPresent() && adoption.isEmpty()) {
+      if (thread.requestedStop().isPresent() && adoption.isEmpty()) {
         return unlessStopped(Outcome.lost(""));
       }
       create(specs.get());
@@ -267,8 +255,9 @@ final class PodAttempt {
         case Step.Unknown(String why) -> {
           if (unknownPolls * STEP_POLL_MS > UNKNOWN_STEP_MAX.toMillis()) {
             return Outcome.lost(
-                "SB-ARGO-500: the step got no pod within %d minutes. %s"
-                    .formatted(UNKNOWN_STEP_MAX.toMinutes(), why));
+                ErrorCode.ARGO_FAILED.message(
+                    "the step got no pod within %d minutes. %s"
+                        .formatted(UNKNOWN_STEP_MAX.toMinutes(), why)));
           }
           Thread.sleep(STEP_POLL_MS);
         }
@@ -301,10 +290,11 @@ final class PodAttempt {
       if (Pods.mayPass(e)) {
         throw e;
       }
-      throw new CannotRunException("SB-CONTAINER-400: Kubernetes rejected the pod: " + said);
+      throw new CannotRunException(
+          ErrorCode.CONTAINER_REJECTED.message("Kubernetes rejected the pod: " + said));
     }
     specs = Optional.empty();
-    // What was asked meanwhile may have found nothing to end.
+    // A stop during the creation may have found no workload.
     stopIfAsked();
   }
 
@@ -336,7 +326,9 @@ final class PodAttempt {
   }
 
   private Outcome unlessStopped(Outcome own) {
-    return stop.map(
+    return thread
+        .requestedStop()
+        .map(
             as ->
                 new Outcome(
                     as,
@@ -347,12 +339,8 @@ final class PodAttempt {
   }
 
   private void started(long startedMs, PodOutput output) throws InterruptedException {
-    if (!startTold) {
-      startTold = true;
-      tools.listener().started(key, startedMs);
-      if (adoption.isPresent()) {
-        output.say("the pod is adopted; rereading the part of its log that Kubernetes still has");
-      }
+    if (thread.reportStarted(startedMs) && adoption.isPresent()) {
+      output.say("the pod is adopted; rereading the part of its log that Kubernetes still has");
     }
   }
 
@@ -383,24 +371,16 @@ final class PodAttempt {
     }
   }
 
-  /** Tells a new reason. What follows its colon has numbers that change all the time. */
+  /** Reports a reason once. The part after its colon has changing numbers, and is not compared. */
   private void waits(String why, PodOutput output) throws InterruptedException {
     String reason = why.split(":", 2)[0];
-    if (!reason.equals(reasonTold) && stop.isEmpty()) {
-      reasonTold = reason;
+    if (!reason.equals(reportedReason) && thread.requestedStop().isEmpty()) {
+      reportedReason = reason;
       String text = why.isEmpty() ? "" : "the pod is waiting: " + why;
       tools.listener().waiting(key, text);
       if (!text.isEmpty()) {
         output.say(text);
       }
-    }
-  }
-
-  private static void pause(long ms) {
-    try {
-      Thread.sleep(ms);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.container.CannotRunException;
@@ -54,8 +55,9 @@ record PodExec(Pods pods, String pod, String script, List<String> arguments) {
     Errors errors = new Errors();
     if (run(input, output, errors) != 0) {
       throw new FileProblem(
+          ErrorCode.FILE_COPY_FAILED,
           Bounds.message(
-              "SB-FILE-422: cannot copy files to or from the pod, which needs sh and tar, and"
+              "cannot copy files to or from the pod, which needs sh and tar, and"
                   + " a working directory that its user may write to: "
                   + errors.toString(StandardCharsets.UTF_8).strip()));
     }

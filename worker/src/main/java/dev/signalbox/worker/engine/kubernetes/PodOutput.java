@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
@@ -26,8 +27,8 @@ import org.slf4j.LoggerFactory;
 final class PodOutput implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PodOutput.class);
   private static final String GAP =
-      "SB-CONTAINER-206: Kubernetes has rotated the log before all of it was read:"
-          + " lines may be missing";
+      ErrorCode.CONTAINER_OUTPUT_LOST.message(
+          "Kubernetes has rotated the log before all of it was read:" + " lines may be missing");
 
   /** So often a log that should be there is asked for. */
   private static final int LOG_TRIES = 5;
@@ -128,7 +129,9 @@ final class PodOutput implements AutoCloseable {
           break;
         }
         if (now.isOver() && isForGood(pod, ++tries)) {
-          say("SB-CONTAINER-206: cannot read the end of the pod's log: " + e.getMessage());
+          say(
+              ErrorCode.CONTAINER_OUTPUT_LOST.message(
+                  "cannot read the end of the pod's log: " + e.getMessage()));
           break;
         }
       }
@@ -173,8 +176,9 @@ final class PodOutput implements AutoCloseable {
     writer.goOn(StreamKind.STDOUT);
     log = PodLog.after(Files.getLastModifiedTime(note.get().output()).toInstant());
     say(
-        "SB-CONTAINER-206: Kubernetes dropped the oldest part of the log before it was read:"
-            + " lines may be missing here");
+        ErrorCode.CONTAINER_OUTPUT_LOST.message(
+            "Kubernetes dropped the oldest part of the log before it was read:"
+                + " lines may be missing here"));
   }
 
   /** Each time from its beginning: the writer leaves out what it has. */
@@ -196,8 +200,9 @@ final class PodOutput implements AutoCloseable {
           .copy(lines, workload.filter(sql), this::grown);
     } catch (PodLog.ShortenedException e) {
       throw new CannotRunException(
-          "SB-CONTAINER-206: the results are incomplete: the pod was recreated, or its log was"
-              + " rotated, while no server was reading it");
+          ErrorCode.CONTAINER_OUTPUT_LOST.message(
+              "the results are incomplete: the pod was recreated, or its log was"
+                  + " rotated, while no server was reading it"));
     }
     boolean spooled = sql.isDone() && follow;
     if (spooled) {
@@ -242,7 +247,7 @@ final class PodOutput implements AutoCloseable {
   Outcome explain(Outcome outcome) {
     if (note.get().sql()) {
       boolean failed =
-          outcome.state() == AttemptState.FAILED && writer.lastError().startsWith("SB-");
+          outcome.state() == AttemptState.FAILED && ErrorCode.isCoded(writer.lastError());
       return failed
           ? outcome.because(writer.lastError())
           : SqlLog.checked(outcome, note.get().progress().whole());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -238,7 +239,8 @@ public record PodSpecs(
     } catch (RuntimeException e) {
       // Its parsers throw many kinds.
       throw new CannotRunException(
-          "SB-CONTAINER-400: the pod template in kubernetes.pod cannot be used: " + e.getMessage());
+          ErrorCode.CONTAINER_REJECTED.message(
+              "the pod template in kubernetes.pod cannot be used: " + e.getMessage()));
     }
   }
 
@@ -256,8 +258,8 @@ public record PodSpecs(
 
   private static CannotRunException refused(String field, String value, String instead) {
     return new CannotRunException(
-        "SB-CONTAINER-400: Kubernetes does not support %s \"%s\"; use %s"
-            .formatted(field, value, instead));
+        ErrorCode.CONTAINER_REJECTED.message(
+            "Kubernetes does not support %s \"%s\"; use %s".formatted(field, value, instead)));
   }
 
   private static void user(ContainerBuilder main, String user) throws CannotRunException {
@@ -434,11 +436,12 @@ public record PodSpecs(
     long bytes = data.values().stream().mapToLong(each -> each.length).sum();
     if (bytes > SECRET_BYTES_MAX) {
       throw new CannotRunException(
-          "SB-CONTAINER-413: the task's program, files and secrets total "
-              + bytes
-              + " bytes (SQL compressed), and the limit of Kubernetes is "
-              + SECRET_BYTES_MAX
-              + ": split the task, or put files into the image or a volume");
+          ErrorCode.CONTAINER_SECRET_TOO_LARGE.message(
+              "the task's program, files and secrets total "
+                  + bytes
+                  + " bytes (SQL compressed), and the limit of Kubernetes is "
+                  + SECRET_BYTES_MAX
+                  + ": split the task, or put files into the image or a volume"));
     }
     data.forEach((key, value) -> secret.addToData(key, Base64.getEncoder().encodeToString(value)));
     return data.isEmpty() ? Optional.empty() : Optional.of(secret.build());

@@ -2,6 +2,7 @@ package dev.signalbox.worker.engine.kubernetes;
 
 import static dev.signalbox.worker.engine.kubernetes.Kubeconfig.text;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -52,7 +53,8 @@ record PodState(
   private static final int SIGNALS = 128;
 
   static final String REMOVED =
-      "SB-CONTAINER-410: the pod no longer exists: the pod or its node was deleted";
+      ErrorCode.CONTAINER_REMOVED.message(
+          "the pod no longer exists: the pod or its node was deleted");
 
   static final PodState NEW = unended(Phase.WAITS, "", false, 0);
   static final PodState GONE = unended(Phase.GONE, "", false, 0);
@@ -170,7 +172,8 @@ record PodState(
   private static Outcome removed(PodStatus status) {
     return Outcome.lost(
         condition(status, "DisruptionTarget", "True")
-            .map(why -> "SB-CONTAINER-410: Kubernetes terminated the pod: " + why)
+            .map(
+                why -> ErrorCode.CONTAINER_REMOVED.message("Kubernetes terminated the pod: " + why))
             .orElse(REMOVED));
   }
 
@@ -195,40 +198,40 @@ record PodState(
         || REJECTED.matcher(reason).matches()
         || text(status.getMessage()).startsWith("Pod was rejected")) {
       return Outcome.lost(
-          "SB-CONTAINER-410: Kubernetes terminated the pod ("
-              + reason
-              + "): "
-              + text(status.getMessage()));
+          ErrorCode.CONTAINER_REMOVED.message(
+              "Kubernetes terminated the pod (" + reason + "): " + text(status.getMessage())));
     }
     if (ended == null) {
       return Outcome.failed(
-          "SB-CONTAINER-500: the pod failed: "
-              + reason
-              + " "
-              + condition(status, "Initialized", "False").orElse(text(status.getMessage())));
+          ErrorCode.CONTAINER_FAILED.message(
+              "the pod failed: "
+                  + reason
+                  + " "
+                  + condition(status, "Initialized", "False").orElse(text(status.getMessage()))));
     }
     int code = Objects.requireNonNullElse(ended.getExitCode(), -1);
     String why = text(ended.getReason());
     if (UNKNOWN_END.contains(why)) {
       return Outcome.lost(
-          "SB-CONTAINER-410: the node has lost the container (%s): %s"
-              .formatted(why, text(ended.getMessage())));
+          ErrorCode.CONTAINER_REMOVED.message(
+              "the node has lost the container (%s): %s".formatted(why, text(ended.getMessage()))));
     }
     if (why.equals("OOMKilled")) {
       return new Outcome(
           AttemptState.FAILED,
           code,
           0,
-          "SB-CONTAINER-507: out of memory: the container exceeded its limit; increase"
-              + " container.memory");
+          ErrorCode.CONTAINER_OUT_OF_MEMORY.message(
+              "out of memory: the container exceeded its limit; increase" + " container.memory"));
     }
     // In a workflow it is Argo's executor that looks for the program.
     boolean notFound =
         code != 0 && text(ended.getMessage()).matches("(?s)failed to (find name|start command).*");
     return notFound || NO_PROGRAM.contains(why)
         ? Outcome.failed(
-            "SB-CONTAINER-422: the program or its interpreter was not found in the image: "
-                + text(ended.getMessage()))
+            ErrorCode.CONTAINER_PROGRAM_NOT_FOUND.message(
+                "the program or its interpreter was not found in the image: "
+                    + text(ended.getMessage())))
         : Outcome.exited(code);
   }
 

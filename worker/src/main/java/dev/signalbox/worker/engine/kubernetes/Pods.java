@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.worker.engine.container.CannotRunException;
@@ -74,7 +75,7 @@ public final class Pods implements AutoCloseable {
       connection.client();
     } catch (ClusterConnection.UnusableException e) {
       if (!closed) {
-        LOG.warn("SB-CONTAINER-403: {}", e.getMessage());
+        LOG.warn(ErrorCode.CONTAINER_FORBIDDEN.message("{}"), e.getMessage());
       }
     }
   }
@@ -315,8 +316,9 @@ public final class Pods implements AutoCloseable {
         || (e.getCause() instanceof WebSocketHandshakeException refused
             && refused.getResponse().code() == FORBIDDEN)) {
       throw new CannotRunException(
-          "SB-CONTAINER-400: files and large results need pods/exec, which Kubernetes denies to"
-              + " this server: grant get and create on pods/exec");
+          ErrorCode.CONTAINER_REJECTED.message(
+              "files and large results need pods/exec, which Kubernetes denies to"
+                  + " this server: grant get and create on pods/exec"));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.kubernetes;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import java.time.Duration;
 
@@ -36,10 +37,13 @@ final class StartDeadline {
                 .compareTo(transientPull ? TRANSIENT_PULL_ERROR_MAX : ERROR_MAX)
             > 0) {
       throw new CannotRunException(
-          (reason.contains("Image") ? "SB-CONTAINER-404" : "SB-CONTAINER-400")
-              + ": Kubernetes cannot start the pod: "
-              + state.waits()
-              + (root ? "; set container.user to a numeric id, such as 1000" : ""));
+          (reason.contains("Image")
+                  ? ErrorCode.CONTAINER_IMAGE_NOT_FOUND
+                  : ErrorCode.CONTAINER_REJECTED)
+              .message(
+                  "Kubernetes cannot start the pod: "
+                      + state.waits()
+                      + (root ? "; set container.user to a numeric id, such as 1000" : "")));
     }
   }
 }

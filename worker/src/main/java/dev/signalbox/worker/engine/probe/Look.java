@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.probe;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Outcome;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +26,7 @@ interface Look {
 
     /** It can never be seen. */
     static Seen never(String why) {
-      return new Seen(why, Optional.of(Outcome.failed("SB-TASK-415: " + why)));
+      return new Seen(why, Optional.of(Outcome.failed(ErrorCode.TASK_WAIT_INVALID.message(why))));
     }
   }
 

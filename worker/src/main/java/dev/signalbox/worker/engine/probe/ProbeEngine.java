@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.probe;
 
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
@@ -65,8 +66,9 @@ public final class ProbeEngine implements Engine {
     if (!reserve(order.key(), wait)) {
       Outcome outcome =
           Outcome.failed(
-              "SB-TASK-415: the paths, URLs and texts of this worker's wait-for tasks would"
-                  + " exceed 16 MiB in total; shorten them");
+              ErrorCode.TASK_WAIT_INVALID.message(
+                  "the paths, URLs and texts of this worker's wait-for tasks would"
+                      + " exceed 16 MiB in total; shorten them"));
       listener.ended(order.key(), outcome);
       return;
     }
@@ -79,7 +81,9 @@ public final class ProbeEngine implements Engine {
       }
     } catch (IOException e) {
       listener.ended(
-          order.key(), Outcome.failed("SB-EXEC-009: cannot reread the attempt's output: " + e));
+          order.key(),
+          Outcome.failed(
+              ErrorCode.EXEC_FILES_FAILED.message("cannot reread the attempt's output: " + e)));
     }
   }
 
@@ -139,7 +143,9 @@ public final class ProbeEngine implements Engine {
     } catch (RuntimeException e) {
       if (!looks.isShutdown()) {
         // Without its message, which may contain a URL with a secret.
-        probe.end(Outcome.failed("SB-EXEC-500: internal error: " + e.getClass().getName()));
+        probe.end(
+            Outcome.failed(
+                ErrorCode.EXEC_INTERNAL.message("internal error: " + e.getClass().getName())));
         LOG.error(
             "event=probe-failed type={} at={}",
             e.getClass().getName(),

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.probe;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Outcome;
 import java.net.InetAddress;
 import java.net.URI;
@@ -17,9 +18,10 @@ record RemoteUrlLook(URI url, Look probe) implements Look {
     try {
       if (Stream.of(InetAddress.getAllByName(url.getHost())).anyMatch(RemoteUrlLook::isLocal)) {
         String message =
-            "SB-POLICY-403: the namespace's policy does not let wait-for reach "
-                + url.getHost()
-                + ", which is a loopback or link-local address";
+            ErrorCode.POLICY_DENIED.message(
+                "the namespace's policy does not let wait-for reach "
+                    + url.getHost()
+                    + ", which is a loopback or link-local address");
         return new Seen(message, Optional.of(Outcome.failed(message)));
       }
     } catch (UnknownHostException e) {

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
@@ -322,7 +323,9 @@ public abstract class SupervisedEngine implements Engine {
   private void fail(AttemptOrder order, IOException cause) {
     String told = String.valueOf(cause.getMessage());
     String message =
-        told.startsWith("SB-") ? told : "SB-EXEC-009: cannot create the attempt's files: " + cause;
+        ErrorCode.isCoded(told)
+            ? told
+            : ErrorCode.EXEC_FILES_FAILED.message("cannot create the attempt's files: " + cause);
     listener.ended(order.key(), Outcome.failed(message));
   }
 }

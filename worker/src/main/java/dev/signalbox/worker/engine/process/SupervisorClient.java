@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -304,7 +305,8 @@ final class SupervisorClient implements AutoCloseable {
     try {
       while (!firstListing.await(SILENCE.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn(
-            "SB-EXEC-021: the task supervisor is not responding, so no task can start; see {}",
+            ErrorCode.EXEC_SUPERVISOR_UNAVAILABLE.message(
+                "the task supervisor is not responding, so no task can start; see {}"),
             starter.log());
       }
     } catch (InterruptedException e) {
@@ -450,7 +452,9 @@ final class SupervisorClient implements AutoCloseable {
       if (order != null) {
         sendOrder(entry, order);
       } else if (entry.stop == null) {
-        entry.end(Outcome.lost("SB-EXEC-012: the task supervisor has lost its journal"));
+        entry.end(
+            Outcome.lost(
+                ErrorCode.EXEC_JOURNAL_LOST.message("the task supervisor has lost its journal")));
       }
     }
     synchronized (this) {

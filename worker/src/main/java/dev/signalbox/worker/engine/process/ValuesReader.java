@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -110,6 +111,7 @@ public record ValuesReader(
 
   /** The end of an attempt whose values cannot be read. */
   public static Outcome refused(String why) {
-    return Outcome.failed("SB-TASK-411: cannot read the task's outputs: " + why);
+    return Outcome.failed(
+        ErrorCode.TASK_OUTPUTS_INVALID.message("cannot read the task's outputs: " + why));
   }
 }

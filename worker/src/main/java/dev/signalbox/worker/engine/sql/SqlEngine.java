@@ -1,5 +1,7 @@
 package dev.signalbox.worker.engine.sql;
 
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
@@ -134,7 +136,8 @@ public final class SqlEngine extends SupervisedEngine {
     byte[] handover =
         new SqlHandover(file, workdir, connection, !serial, order.task().input()).toBytes();
     if (handover.length > Order.INPUT_BYTES_MAX) {
-      throw new IOException("SB-SQL-413: the data source's settings are too long");
+      throw new CodedIOException(
+          ErrorCode.SQL_RESULT_TOO_LARGE, "the data source's settings are too long");
     }
     Map<String, String> env =
         child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
@@ -176,7 +179,8 @@ public final class SqlEngine extends SupervisedEngine {
     }
     if (directory.user().home().isEmpty()) {
       throw new FileProblem(
-          "SB-POLICY-500: the default database is in the home directory of the OS user, and "
+          ErrorCode.POLICY_OS_USER_FAILED,
+          "the default database is in the home directory of the OS user, and "
               + directory.user().name()
               + " has no account on this machine");
     }
@@ -186,7 +190,8 @@ public final class SqlEngine extends SupervisedEngine {
       return directory.makePrivate(parent).resolve("default.duckdb");
     } catch (FileProblem e) {
       throw new FileProblem(
-          e.getMessage()
+          e.code(),
+          e.code().textOf(String.valueOf(e.getMessage()))
               + ". The default database is in the home directory of the OS user, which must exist and be writable");
     }
   }

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.staging;
 
 import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
@@ -241,7 +242,7 @@ public final class StagingEngine implements Engine {
     private AttemptOrder stageWhenThereIsRoom(AttemptOrder order)
         throws IOException, InterruptedException {
       while (workspace.isDiskFull()) {
-        listener.waiting(key, "SB-DISK-507: the worker's disk is full");
+        listener.waiting(key, ErrorCode.DISK_FULL.message("the worker's disk is full"));
         Thread.sleep(DISK_RETRY_MS);
       }
       NamespacePolicy policy = order.policy();

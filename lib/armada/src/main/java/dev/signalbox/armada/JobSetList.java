@@ -1,0 +1,115 @@
+package dev.signalbox.armada;
+
+import dev.signalbox.api.members.v1.ArmadaMembersGrpc;
+import dev.signalbox.api.members.v1.ForgetRequest;
+import dev.signalbox.api.v1.ArmadaFigures;
+import dev.signalbox.api.v1.ArmadaJobSet;
+import dev.signalbox.api.v1.ForgetArmadaJobSetRequest;
+import dev.signalbox.api.v1.ForgetArmadaJobSetResponse;
+import dev.signalbox.api.v1.ListArmadaJobSetsResponse;
+import dev.signalbox.core.error.ErrorCode;
+import io.grpc.Channel;
+import io.grpc.StatusRuntimeException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** For whoever looks after the cache: what is in it, and how it fares. */
+final class JobSetList {
+  private static final Logger LOG = LoggerFactory.getLogger(JobSetList.class);
+  private static final long PEER_SECONDS_MAX = 5;
+
+  private final JobCache cache;
+  private final EventStreams streams;
+  private final StateKeeper keeper;
+  private final JobSets sets;
+  private final Peers peers;
+
+  JobSetList(JobCache cache, EventStreams streams, StateKeeper keeper, JobSets sets, Peers peers) {
+    this.cache = cache;
+    this.streams = streams;
+    this.keeper = keeper;
+    this.sets = sets;
+    this.peers = peers;
+  }
+
+  /** Every job set, by queue and name; nobody counts as having asked about them. */
+  ListArmadaJobSetsResponse all() {
+    ListArmadaJobSetsResponse.Builder response = ListArmadaJobSetsResponse.newBuilder();
+    cache.sets().stream()
+        .sorted(
+            Comparator.comparing((JobSet set) -> set.key().queue())
+                .thenComparing(set -> set.key().name()))
+        .forEach(set -> response.addSets(describe(set)));
+    return response.setFigures(figures()).build();
+  }
+
+  private static ArmadaJobSet describe(JobSet set) {
+    ArmadaJobSet.Builder described =
+        ArmadaJobSet.newBuilder()
+            .setQueue(set.key().queue())
+            .setJobSet(set.key().name())
+            .setJobs(set.jobs().size())
+            .setLiveJobs(set.live());
+    set.subscription()
+        .stale()
+        .ifPresent(
+            stale -> {
+              described.setProblem(stale.why());
+              JobQueries.asOf(stale).ifPresent(described::setAsOf);
+            });
+    return described.build();
+  }
+
+  /** What there is in all, and what has been done. */
+  ArmadaFigures figures() {
+    return ArmadaFigures.newBuilder()
+        .setJobs(cache.jobs())
+        .setStreams(streams.open())
+        .setStreamFailures(streams.failures())
+        .setEvents(streams.events())
+        .setEventAgeSeconds(streams.eventAgeSeconds())
+        .setAnswered(sets.answered().sum())
+        .setPassedOn(sets.passedOn().sum())
+        .build();
+  }
+
+  /**
+   * Forgets a job set.
+   *
+   * @throws IllegalArgumentException if there is none of that name; the text is for the caller
+   */
+  ForgetArmadaJobSetResponse forget(ForgetArmadaJobSetRequest request) {
+    JobSet.Key key = new JobSet.Key(request.getQueue(), request.getJobSet());
+    boolean known = forgetHere(key);
+    ForgetRequest there =
+        ForgetRequest.newBuilder().setQueue(key.queue()).setJobSet(key.name()).build();
+    for (Channel peer : peers.all()) {
+      try {
+        known |=
+            ArmadaMembersGrpc.newBlockingStub(peer)
+                .withDeadlineAfter(PEER_SECONDS_MAX, TimeUnit.SECONDS)
+                .forget(there)
+                .getKnown();
+      } catch (StatusRuntimeException e) {
+        LOG.info("event=not-forgotten-there reason=\"{}\"", e.getMessage());
+      }
+    }
+    if (!known) {
+      throw new IllegalArgumentException(
+          ErrorCode.ARMADA_JOB_SET_NOT_FOUND.message(
+              "job set \"%s\" of queue \"%s\" is not known; `signalbox armada sets` lists the known job sets"
+                  .formatted(key.name(), key.queue())));
+    }
+    return ForgetArmadaJobSetResponse.getDefaultInstance();
+  }
+
+  /** Whether it was known on this server. */
+  boolean forgetHere(JobSet.Key key) {
+    Optional<JobSet> known = cache.find(key);
+    known.ifPresent(keeper::forget);
+    return known.isPresent();
+  }
+}

@@ -1,0 +1,218 @@
+package dev.signalbox.jobfile;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.Engines;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.template.TemplatePool;
+import dev.signalbox.jobfile.template.TemplateRequest;
+import dev.signalbox.jobfile.template.TemplateResult;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problem.Place;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Reads which files travel with a job: a list of paths beside the job file, or a map from names to
+ * what is in them.
+ */
+final class AssetReader {
+  /** The only ways to reach assets before they were copied into working directories. */
+  private static final Pattern ASSETS_DIRECTORY =
+      Pattern.compile("SIGNALBOX_ASSETS|/signalbox[-/]assets");
+
+  private final Problems problems;
+  private final AssetSource source;
+  private final Map<String, byte[]> files = new TreeMap<>();
+  private final Map<String, Place> templates = new TreeMap<>();
+  private long bytes;
+  private AssetSource.Rest rest = AssetSource.Rest.NONE;
+
+  AssetReader(Problems problems, AssetSource source) {
+    this.problems = problems;
+    this.source = source;
+  }
+
+  Assets read(YamlNode node) {
+    int before = problems.count();
+    switch (node) {
+      case YamlNode.Scalar path -> add(path);
+      case YamlNode.Sequence list -> list.items().forEach(this::add);
+      case YamlNode.Mapping map -> map.entries().forEach(this::add);
+    }
+    if (!(node instanceof YamlNode.Mapping)) {
+      addRest(node.place());
+    }
+    boolean tooLarge = files.size() > Assets.COUNT_MAX || bytes > Assets.BYTES_MAX;
+    if (!tooLarge) {
+      checkTemplates(node.place());
+    }
+    if (problems.count() > before) {
+      return Assets.NONE;
+    }
+    if (tooLarge) {
+      problems.add(
+          node.place(),
+          ErrorCode.JOB_TOO_LARGE,
+          "templates and inline assets total %d files and %d bytes; the limit is %d files and %d bytes"
+              .formatted(files.size(), bytes, Assets.COUNT_MAX, Assets.BYTES_MAX));
+      return Assets.NONE;
+    }
+    return Assets.of(files, rest.archive().orElse(null));
+  }
+
+  private void checkTemplates(Place assets) {
+    Map<String, byte[]> checked = new TreeMap<>(files);
+    checked.keySet().retainAll(templates.keySet());
+    for (TemplateResult result :
+        TemplatePool.SHARED.run(new TemplateRequest(true, checked, Map.of(), 0))) {
+      if (result.status() != TemplateResult.Status.OK) {
+        boolean ours = result.status() == TemplateResult.Status.UNAVAILABLE;
+        problems.add(
+            templates.getOrDefault(result.template(), assets),
+            ours ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_INVALID,
+            result.text());
+      }
+    }
+  }
+
+  /** Of all files as tasks find them. */
+  Map<String, Long> sizes() {
+    Map<String, Long> sizes = new TreeMap<>(rest.large());
+    files.forEach((name, content) -> sizes.put(made(name), (long) content.length));
+    return sizes;
+  }
+
+  /**
+   * Gives tasks that have a directory of their own a copy of the assets there. A job that names the
+   * assets' directory may be older than this rule and count on an empty one, so it must ask with a
+   * relative workdir. So must a container, which has the working directory of its image.
+   */
+  List<TaskSpec> withAssetsInWorkdirs(List<TaskSpec> tasks) {
+    if (sizes().isEmpty() || tasks.stream().anyMatch(AssetReader::namesAssetsDirectory)) {
+      return tasks;
+    }
+    return tasks.stream()
+        .map(task -> wantsCopy(task) ? task.withFiles(task.files().withWorkspace(".")) : task)
+        .toList();
+  }
+
+  private static boolean wantsCopy(TaskSpec task) {
+    return Engines.isProgram(task)
+        && task.workdir().isEmpty()
+        && task.files().workspace().isEmpty()
+        && (task.container().isNone() || task.action() instanceof Action.Sql);
+  }
+
+  private static boolean namesAssetsDirectory(TaskSpec task) {
+    return TaskTexts.of(task).anyMatch(text -> ASSETS_DIRECTORY.matcher(text).find());
+  }
+
+  private static String made(String name) {
+    boolean template = name.endsWith(Assets.TEMPLATE);
+    return name.substring(0, name.length() - (template ? Assets.TEMPLATE.length() : 0));
+  }
+
+  private void addRest(Place place) {
+    try {
+      rest = source.rest();
+    } catch (IOException e) {
+      problems.add(
+          place, ErrorCode.JOB_INVALID_VALUE, "the assets cannot be read: " + e.getMessage());
+    }
+    rest.small().forEach((name, content) -> add(place, name, content));
+    for (String name : rest.large().keySet()) {
+      if (name.endsWith(Assets.TEMPLATE)) {
+        problems.add(
+            place,
+            ErrorCode.JOB_INVALID_VALUE,
+            "the template " + name + " cannot be in the archive");
+      } else if (files.containsKey(name) || files.containsKey(name + Assets.TEMPLATE)) {
+        problems.add(place, ErrorCode.JOB_DUPLICATE, "two assets have the path " + name);
+      }
+    }
+  }
+
+  private void add(YamlNode item) {
+    if (!(item instanceof YamlNode.Scalar scalar) || scalar.isNull()) {
+      problems.add(
+          item.place(), ErrorCode.JOB_WRONG_TYPE, "an asset must be a path, not " + item.kind());
+      return;
+    }
+    String path = scalar.text().replaceFirst("^\\./", "").replaceFirst("/$", "");
+    if (isPath(scalar, path)) {
+      try {
+        source.read(path).forEach((name, content) -> add(scalar.place(), name, content));
+      } catch (IOException e) {
+        problems.add(
+            scalar.place(),
+            ErrorCode.JOB_INVALID_VALUE,
+            "the asset " + Problems.quote(path) + " cannot be read: " + e.getMessage());
+      }
+    }
+  }
+
+  private void add(YamlNode.Entry entry) {
+    if (isPath(entry.key(), entry.key().text())) {
+      content(entry).ifPresent(b -> add(entry.key().place(), entry.key().text(), b));
+    }
+  }
+
+  private boolean isPath(YamlNode.Scalar at, String path) {
+    boolean good = Assets.isPath(path);
+    if (!good) {
+      problems.add(
+          at.place(),
+          ErrorCode.JOB_INVALID_VALUE,
+          Problems.quote(at.text())
+              + " is not a path below the job file's directory, such as lib/query.sql");
+    }
+    return good;
+  }
+
+  private Optional<byte[]> content(YamlNode.Entry entry) {
+    if (entry.value() instanceof YamlNode.Scalar text && !text.isNull()) {
+      return Optional.of(text.text().getBytes(StandardCharsets.UTF_8));
+    }
+    String what = "the asset " + Problems.quote(entry.key().text());
+    Fields fields = Fields.of(problems, what, entry.value(), JobKeys.BINARY_ASSET.names());
+    Optional<String> code = JobKeys.BASE64.find(fields);
+    if (entry.value() instanceof YamlNode.Mapping map && code.isEmpty()) {
+      problems.add(
+          map.place(), ErrorCode.JOB_MISSING_KEY, what + " has no content; give text or base64");
+    }
+    try {
+      return code.map(text -> Base64.getDecoder().decode(text.replaceAll("\\s", "")));
+    } catch (IllegalArgumentException e) {
+      JobKeys.BASE64.reject(fields, "is not valid Base64");
+      return Optional.empty();
+    }
+  }
+
+  private void add(Place place, String name, byte[] content) {
+    boolean template = name.endsWith(Assets.TEMPLATE);
+    String made = made(name);
+    if (files.containsKey(template ? made : name + Assets.TEMPLATE)) {
+      problems.add(
+          place,
+          ErrorCode.JOB_DUPLICATE,
+          "both " + made + " and " + made + Assets.TEMPLATE + " produce " + made + "; remove one");
+    }
+    if (template) {
+      templates.put(name, place);
+    }
+    if (files.put(name, content) == null) {
+      bytes += content.length;
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package dev.signalbox.jobfile;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskGraph;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.After;
+import dev.signalbox.core.registry.JobAlerts;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.registry.Window;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.ParameterKeys;
+import dev.signalbox.jobfile.keys.ScheduleKeys;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TriggerKeys;
+import dev.signalbox.jobfile.tasks.TaskListReader;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problem;
+import dev.signalbox.jobfile.yaml.Problem.Place;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads a job file, version 1. */
+public final class JobFile {
+  public static final int BYTES_MAX = YamlReader.BYTES_MAX;
+
+  private static final List<String> KEYS =
+      Stream.concat(JobKeys.TABLE.names().stream(), JobKeys.SINGLE_TASK.names().stream()).toList();
+
+  /** Keys that only tasks have, and what to write instead. */
+  private static final Map<String, String> ELSEWHERE =
+      Map.of(TaskKeys.JOB.name(), "move it into a task under \"tasks\"");
+
+  /**
+   * What the file cannot say itself.
+   *
+   * @param name the job's name unless the file has one; with a namespace before it, as in {@code
+   *     team-a/nightly} or {@code team-a/}, a file that names another is refused
+   * @param directory absolute: where tasks run that name no other, and what relative ones are
+   *     relative to; empty if the job is to run where its file is not
+   * @param assets where the files are that it names
+   */
+  public record Defaults(String name, String directory, AssetSource assets) {
+    /** Of a document that came alone. */
+    public Defaults(String name, String directory) {
+      this(name, directory, AssetSource.of(Map.of()));
+    }
+  }
+
+  /** What became of the reading. */
+  public sealed interface Result {
+    /**
+     * A good file.
+     *
+     * @param spec the job
+     * @param priority of its runs
+     * @param schedule when it runs by itself, if the cluster keeps it
+     * @param alerts who is then told what of it
+     * @param scheduleHints what is valid in its schedule but probably not intended
+     */
+    record Good(
+        JobSpec spec, int priority, Schedule schedule, JobAlerts alerts, List<String> scheduleHints)
+        implements Result {
+      public Good(JobSpec spec, int priority, Schedule schedule, JobAlerts alerts) {
+        this(spec, priority, schedule, alerts, List.of());
+      }
+    }
+
+    /** A bad one: at least one problem, at most 51, in the order of the file. */
+    record Bad(List<Problem> problems) implements Result {
+      public Bad {
+        problems = List.copyOf(problems);
+      }
+    }
+  }
+
+  private final Problems problems = new Problems();
+  private final List<String> hints = new ArrayList<>();
+  private final Defaults defaults;
+  private final boolean mayDoNothing;
+
+  private JobFile(Defaults defaults, boolean mayDoNothing) {
+    this.defaults = defaults;
+    this.mayDoNothing = mayDoNothing;
+  }
+
+  /** The file name for a job. {@code NAME.test.yaml} would be taken for a file of tests. */
+  public static String fileName(String job) {
+    return job + (job.toLowerCase(Locale.ROOT).endsWith(".test") ? ".yml" : ".yaml");
+  }
+
+  /** Reads the bytes of a job file. */
+  public static Result parse(byte[] content, Defaults defaults) {
+    return parse(content, new JobFile(defaults, false));
+  }
+
+  /** The same for its schedule alone: the job need not do anything yet. */
+  public static Result parseSchedule(byte[] content, Defaults defaults) {
+    return parse(content, new JobFile(defaults, true));
+  }
+
+  private static Result parse(byte[] content, JobFile file) {
+    Optional<Result> good = file.read(content);
+    return good.isPresent() ? good.get() : new Result.Bad(file.problems.all());
+  }
+
+  private Optional<Result> read(byte[] content) {
+    if (content.length > BYTES_MAX) {
+      problems.add(
+          Place.START,
+          ErrorCode.JOB_TOO_LARGE,
+          "the job file is larger than " + BYTES_MAX + " bytes");
+      return Optional.empty();
+    }
+    return new YamlReader(problems).read(content).map(Fields::withoutExtensions).flatMap(this::job);
+  }
+
+  private Optional<Result> job(YamlNode root) {
+    Fields job = Fields.of(problems, Fields.JOB, root, KEYS, ELSEWHERE);
+    String namespace = namespace(job);
+    String name = JobKeys.NAME.find(job).orElse(FullName.name(defaults.name()));
+    if (name.isEmpty() && !JobKeys.NAME.isIn(job)) {
+      job.report(ErrorCode.JOB_MISSING_KEY, "has no \"name\"; add one");
+    }
+    Map<String, String> params = new LinkedHashMap<>();
+    List<Parameter> declared = ParameterKeys.read(job, JobKeys.PARAMS.name(), params);
+    String queue = FullName.ofQueue(namespace, JobKeys.QUEUE.get(job));
+    RunLimits limits =
+        JobKeys.CONCURRENCY
+            .get(job)
+            .withTimes(JobKeys.EXPECTED.get(job), JobKeys.DEADLINE.get(job));
+    long timeoutMs = JobKeys.TIMEOUT.get(job);
+    int priority = JobKeys.PRIORITY.get(job);
+    Schedule schedule = schedule(job, namespace, name).startedBy(JobKeys.ON.get(job));
+    JobAlerts alerts = JobKeys.ALERTS.get(job);
+    AssetReader assetReader = new AssetReader(problems, defaults.assets());
+    Assets assets = JobKeys.ASSETS.node(job).map(assetReader::read).orElse(Assets.NONE);
+    TaskListReader reader =
+        new TaskListReader(job, defaults.directory(), namespace, assetReader.sizes());
+    List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing) : List.of();
+    if (!problems.isEmpty()) {
+      return Optional.empty();
+    }
+    TaskGraph graph = TaskGraph.of(assetReader.withAssetsInWorkdirs(tasks));
+    JobSpec spec =
+        new JobSpec(
+            FullName.in(namespace, name),
+            params,
+            queue,
+            timeoutMs,
+            graph,
+            declared,
+            assets,
+            limits);
+    // Problems that have a position are already reported. This checks the combined size.
+    SpecCheck.check(spec)
+        .forEach(problem -> problems.add(Place.START, ErrorCode.JOB_TOO_LARGE, problem.toString()));
+    return problems.isEmpty()
+        ? Optional.of(new Result.Good(spec, priority, schedule, alerts, List.copyOf(hints)))
+        : Optional.empty();
+  }
+
+  private String namespace(Fields job) {
+    String requested = FullName.namespace(defaults.name());
+    String namespace = JobKeys.NAMESPACE.find(job).orElse(requested);
+    if (defaults.name().indexOf('/') >= 0 && !namespace.equals(requested)) {
+      JobKeys.NAMESPACE.reject(
+          job, "is " + namespace + ", but the request names " + requested + "; change one of them");
+    }
+    return namespace;
+  }
+
+  private Schedule schedule(Fields job, String namespace, String name) {
+    Window window = JobKeys.WINDOW.get(job);
+    After after = TriggerKeys.after(job, JobKeys.AFTER.name(), namespace);
+    if (!JobKeys.SCHEDULE.isIn(job)) {
+      Stream.of(JobKeys.WINDOW, JobKeys.AFTER)
+          .filter(key -> key.isIn(job))
+          .forEach(key -> key.reject(job, "requires a \"schedule\"; add one"));
+      return Schedule.NONE;
+    }
+    Schedule schedule = ScheduleKeys.read(job, JobKeys.SCHEDULE.name(), name, hints);
+    return schedule.isNone() ? schedule : schedule.about(window, after);
+  }
+}

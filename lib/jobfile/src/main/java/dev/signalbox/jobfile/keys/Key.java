@@ -1,0 +1,153 @@
+package dev.signalbox.jobfile.keys;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One key of a map in a job file. Its table configures it during class initialization, and it never
+ * changes after that.
+ *
+ * @param <R> the record that the map describes
+ * @param <T> the key's value
+ */
+public final class Key<R, T> {
+  private final Type<T> type;
+  private final String description;
+  private List<String> names;
+  private @Nullable T fallback;
+  private boolean required;
+  private boolean alwaysWritten;
+  private Function<R, @Nullable T> getter = _ -> null;
+  private @Nullable BiFunction<R, T, R> setter;
+
+  Key(String name, Type<T> type, String description) {
+    this.names = List.of(name);
+    this.type = type;
+    this.description = description;
+  }
+
+  Key<R, T> alias(String alias) {
+    names = List.of(name(), alias);
+    return this;
+  }
+
+  Key<R, T> byDefault(T value) {
+    fallback = value;
+    return this;
+  }
+
+  Key<R, T> required() {
+    required = true;
+    return alwaysWritten();
+  }
+
+  /** Writes the key even if it has its default value. */
+  Key<R, T> alwaysWritten() {
+    alwaysWritten = true;
+    return this;
+  }
+
+  /** Where the record has the value. The key is not written if this returns null. */
+  Key<R, T> from(Function<R, @Nullable T> get) {
+    getter = get;
+    return this;
+  }
+
+  /** Like {@link #from}, for a key that needs no code of its own to be read. */
+  Key<R, T> maps(Function<R, @Nullable T> get, BiFunction<R, T, R> set) {
+    setter = set;
+    return from(get);
+  }
+
+  public String name() {
+    return names.getFirst();
+  }
+
+  /** The name, then any alias. */
+  public List<String> names() {
+    return names;
+  }
+
+  public Type<T> type() {
+    return type;
+  }
+
+  /** Markdown, with the default and the alias. Links are relative to the reference page. */
+  public String description() {
+    return description
+        + (required ? " Required." : "")
+        + (fallback == null ? "" : " Default: `" + type.writer().apply(fallback) + "`.")
+        + (names.size() == 1 ? "" : " Alias: `" + names.getLast() + "`.");
+  }
+
+  public boolean isRequired() {
+    return required;
+  }
+
+  public boolean isIn(Fields fields) {
+    return fields.has(name()) || fields.has(names.getLast());
+  }
+
+  public Optional<YamlNode> node(Fields fields) {
+    return fields.node(name());
+  }
+
+  /** The value, or the default if the key is absent or invalid. Reports a missing required key. */
+  public T get(Fields fields) {
+    if (required && fields.isMap() && !isIn(fields)) {
+      fields.report(ErrorCode.JOB_MISSING_KEY, "is missing the required key " + this);
+    }
+    return find(fields).orElse(defaultValue());
+  }
+
+  /** The value, if the key is present and valid. */
+  public Optional<T> find(Fields fields) {
+    List<String> given = isIn(fields) ? names.stream().filter(fields::has).toList() : List.of();
+    if (given.size() > 1) {
+      fields.report(
+          given.getLast(),
+          ErrorCode.JOB_DUPLICATE,
+          "is an alias of " + this + "; remove one of them");
+    }
+    Optional<T> value = Optional.empty();
+    for (String name : given) {
+      value = value.or(() -> type.parser().apply(fields, name));
+    }
+    return value;
+  }
+
+  /** Reports an invalid value at the key. The message starts with the key and its map. */
+  public void reject(Fields fields, String predicate) {
+    fields.report(name(), ErrorCode.JOB_INVALID_VALUE, predicate);
+  }
+
+  /** Sets the value in the record, if the key is present and declared with {@link #maps}. */
+  public R readInto(R target, Fields fields) {
+    return setter != null && isIn(fields) ? setter.apply(target, get(fields)) : target;
+  }
+
+  void write(R source, Map<String, Object> document) {
+    T value = getter.apply(source);
+    if (value != null && (alwaysWritten || !value.equals(defaultValue()))) {
+      document.put(name(), type.writer().apply(value));
+    }
+  }
+
+  private T defaultValue() {
+    return fallback == null ? type.empty() : fallback;
+  }
+
+  /** The name in quotes, for messages. */
+  @Override
+  public String toString() {
+    return Problems.quote(name());
+  }
+}

@@ -1,0 +1,195 @@
+package dev.signalbox.jobfile.tasks;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problem.Place;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+
+/**
+ * Reads {@code for-each}. A plain list is expanded here, and tasks that need the original need all
+ * copies. A reference, or a list with {@code at-most}, is expanded by the run.
+ */
+final class ForEach {
+  private static final Pattern REFERENCE = Pattern.compile(TaskKeys.ITEMS_REFERENCE);
+
+  private record Items(List<String> texts, Place place) {}
+
+  private final Problems problems;
+  private final GraphCheck graph;
+  private final Map<String, Items> items = new HashMap<>();
+
+  /** Of all lists that were read. */
+  private long itemBytes;
+
+  /** A lower bound for the size of the expanded tasks. */
+  private long taskBytes;
+
+  ForEach(Problems problems, GraphCheck graph) {
+    this.problems = problems;
+    this.graph = graph;
+  }
+
+  /** The loop that the run expands; none if the task runs once or is expanded here. */
+  FanOut read(String task, Fields fields) {
+    int atMost = TaskKeys.AT_MOST.get(fields);
+    YamlNode node = TaskKeys.FOR_EACH.node(fields).orElse(null);
+    if (node == null) {
+      if (TaskKeys.AT_MOST.isIn(fields)) {
+        TaskKeys.AT_MOST.reject(fields, "requires \"for-each\"");
+      }
+      return FanOut.NONE;
+    }
+    Matcher reference = REFERENCE.matcher(node.text());
+    if (reference.matches()) {
+      return FanOut.over(reference.group(1), atMost);
+    }
+    if (itemBytes > Bounds.SPEC_BYTES_MAX) {
+      return FanOut.NONE;
+    }
+    List<String> texts = node instanceof YamlNode.Mapping ? range(fields) : list(fields, node);
+    itemBytes += TaskSize.ofTexts(texts);
+    if (itemBytes > Bounds.SPEC_BYTES_MAX) {
+      tooLarge(node.place());
+    }
+    if (atMost > 0) {
+      return FanOut.of(texts, atMost);
+    }
+    items.put(task, new Items(texts, node.place()));
+    return FanOut.NONE;
+  }
+
+  private void tooLarge(Place place) {
+    problems.add(
+        place,
+        ErrorCode.JOB_TOO_LARGE,
+        "with these items the job has more than the "
+            + Bounds.SPEC_BYTES_MAX
+            + " bytes allowed; use fewer items, or move long scripts and arguments into assets");
+  }
+
+  /** Whether so many more bytes fit. The first excess is reported. */
+  private boolean reserve(long bytes, Place place) {
+    if (taskBytes <= Bounds.SPEC_BYTES_MAX && taskBytes + bytes > Bounds.SPEC_BYTES_MAX) {
+      tooLarge(place);
+    }
+    taskBytes += bytes;
+    return taskBytes <= Bounds.SPEC_BYTES_MAX;
+  }
+
+  private static List<String> list(Fields task, YamlNode node) {
+    Predicate<YamlNode> valid =
+        item ->
+            item instanceof YamlNode.Scalar && Bounds.bytes(item.text()) <= Bounds.VALUE_BYTES_MAX;
+    if (node instanceof YamlNode.Sequence
+        && !node.items().isEmpty()
+        && node.items().stream().allMatch(valid)) {
+      return node.items().stream().map(YamlNode::text).toList();
+    }
+    String forms =
+        "must be a list of strings such as [north, south], a range such as {from: 1, to: 12}, or a"
+            + " reference to a list: ${params.NAME}, ${vars.NAME} or ${tasks.TASK.NAME}";
+    task.report(TaskKeys.FOR_EACH.name(), node, ErrorCode.JOB_WRONG_TYPE, forms);
+    return List.of();
+  }
+
+  private static List<String> range(Fields task) {
+    Fields range = TaskKeys.RANGE.open(task, TaskKeys.FOR_EACH);
+    Optional<Integer> from = TaskKeys.FROM.find(range);
+    Optional<Integer> to = TaskKeys.TO.find(range);
+    if (!TaskKeys.FROM.isIn(range) || !TaskKeys.TO.isIn(range)) {
+      range.report(ErrorCode.JOB_MISSING_KEY, "needs both \"from\" and \"to\"");
+    } else if (from.isPresent() && to.isPresent()) {
+      long count = (long) to.get() - from.get() + 1;
+      if (count < 1) {
+        range.report(
+            ErrorCode.JOB_INVALID_VALUE, "must count up, but \"to\" is less than \"from\"");
+      } else if (count > Bounds.TASKS_MAX) {
+        range.report(
+            ErrorCode.JOB_INVALID_VALUE,
+            "has " + count + " items; the limit is " + Bounds.TASKS_MAX);
+      } else {
+        return LongStream.rangeClosed(from.get(), to.get()).mapToObj(Long::toString).toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** The tasks as they will run. */
+  List<TaskSpec> expand(List<TaskSpec> tasks) {
+    if (items.isEmpty()) {
+      return tasks;
+    }
+    Set<String> taken = new HashSet<>();
+    tasks.forEach(task -> taken.add(task.name()));
+    Map<String, List<TaskSpec>> made = new LinkedHashMap<>();
+    for (TaskSpec task : tasks) {
+      Items of = items.get(task.name());
+      made.put(task.name(), of == null ? List.of(task) : copies(task, of, taken));
+    }
+    List<TaskSpec> expanded = new ArrayList<>();
+    for (TaskSpec task : tasks) {
+      List<TaskSpec> copies = made.getOrDefault(task.name(), List.of());
+      String[] needs = needs(task, made);
+      // Each copy needs every copy of the tasks before it.
+      long added = TaskSize.ofTexts(List.of(needs)) - TaskSize.ofTexts(task.needs());
+      Optional<Items> cause =
+          task.needs().stream().map(items::get).filter(Objects::nonNull).findFirst();
+      if (cause.isPresent() && !reserve(Math.max(0, added) * copies.size(), cause.get().place())) {
+        return tasks;
+      }
+      copies.forEach(copy -> expanded.add(copy.withNeeds(needs)));
+    }
+    return expanded;
+  }
+
+  private static String[] needs(TaskSpec task, Map<String, List<TaskSpec>> made) {
+    return task.needs().stream()
+        .flatMap(need -> made.getOrDefault(need, List.of()).stream())
+        // One more than is allowed, so that the check of the job reports it.
+        .limit(Bounds.NEEDS_MAX + 1)
+        .map(TaskSpec::name)
+        .toArray(String[]::new);
+  }
+
+  private List<TaskSpec> copies(TaskSpec task, Items of, Set<String> taken) {
+    if (taken.size() - 1 + of.texts().size() > Bounds.TASKS_MAX) {
+      problems.add(
+          of.place(),
+          ErrorCode.JOB_TOO_LARGE,
+          "with these items the job has more than " + Bounds.TASKS_MAX + " tasks");
+      return List.of();
+    }
+    if (!Bounds.isName(task.name() + "." + Bounds.TASKS_MAX)) {
+      problems.add(
+          of.place(),
+          ErrorCode.JOB_TOO_LARGE,
+          "the task name is too long to append an item number; shorten it");
+      return List.of();
+    }
+    if (!reserve(TaskSize.ofCopies(task, of.texts()), of.place())) {
+      return List.of();
+    }
+    List<TaskSpec> copies = FanOut.tasks(task, of.texts(), taken);
+    copies.forEach(copy -> graph.addTask(copy.name(), graph.placeOf(task.name())));
+    return copies;
+  }
+}

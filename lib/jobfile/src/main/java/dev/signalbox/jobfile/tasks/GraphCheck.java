@@ -1,0 +1,113 @@
+package dev.signalbox.jobfile.tasks;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.Cycle;
+import dev.signalbox.jobfile.yaml.Problem.Place;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Checks the references between tasks: unknown tasks, dependency cycles and task outputs. */
+final class GraphCheck {
+  private record Need(String task, String need) {}
+
+  private record Reference(Place place, String name) {}
+
+  private final Problems problems;
+  private final Map<String, Place> taskPlaces = new HashMap<>();
+  private final Map<Need, Place> needPlaces = new HashMap<>();
+
+  GraphCheck(Problems problems) {
+    this.problems = problems;
+  }
+
+  void addTask(String task, Place place) {
+    taskPlaces.put(task, place);
+  }
+
+  Place placeOf(String task) {
+    return taskPlaces.getOrDefault(task, Place.START);
+  }
+
+  /** Returns false if the task already has this dependency. */
+  boolean addNeed(String task, YamlNode.Scalar need) {
+    return needPlaces.putIfAbsent(new Need(task, need.text()), need.place()) == null;
+  }
+
+  void checkNeeds(List<TaskSpec> tasks, Set<String> names) {
+    for (TaskSpec task : tasks) {
+      for (String need : task.needs()) {
+        if (!names.contains(need)) {
+          String message =
+              "task %s needs %s, which is not a task of this job%s"
+                  .formatted(
+                      Problems.quote(task.name()),
+                      Problems.quote(need),
+                      Problems.hint(need, names));
+          report(new Need(task.name(), need), ErrorCode.JOB_UNKNOWN_NEED, message);
+        }
+      }
+    }
+    Cycle.find(tasks).ifPresent(this::reportCycle);
+  }
+
+  /** Each task in the list needs the next. The position is that of the last dependency. */
+  private void reportCycle(List<String> cycle) {
+    String message =
+        "dependency cycle: " + String.join(" → ", cycle) + "; remove one of these needs";
+    report(new Need(cycle.get(cycle.size() - 2), cycle.getLast()), ErrorCode.JOB_CYCLE, message);
+  }
+
+  private void report(Need need, ErrorCode code, String message) {
+    problems.add(needPlaces.getOrDefault(need, Place.START), code, message);
+  }
+
+  /** A task may read only the outputs of tasks that it needs: the others may not have ended. */
+  void checkOutputs(List<TaskSpec> expanded) {
+    Map<String, TaskSpec> tasks = new TreeMap<>();
+    expanded.forEach(task -> tasks.put(task.name(), task));
+    // The tasks of one for-each share a position, and each mistake is reported once.
+    Set<Reference> reported = new HashSet<>();
+    for (TaskSpec task : expanded) {
+      for (String name : Parameters.references(task)) {
+        if (!Parameters.isOfTask(name)) {
+          continue;
+        }
+        TaskSpec source = tasks.get(Parameters.taskOf(name));
+        // Tasks that are created at run time have a common state, but no common outputs.
+        boolean ofLoop = source != null && source.fanOut().isDue() && !name.endsWith(".state");
+        Reference reference = new Reference(placeOf(task.name()), name);
+        if ((ofLoop || !task.needs().contains(Parameters.taskOf(name)))
+            && reported.add(reference)) {
+          ErrorCode code =
+              source == null ? ErrorCode.JOB_UNKNOWN_NEED : ErrorCode.JOB_INVALID_VALUE;
+          problems.add(
+              reference.place(),
+              code,
+              name + outputAdvice(Parameters.taskOf(name), ofLoop, tasks.keySet()));
+        }
+      }
+    }
+  }
+
+  private static String outputAdvice(String source, boolean ofLoop, Set<String> names) {
+    if (ofLoop) {
+      return " refers to several tasks; have each write its result to a file or a table";
+    }
+    if (names.contains(source)) {
+      return " is read here; add " + Problems.quote(source) + " to the task's \"needs\"";
+    }
+    return names.stream()
+        .filter(task -> task.startsWith(source + "."))
+        .findFirst()
+        .map(item -> " refers to several tasks; name one of them, such as " + Problems.quote(item))
+        .orElseGet(() -> " refers to an unknown task" + Problems.hint(source, names));
+  }
+}

@@ -1,0 +1,203 @@
+package dev.signalbox.jobfile.tasks;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads all tasks of a job, with defaults applied, loops expanded and hooks added. */
+public final class TaskListReader {
+  private final Fields job;
+  private final Problems problems;
+  private final GraphCheck graph;
+  private final ForEach forEach;
+  private final FilesReader files;
+  private final TaskReader reader;
+
+  /**
+   * @param directory the job file's, or empty if the job runs elsewhere
+   * @param assets the sizes of the job's assets, by path
+   */
+  public TaskListReader(Fields job, String directory, String namespace, Map<String, Long> assets) {
+    this.job = job;
+    this.problems = job.problems();
+    this.graph = new GraphCheck(problems);
+    this.forEach = new ForEach(problems, graph);
+    this.files = new FilesReader(problems, assets);
+    this.reader = new TaskReader(directory, namespace, graph, forEach, files);
+  }
+
+  /**
+   * Reads the tasks.
+   *
+   * @param name of a single task that is written at the top level
+   * @param mayBeEmpty whether a job without an action gets a task that does nothing
+   */
+  public List<TaskSpec> read(String name, boolean mayBeEmpty) {
+    if (JobKeys.DEFAULTS.isIn(job)) {
+      reader.readDefaults(job);
+    }
+    List<TaskSpec> own =
+        JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));
+    List<TaskSpec> tasks = JobKeys.HOOKS.isIn(job) ? withHooks(own) : own;
+    if (problems.isEmpty()) {
+      graph.checkOutputs(tasks);
+      files.checkSources(tasks);
+    }
+    return tasks;
+  }
+
+  private List<TaskSpec> single(String name, boolean mayBeEmpty) {
+    if (TaskKeys.ACTIONS.stream().anyMatch(key -> key.isIn(job))) {
+      // A missing name is already reported. The task's own problems are still of interest.
+      String task = name.isEmpty() ? "unnamed" : name;
+      return List.of(reader.read(task, job.only(JobKeys.SINGLE_TASK.names())));
+    }
+    if (mayBeEmpty) {
+      return List.of(TaskSpec.of("nothing", new Action.Script("true")));
+    }
+    if (!job.hasUnknown()) {
+      job.report(
+          ErrorCode.JOB_MISSING_KEY,
+          "has no tasks; add \"script\", \"command\", \"sql\" or \"tasks\"");
+    }
+    return List.of();
+  }
+
+  private List<TaskSpec> several(YamlNode node) {
+    for (Key<TaskSpec, ?> key : JobKeys.SINGLE_TASK.keys()) {
+      if (key.isIn(job)) {
+        String defaults = TaskKeys.DEFAULTS.keys().contains(key) ? ", or into \"defaults\"" : "";
+        key.reject(job, "cannot be used with \"tasks\"; move it into a task" + defaults);
+      }
+    }
+    if (!(node instanceof YamlNode.Mapping map)) {
+      problems.add(
+          node.place(),
+          ErrorCode.JOB_WRONG_TYPE,
+          "\"tasks\" must be a map of names to tasks, not " + node.kind());
+      return List.of();
+    }
+    if (map.entries().isEmpty() || map.entries().size() > Bounds.TASKS_MAX) {
+      problems.add(
+          map.place(),
+          ErrorCode.JOB_INVALID_VALUE,
+          "a job must have 1 to " + Bounds.TASKS_MAX + " tasks");
+      return List.of();
+    }
+    return named(map.entries());
+  }
+
+  private List<TaskSpec> named(List<YamlNode.Entry> entries) {
+    Set<String> names = new HashSet<>();
+    List<TaskSpec> tasks = new ArrayList<>();
+    long inherited = 0;
+    for (YamlNode.Entry entry : entries) {
+      String name = entry.key().text();
+      String what = "task " + Problems.quote(name);
+      if (!Bounds.isName(name)) {
+        problems.add(
+            entry.key().place(), ErrorCode.JOB_INVALID_VALUE, what + " must have " + Fields.NAME);
+      } else if (!names.add(name)) {
+        Fields.duplicate(problems, entry.key(), "\"tasks\"");
+      } else {
+        tasks.add(
+            reader.read(name, Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names())));
+        inherited += inheritableSize(tasks.getLast());
+      }
+      if (inherited > YamlReader.BYTES_MAX) {
+        problems.add(
+            entry.key().place(),
+            ErrorCode.JOB_TOO_LARGE,
+            "the tasks up to here have more than the "
+                + Bounds.SPEC_BYTES_MAX
+                + " bytes allowed, because \"defaults\" count once for each task; move shared"
+                + " values to an asset");
+        return List.of();
+      }
+    }
+    graph.checkNeeds(tasks, names);
+    return problems.isEmpty() ? forEach.expand(tasks) : tasks;
+  }
+
+  /** The approximate stored size of the settings that a task can inherit from the defaults. */
+  private static long inheritableSize(TaskSpec task) {
+    List<String> sql =
+        task.action() instanceof Action.Sql action
+            ? List.of(action.setup(), action.datasource())
+            : List.of();
+    return Stream.of(
+            sql,
+            task.env().keySet(),
+            task.env().values(),
+            task.runsOn(),
+            task.container().entrypoint(),
+            task.container().mounts(),
+            List.of(task.workdir()))
+        .mapToLong(TaskSize::ofTexts)
+        .sum();
+  }
+
+  /** Hooks become ordinary tasks with needs and trigger rules, so no other code knows of them. */
+  private List<TaskSpec> withHooks(List<TaskSpec> tasks) {
+    Fields hooks = JobKeys.HOOK_NAMES.open(job, JobKeys.HOOKS);
+    List<TaskSpec> all = new ArrayList<>();
+    Optional<TaskSpec> before = hook(hooks, JobKeys.BEFORE_HOOK, tasks);
+    before.ifPresent(all::add);
+    for (TaskSpec task : tasks) {
+      all.add(
+          before.isPresent() && task.needs().isEmpty()
+              ? task.withNeeds(before.get().name())
+              : task);
+    }
+    hook(hooks, JobKeys.AFTER_HOOK, tasks)
+        .ifPresent(hook -> append(all, hook, TriggerRule.NONE_FAILED));
+    hook(hooks, JobKeys.FAILURE_HOOK, tasks)
+        .ifPresent(hook -> append(all, hook, TriggerRule.ANY_FAILED));
+    Optional<TaskSpec> always = hook(hooks, JobKeys.ALWAYS_HOOK, tasks);
+    always.ifPresent(hook -> append(all, hook, TriggerRule.ALWAYS));
+    if (always.isPresent() && always.get().action() instanceof Action.SubJob) {
+      JobKeys.ALWAYS_HOOK.reject(
+          hooks, "cannot use \"job\", because a cancelled run starts no nested job; use a script");
+    }
+    if (all.size() > Bounds.TASKS_MAX) {
+      hooks.report(
+          ErrorCode.JOB_TOO_LARGE, "gives the job more than " + Bounds.TASKS_MAX + " tasks");
+    }
+    return all;
+  }
+
+  private static void append(List<TaskSpec> tasks, TaskSpec hook, TriggerRule rule) {
+    tasks.add(
+        hook.withNeeds(tasks.stream().map(TaskSpec::name).toArray(String[]::new)).withWhen(rule));
+  }
+
+  private Optional<TaskSpec> hook(Fields hooks, Key<?, ?> key, List<TaskSpec> tasks) {
+    if (!key.isIn(hooks)) {
+      return Optional.empty();
+    }
+    Fields hook =
+        Fields.of(
+            problems, "the hook " + key, key.node(hooks).orElseThrow(), TaskKeys.HOOK.names());
+    if (tasks.stream().anyMatch(task -> task.name().equals(key.name()))) {
+      hook.report(ErrorCode.JOB_DUPLICATE, "has the name of a task; rename the task");
+    }
+    return Optional.of(reader.read(key.name(), hook));
+  }
+}

@@ -1,0 +1,309 @@
+package dev.signalbox.jobfile.tasks;
+
+import static dev.signalbox.jobfile.keys.TaskKeys.ACTIONS;
+import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
+import static dev.signalbox.jobfile.keys.TaskKeys.CONTAINER;
+import static dev.signalbox.jobfile.keys.TaskKeys.IF;
+import static dev.signalbox.jobfile.keys.TaskKeys.JOB;
+import static dev.signalbox.jobfile.keys.TaskKeys.NEEDS;
+import static dev.signalbox.jobfile.keys.TaskKeys.PARAMS;
+import static dev.signalbox.jobfile.keys.TaskKeys.SCRIPT;
+import static dev.signalbox.jobfile.keys.TaskKeys.SQL;
+import static dev.signalbox.jobfile.keys.TaskKeys.WAIT_FOR;
+import static dev.signalbox.jobfile.keys.TaskKeys.WHEN;
+import static dev.signalbox.jobfile.keys.TaskKeys.WORKDIR;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
+import dev.signalbox.core.validation.Engines;
+import dev.signalbox.jobfile.keys.ContainerKeys;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.WaitForKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one task at a time, and checks the rules between its keys. */
+final class TaskReader {
+  /** Stands for an action that could not be read. The reported problems say why. */
+  private static final Action INVALID = new Action.Script("");
+
+  private final String directory;
+  private final String namespace;
+  private final GraphCheck graph;
+  private final ForEach forEach;
+  private final FilesReader files;
+  private @Nullable Fields defaults;
+  private Map<String, String> defaultEnv = Map.of();
+
+  TaskReader(
+      String directory, String namespace, GraphCheck graph, ForEach forEach, FilesReader files) {
+    this.directory = directory;
+    this.namespace = namespace;
+    this.graph = graph;
+    this.forEach = forEach;
+    this.files = files;
+  }
+
+  /** Sets the defaults for later tasks. Invalid defaults are reported once, and not inherited. */
+  void readDefaults(Fields job) {
+    int before = job.problems().count();
+    Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
+    program(TaskSpec.of("defaults", sql(fields)), fields);
+    if (job.problems().count() == before) {
+      defaults = fields;
+      defaultEnv = variables(fields);
+    }
+  }
+
+  TaskSpec read(String name, Fields fields) {
+    graph.addTask(name, fields.place());
+    List<String> needs = needs(name, fields);
+    if (defaults != null) {
+      for (Key<TaskSpec, ?> key : TaskKeys.DEFAULTS.keys()) {
+        if (key.isIn(defaults) && !key.isIn(fields) && inherits(key, fields)) {
+          fields.addMissing(defaults, key.names());
+        }
+      }
+    }
+    FanOut fanOut = forEach.read(name, fields);
+    TaskSpec task = TaskSpec.of(name, fields.isMap() ? action(fields) : INVALID);
+    if (task.action() instanceof Action.WaitFor) {
+      task = settings(task, fields, TaskKeys.WAIT_SETTINGS);
+    } else if (!(task.action() instanceof Action.SubJob)) {
+      task = program(task, fields);
+    }
+    Engines.problem(task)
+        .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
+    return task.withNeeds(needs.toArray(String[]::new))
+        .withWhen(trigger(fields))
+        .withFanOut(fanOut);
+  }
+
+  private static boolean inherits(Key<TaskSpec, ?> key, Fields fields) {
+    if (JOB.isIn(fields)) {
+      return false;
+    }
+    if (WAIT_FOR.isIn(fields)) {
+      return TaskKeys.WAIT_SETTINGS.contains(key);
+    }
+    return key.equals(CONTAINER)
+        ? COMMAND.isIn(fields) || SCRIPT.isIn(fields)
+        : !TaskKeys.SQL_OPTIONS.contains(key) || SQL.isIn(fields);
+  }
+
+  private List<String> needs(String task, Fields fields) {
+    YamlNode node = NEEDS.node(fields).orElse(null);
+    List<String> needs = new ArrayList<>();
+    if (node != null && node.items().size() > Bounds.NEEDS_MAX) {
+      fields.report(
+          NEEDS.name(),
+          node,
+          ErrorCode.JOB_TOO_LARGE,
+          "has more than " + Bounds.NEEDS_MAX + " tasks");
+      return needs;
+    }
+    for (YamlNode item : node == null ? List.<YamlNode>of() : node.items()) {
+      if (!(item instanceof YamlNode.Scalar need) || need.isNull()) {
+        fields.report(
+            NEEDS.name(), item, ErrorCode.JOB_WRONG_TYPE, "must be task names, not " + item.kind());
+      } else if (graph.addNeed(task, need)) {
+        needs.add(need.text());
+      } else {
+        fields.report(
+            NEEDS.name(),
+            item,
+            ErrorCode.JOB_DUPLICATE,
+            "has " + Problems.quote(need.text()) + " twice");
+      }
+    }
+    return needs;
+  }
+
+  private static Trigger trigger(Fields fields) {
+    if (WHEN.isIn(fields) && !NEEDS.isIn(fields)) {
+      WHEN.reject(fields, "requires \"needs\"; list the tasks that the rule applies to");
+    }
+    String condition = IF.get(fields);
+    Optional<String> problem = Condition.problem(condition);
+    problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
+    return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
+  }
+
+  private Action action(Fields fields) {
+    List<Key<TaskSpec, ?>> given = ACTIONS.stream().filter(key -> key.isIn(fields)).toList();
+    if (given.isEmpty()) {
+      if (!fields.hasUnknown()) {
+        fields.report(
+            ErrorCode.JOB_MISSING_KEY, "has no action; add command, script, sql, job or wait-for");
+      }
+      return INVALID;
+    }
+    Key<TaskSpec, ?> action = given.getFirst();
+    if (given.size() > 1) {
+      given.get(1).reject(fields, "conflicts with " + action + "; a task has only one action");
+    }
+    if (!SQL.isIn(fields)) {
+      rejectAny(fields, TaskKeys.SQL_OPTIONS, "requires \"sql\"");
+    }
+    if (PARAMS.isIn(fields) && !JOB.isIn(fields)) {
+      PARAMS.reject(fields, "requires \"job\"; declare the job's own parameters at the top level");
+    }
+    if (action.equals(COMMAND)) {
+      return command(fields);
+    } else if (action.equals(SCRIPT)) {
+      return new Action.Script(SCRIPT.get(fields));
+    } else if (action.equals(SQL)) {
+      return sql(fields);
+    } else if (action.equals(JOB)) {
+      return nestedJob(fields);
+    }
+    return action.equals(WAIT_FOR) ? waitFor(fields) : new Action.Fake(TaskKeys.FAKE.get(fields));
+  }
+
+  private static Action command(Fields fields) {
+    Optional<List<String>> argv = COMMAND.find(fields);
+    if (argv.isPresent() && (argv.get().isEmpty() || argv.get().getFirst().isEmpty())) {
+      COMMAND.reject(fields, "must start with a program name");
+    }
+    return argv.<Action>map(Action.Command::new).orElse(INVALID);
+  }
+
+  private static Action sql(Fields fields) {
+    return new Action.Sql(
+        fields.holds(SQL.name(), YamlNode.Mapping.class)
+            ? "-- The program is in a file."
+            : fields.text(SQL.name(), Bounds.PROGRAM_BYTES_MAX).orElse(""),
+        TaskKeys.DATASOURCE.get(fields),
+        TaskKeys.SETUP.get(fields),
+        TaskKeys.PARALLEL.get(fields),
+        TaskKeys.RETRY.get(fields).equals("statement"));
+  }
+
+  private Action nestedJob(Fields fields) {
+    String conflict = "cannot be used with \"job\"";
+    rejectAny(fields, TaskKeys.SETTINGS.keys(), conflict + "; set it in the tasks of that job");
+    rejectAny(fields, List.of(TaskKeys.AT_MOST), conflict + "; nested jobs all start at once");
+    if (WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
+      WHEN.reject(
+          fields,
+          "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
+    }
+    return new Action.SubJob(FullName.in(namespace, JOB.get(fields)), PARAMS.get(fields));
+  }
+
+  private Action waitFor(Fields fields) {
+    List<Key<TaskSpec, ?>> others = new ArrayList<>(TaskKeys.SETTINGS.keys());
+    others.removeAll(TaskKeys.WAIT_SETTINGS);
+    rejectAny(fields, others, "cannot be used with \"wait-for\", which starts no program");
+    return WaitForKeys.read(fields, directory);
+  }
+
+  private static void rejectAny(Fields fields, List<Key<TaskSpec, ?>> keys, String predicate) {
+    keys.stream().filter(key -> key.isIn(fields)).forEach(key -> key.reject(fields, predicate));
+  }
+
+  private TaskSpec program(TaskSpec task, Fields fields) {
+    Map<String, String> env = new LinkedHashMap<>(defaultEnv);
+    env.putAll(variables(fields));
+    Container container = ContainerKeys.read(fields, CONTAINER.name(), directory, env);
+    String workdir = workdir(fields);
+    boolean absolute = workdir.startsWith("/");
+    return settings(task, fields, TaskKeys.SETTINGS.keys())
+        .withEnv(env)
+        .withContainer(container)
+        .withWorkdir(absolute ? workdir : "")
+        .withFiles(files.read(fields, absolute ? "" : workdir));
+  }
+
+  private static TaskSpec settings(TaskSpec task, Fields fields, List<Key<TaskSpec, ?>> keys) {
+    TaskSpec result = task;
+    for (Key<TaskSpec, ?> key : keys) {
+      result = key.readInto(result, fields);
+    }
+    return result;
+  }
+
+  /** Secrets become variables that refer to them. */
+  private static Map<String, String> variables(Fields fields) {
+    Map<String, String> secrets = new LinkedHashMap<>();
+    secrets(fields, TaskKeys.SECRETS, Parameters::secret, secrets);
+    secrets(fields, TaskKeys.SECRET_FILES, Parameters::secretFile, secrets);
+    Map<String, String> variables = new LinkedHashMap<>(TaskKeys.ENV.get(fields));
+    variables.putAll(secrets);
+    return variables;
+  }
+
+  private static void secrets(
+      Fields fields, Key<?, ?> key, UnaryOperator<String> reference, Map<String, String> env) {
+    BiConsumer<String, String> add =
+        (variable, name) -> {
+          if (!Bounds.isName(name)) {
+            key.reject(
+                fields,
+                "has " + Problems.quote(name) + ", which is not a secret name such as db-password");
+          } else if (env.put(variable, reference.apply(name)) != null) {
+            fields.report(
+                key.name(),
+                ErrorCode.JOB_DUPLICATE,
+                "puts two secrets in " + variable + "; name the variables, as in {A: a, B: b}");
+          }
+        };
+    if (fields.holds(key.name(), YamlNode.Mapping.class)) {
+      fields.variables(key.name(), Bounds.ENV_MAX).forEach(add);
+    } else {
+      fields
+          .texts(key.name(), Bounds.ENV_MAX, Bounds.NAME_CHARS_MAX, "; write [db-password]")
+          .ifPresent(names -> names.forEach(name -> add.accept(variableFor(name), name)));
+    }
+  }
+
+  /** {@code db-password} becomes {@code DB_PASSWORD}. */
+  private static String variableFor(String secret) {
+    String word = secret.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+    return Character.isDigit((word + "_").charAt(0)) ? "_" + word : word;
+  }
+
+  /** Absolute, or relative to the attempt's own directory, or empty. */
+  private String workdir(Fields fields) {
+    String path = WORKDIR.get(fields);
+    // A container does not have the file's directory.
+    String base = CONTAINER.isIn(fields) ? "" : directory;
+    if (path.isEmpty()) {
+      return base;
+    }
+    if (path.startsWith("/") && CONTAINER.isIn(fields)) {
+      return path;
+    }
+    if (path.startsWith("/") || !base.isEmpty()) {
+      return Path.of("/", base).resolve(path).normalize().toString();
+    }
+    if (!PathPattern.isValid(path)) {
+      WORKDIR.reject(
+          fields,
+          "is outside the file's directory, and the task runs elsewhere; use a path inside that directory, or an absolute path");
+    }
+    return path;
+  }
+}

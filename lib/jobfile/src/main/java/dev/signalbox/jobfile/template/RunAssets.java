@@ -1,0 +1,105 @@
+package dev.signalbox.jobfile.template;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.jobfile.template.TemplateResult.Status;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * What becomes of a job's assets in a run: templates are filled with its parameters and variables.
+ * All of that is in the run, so it can be done again whenever somebody asks.
+ */
+public final class RunAssets {
+  /** Of the files of a run and of all jobs within it, when they are asked for together. */
+  private static final int RUN_BYTES_MAX = 32 * Assets.BYTES_MAX;
+
+  private RunAssets() {}
+
+  /** The files that a task finds. */
+  public static TaskFiles of(Run run, int task) {
+    return of(run, run.assets(task), run.inputs(task));
+  }
+
+  /** All of a run; those of a job within it are below the name of the task that runs it. */
+  public static TaskFiles of(Run run) {
+    TaskFiles own = of(run, run.spec().assets(), run.submission().effectiveParams());
+    Map<String, byte[]> all = new TreeMap<>(own.files());
+    String problem = own.problem();
+    long bytes = bytes(own);
+    for (TaskSpec task : run.spec().tasks()) {
+      if (problem.isEmpty()
+          && task.action() instanceof Action.SubJob job
+          && !job.assets().isNone()) {
+        TaskFiles within = of(run, job.assets(), job.params());
+        bytes += bytes(within);
+        if (bytes > RUN_BYTES_MAX) {
+          return new TaskFiles(
+              Map.of(),
+              ErrorCode.TEMPLATE_RENDER_FAILED.message(
+                  "the assets of this run and its sub-jobs exceed the display limit of"
+                      + " 32 MiB"));
+        }
+        within.files().forEach((name, content) -> all.put(task.name() + "/" + name, content));
+        problem = within.problem();
+      }
+    }
+    return new TaskFiles(all, problem);
+  }
+
+  private static TaskFiles of(Run run, Assets assets, Map<String, String> inputs) {
+    Map<String, byte[]> files = assets.files();
+    Map<String, byte[]> made = new TreeMap<>(files);
+    var request = new TemplateRequest(false, files, values(run, inputs), run.createdMs());
+    for (TemplateResult result : TemplatePool.SHARED.run(request)) {
+      if (result.status() != Status.OK) {
+        boolean ours = result.status() == Status.UNAVAILABLE;
+        return new TaskFiles(
+            Map.of(),
+            (ours ? ErrorCode.TEMPLATE_PROCESS_FAILED : ErrorCode.TEMPLATE_RENDER_FAILED)
+                .message(result.text()));
+      }
+      String name = result.template();
+      made.remove(name);
+      made.put(
+          name.substring(0, name.length() - Assets.TEMPLATE.length()),
+          result.text().getBytes(StandardCharsets.UTF_8));
+    }
+    return new TaskFiles(made, "");
+  }
+
+  private static long bytes(TaskFiles files) {
+    return files.files().values().stream().mapToLong(content -> content.length).sum();
+  }
+
+  /** What templates know, by name. Never what tasks have handed on, and no secret. */
+  private static Map<String, String> values(Run run, Map<String, String> inputs) {
+    Map<String, String> values = new TreeMap<>();
+    inputs.forEach(
+        (name, value) -> {
+          if (Parameters.isVariable(name)) {
+            values.put("vars." + Parameters.nameOfVariable(name), value);
+          } else if (!Parameters.isOfTask(name)) {
+            values.put("params." + name, value);
+          }
+        });
+    for (String name : List.of("tick", "window.start", "window.end", "window.date")) {
+      String value = inputs.get(name.replace('.', '_'));
+      if (value != null) {
+        values.put(name, value);
+      }
+    }
+    values.put("run.id", run.id().toString());
+    values.put("run.job", FullName.name(run.spec().name()));
+    values.put("run.namespace", FullName.namespace(run.spec().name()));
+    return values;
+  }
+}

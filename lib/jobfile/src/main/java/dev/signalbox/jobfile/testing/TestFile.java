@@ -1,0 +1,290 @@
+package dev.signalbox.jobfile.testing;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.testing.JobTest.End;
+import dev.signalbox.jobfile.testing.JobTest.Expected;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problem;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads a file of tests: {@code *.test.yaml}. */
+public final class TestFile {
+  private static final int ITEMS_MAX = 10_000;
+  private static final List<String> KEYS =
+      List.of("run", "params", "tick", "from", "to", "given", "vars", "real", "seed", "expect");
+  private static final List<String> EXPECT_KEYS =
+      List.of("state", "tasks", "order", "runs", "times", "assets", "values", "alerts", "sql");
+  private static final String REAL = "\"real: true\"";
+  private static final Pattern END = Pattern.compile("(succeed|fail|lost)(?: after (\\S+))?");
+  private static final String TIME =
+      "a date such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z";
+
+  private final Problems problems = new Problems();
+
+  /** What became of the reading. */
+  public sealed interface Result {
+    /**
+     * A good file.
+     *
+     * @param jobs paths of job files, from the test file's own directory; empty if it names none
+     */
+    record Good(List<String> jobs, List<JobTest> tests) implements Result {}
+
+    record Bad(List<Problem> problems) implements Result {}
+  }
+
+  private TestFile() {}
+
+  public static Result parse(byte[] content) {
+    TestFile file = new TestFile();
+    Optional<YamlNode> root = new YamlReader(file.problems).read(content);
+    Optional<Result> good = root.map(file::read);
+    return good.isPresent() && file.problems.isEmpty()
+        ? good.get()
+        : new Result.Bad(file.problems.all());
+  }
+
+  private Result read(YamlNode root) {
+    Fields fields =
+        Fields.of(problems, "the file", Fields.withoutExtensions(root), List.of("jobs", "tests"));
+    List<String> jobs =
+        fields.texts("jobs", ITEMS_MAX, Bounds.PATH_BYTES_MAX, "; write [FILE]").orElse(List.of());
+    List<JobTest> tests = new ArrayList<>();
+    if (fields.isMap() && !fields.has("tests")) {
+      problems.add(
+          fields.place(), ErrorCode.JOB_MISSING_KEY, "the file has no \"tests\"; add some");
+    }
+    fields
+        .node("tests")
+        .ifPresent(
+            node -> map("\"tests\"", node, this::test).forEach((name, test) -> tests.add(test)));
+    return new Result.Good(jobs, tests);
+  }
+
+  /** A map of any names. */
+  private <T> Map<String, T> map(String what, YamlNode node, BiFunction<String, YamlNode, T> read) {
+    Map<String, T> all = new LinkedHashMap<>();
+    if (!(node instanceof YamlNode.Mapping map) || map.entries().size() > ITEMS_MAX) {
+      problems.add(
+          node.place(),
+          ErrorCode.JOB_WRONG_TYPE,
+          what + " must be a map of at most " + ITEMS_MAX + " names");
+      return all;
+    }
+    for (YamlNode.Entry entry : map.entries()) {
+      if (all.put(entry.key().text(), read.apply(entry.key().text(), entry.value())) != null) {
+        Fields.duplicate(problems, entry.key(), what);
+      }
+    }
+    return all;
+  }
+
+  /** What is not looked at should not be written. */
+  private void refuse(Fields expected, List<String> keys, String what) {
+    for (String key : keys) {
+      if (expected.has(key)) {
+        problems.add(
+            expected.keyPlace(key),
+            ErrorCode.JOB_INVALID_VALUE,
+            Problems.quote(key) + " is only valid in tests with " + what);
+      }
+    }
+  }
+
+  private JobTest test(String name, YamlNode node) {
+    String what = "test " + Problems.quote(name);
+    Fields fields = Fields.of(problems, what, node, KEYS);
+    boolean between = fields.has("from") || fields.has("to");
+    if (fields.isMap()
+        && (between == fields.has("run") || fields.has("from") != fields.has("to"))) {
+      problems.add(
+          fields.place(),
+          ErrorCode.JOB_INVALID_VALUE,
+          what + " needs either \"run\" (a job name), or \"from\" and \"to\" (to test schedules)");
+    }
+    if (fields.isMap() && !fields.has("expect")) {
+      problems.add(fields.place(), ErrorCode.JOB_MISSING_KEY, what + " has no \"expect\"; add it");
+    }
+    long from = time(fields, "from", false);
+    long to = time(fields, "to", true);
+    if (from > to && to >= 0) {
+      problems.add(
+          fields.keyPlace("to"),
+          ErrorCode.JOB_INVALID_VALUE,
+          what + " has a \"to\" that is before its \"from\"");
+    }
+    boolean real = real(fields, between);
+    return new JobTest(
+        name,
+        fields.fullName("run").orElse(""),
+        fields.variables("params", Bounds.PARAMS_MAX),
+        time(fields, "tick", false),
+        from,
+        to,
+        fields.node("given").map(given -> map("\"given\"", given, this::ends)).orElse(Map.of()),
+        fields.variables("vars", ITEMS_MAX),
+        real,
+        fields.node("seed").map(seed -> text("seed", seed)).orElse(""),
+        fields
+            .node("expect")
+            .map(expect -> expected(expect, between, real))
+            .orElse(Expected.NOTHING));
+  }
+
+  private boolean real(Fields fields, boolean between) {
+    boolean real = fields.flag("real").orElse(false);
+    if (between) {
+      refuse(fields, List.of("real"), "\"run\"");
+    }
+    refuse(fields, List.of(real ? "given" : "seed"), real ? "no " + REAL : REAL);
+    return real;
+  }
+
+  private String text(String key, YamlNode node) {
+    if (!(node instanceof YamlNode.Scalar)) {
+      problems.add(
+          node.place(), ErrorCode.JOB_WRONG_TYPE, Problems.quote(key) + " must be a string");
+    }
+    return first(node);
+  }
+
+  private Map<String, String> textsByName(String key, YamlNode node) {
+    return map(Problems.quote(key), node, this::text);
+  }
+
+  private <T> Map<String, T> mapAt(
+      Fields fields, String key, BiFunction<String, YamlNode, T> read) {
+    return fields.node(key).map(node -> map(Problems.quote(key), node, read)).orElse(Map.of());
+  }
+
+  private static long time(Fields fields, String key, boolean last) {
+    return fields
+        .checked(key, text -> parse(text, last).isPresent(), TIME)
+        .map(text -> parse(text, last).orElse(-1))
+        .orElse(-1L);
+  }
+
+  private static OptionalLong parse(String text, boolean last) {
+    return last ? Times.parseLast(text, ZoneOffset.UTC) : Times.parse(text, ZoneOffset.UTC);
+  }
+
+  /** Of a task's attempts, one after another. The last one holds for all that follow. */
+  private List<End> ends(String task, YamlNode node) {
+    List<End> ends = new ArrayList<>();
+    List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);
+    for (YamlNode item : items) {
+      if (item instanceof YamlNode.Mapping values) {
+        ends.add(new End(AttemptState.SUCCEEDED, 0, values(task, values)));
+        continue;
+      }
+      String text = first(item);
+      Matcher end = END.matcher(text);
+      OptionalLong after =
+          end.matches() && end.group(2) != null ? Spans.parse(end.group(2)) : OptionalLong.of(0);
+      if (!end.matches() || after.isEmpty()) {
+        problems.add(
+            node.place(),
+            ErrorCode.JOB_INVALID_VALUE,
+            "an attempt of "
+                + Problems.quote(task)
+                + " must end with succeed, fail or lost, as in [fail after 5m, succeed], or set"
+                + " task outputs, as in {rows: 12}");
+        return ends;
+      }
+      ends.add(new End(state(end.group(1)), after.getAsLong(), Map.of()));
+    }
+    return ends;
+  }
+
+  private Map<String, String> values(String task, YamlNode.Mapping values) {
+    Map<String, String> handedOn = new LinkedHashMap<>();
+    for (YamlNode.Entry entry : values.entries()) {
+      if (Bounds.isVariable(entry.key().text()) && entry.value() instanceof YamlNode.Scalar text) {
+        handedOn.put(entry.key().text(), text.text());
+      } else {
+        problems.add(
+            entry.key().place(),
+            ErrorCode.JOB_INVALID_VALUE,
+            "the outputs of "
+                + Problems.quote(task)
+                + " must be a map of names to strings, as in {rows: 12}");
+      }
+    }
+    return handedOn;
+  }
+
+  private static AttemptState state(String word) {
+    return switch (word) {
+      case "succeed" -> AttemptState.SUCCEEDED;
+      case "fail" -> AttemptState.FAILED;
+      default -> AttemptState.LOST;
+    };
+  }
+
+  private static List<String> texts(YamlNode node) {
+    List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);
+    return items.stream()
+        .map(item -> item instanceof YamlNode.Scalar scalar ? scalar.text() : "")
+        .toList();
+  }
+
+  private static String first(YamlNode node) {
+    return node instanceof YamlNode.Scalar scalar ? scalar.text() : "";
+  }
+
+  private Expected expected(YamlNode node, boolean between, boolean real) {
+    Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
+    refuse(fields, List.of(real ? "alerts" : "sql"), real ? "no " + REAL : REAL);
+    if (between) {
+      refuse(fields, List.of("state", "tasks", "order", "assets", "values"), "\"run\"");
+    } else {
+      refuse(fields, List.of("runs", "times"), "\"from\" and \"to\"");
+    }
+    return new Expected(
+        fields.node("state").map(state -> word(state, RunState.values())).orElse(""),
+        mapAt(fields, "tasks", (task, state) -> word(state, TaskState.values())),
+        fields
+            .texts("order", Bounds.TASKS_MAX, Bounds.NAME_CHARS_MAX, "; write [FIRST, SECOND]")
+            .orElse(List.of()),
+        mapAt(fields, "runs", this::text),
+        mapAt(fields, "times", (job, times) -> texts(times)),
+        mapAt(fields, "assets", this::text),
+        mapAt(fields, "values", this::textsByName),
+        mapAt(fields, "alerts", this::textsByName),
+        mapAt(fields, "sql", this::text));
+  }
+
+  private String word(YamlNode node, Enum<?>[] states) {
+    String text = first(node).toUpperCase(Locale.ROOT);
+    List<String> known = Arrays.stream(states).map(Enum::name).toList();
+    if (!known.contains(text)) {
+      problems.add(
+          node.place(),
+          ErrorCode.JOB_INVALID_VALUE,
+          Problems.quote(text.toLowerCase(Locale.ROOT))
+              + " is not a valid state; expected one of "
+              + String.join(", ", known).toLowerCase(Locale.ROOT));
+    }
+    return text;
+  }
+}

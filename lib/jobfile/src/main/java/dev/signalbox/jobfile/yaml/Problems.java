@@ -1,0 +1,75 @@
+package dev.signalbox.jobfile.yaml;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.jobfile.yaml.Problem.Place;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Gathers what is wrong, so that all of it can be told at once. */
+public final class Problems {
+  static final int MAX = 50;
+
+  /** A quoted value longer than this is cut in messages. */
+  private static final int QUOTED_CHARS_MAX = 60;
+
+  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f-\\x9f]");
+
+  private final List<Problem> found = new ArrayList<>();
+  private int beyond;
+
+  public void add(Place place, ErrorCode code, String message) {
+    if (found.size() < MAX) {
+      found.add(new Problem(place, code, message));
+    } else {
+      beyond++;
+    }
+  }
+
+  public int count() {
+    return found.size() + beyond;
+  }
+
+  public boolean isEmpty() {
+    return found.isEmpty();
+  }
+
+  /** In the order of the file. */
+  public List<Problem> all() {
+    List<Problem> all = new ArrayList<>(found);
+    all.sort(Comparator.comparing(Problem::place));
+    if (beyond > 0) {
+      Problem last = all.getLast();
+      all.add(
+          new Problem(last.place(), ErrorCode.JOB_TOO_LARGE, "and " + beyond + " more problems"));
+    }
+    return all;
+  }
+
+  /** A value as messages show it. */
+  public static String quote(String value) {
+    // Messages end up in logs, so the login of a URL is hidden.
+    String shown = printable(value).replaceAll("://[^/@\\s]{0,200}:[^/@\\s]{1,200}@", "://…@");
+    return '"'
+        + (shown.length() <= QUOTED_CHARS_MAX ? shown : shown.substring(0, QUOTED_CHARS_MAX) + "…")
+        + '"';
+  }
+
+  /** Without characters that would do something to a terminal. */
+  public static String printable(String text) {
+    return CONTROL.matcher(text).replaceAll("?");
+  }
+
+  /** For the end of a message: text copied from web pages often has this invisible cause. */
+  public static String noBreakSpace(String text) {
+    return text.indexOf('\u00a0') < 0 ? "" : "; replace the no-break spaces (U+00A0) with spaces";
+  }
+
+  /** What was probably meant, for the end of a message. */
+  public static String hint(String word, Collection<String> known) {
+    return Nearest.sentence(word, known);
+  }
+}

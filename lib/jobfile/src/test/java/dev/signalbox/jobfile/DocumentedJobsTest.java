@@ -1,0 +1,48 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.jobfile.JobFile.Result.Good;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the documents show as a job file is one. */
+class DocumentedJobsTest {
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "README.md",
+        "docs/getting-started.md",
+        "docs/reference/job-file.md",
+        "docs/guides/graphs.md",
+        "docs/guides/sql.md",
+        "docs/guides/schedules.md",
+        "docs/guides/migrating.md"
+      })
+  void everyJobIsOne(String document) throws Exception {
+    String text = Files.readString(Path.of("../..").resolve(document));
+    List<String> jobs =
+        BLOCK
+            .matcher(text)
+            .results()
+            .map((MatchResult block) -> block.group(1))
+            .filter(block -> !block.contains("\ntests:"))
+            .toList();
+    assertThat(jobs).isNotEmpty();
+    for (String job : jobs) {
+      var defaults = new JobFile.Defaults("f", "/jobs", path -> Map.of(path, new byte[0]));
+      assertThat(JobFile.parse(job.getBytes(StandardCharsets.UTF_8), defaults))
+          .as(job)
+          .isInstanceOf(Good.class);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.platform.DataDir;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+
+/** Whether this server is a member of the cluster that its people think it belongs to. */
+public final class MembershipCheck {
+  /** So soon the servers of a cluster call the one that they miss. */
+  private static final long FOUNDING_MS = 60_000;
+
+  private final Cluster cluster;
+  private final DataDir dataDir;
+  private final long startMs;
+
+  public MembershipCheck(Cluster cluster, DataDir dataDir, long startMs) {
+    this.cluster = cluster;
+    this.dataDir = dataDir;
+    this.startMs = startMs;
+  }
+
+  /** Why the server must not go on, if it must not. May block. */
+  public Optional<Throwable> problem() throws IOException {
+    return misplaced().or(this::removed).map(IllegalStateException::new);
+  }
+
+  /** A server whose directory was lost would begin anew, and clients would find two clusters. */
+  private Optional<String> misplaced() throws IOException {
+    if (!dataDir.founding()) {
+      return Optional.empty();
+    }
+    if (!cluster.alone() || System.currentTimeMillis() - startMs > FOUNDING_MS) {
+      dataDir.founding(false);
+      return Optional.empty();
+    }
+    return cluster.wantedElsewhere()
+        ? Optional.of(
+            ErrorCode.CLUSTER_MEMBER_EXPECTED.message(
+                ("an existing cluster expects a member at this address, so the"
+                        + " new data directory %s must not start its own cluster. Move it away, and"
+                        + " start with --join and the address of a member")
+                    .formatted(dataDir.root())))
+        : Optional.empty();
+  }
+
+  private Optional<String> removed() {
+    return cluster.membership().isRemoved()
+        ? Optional.of(
+            ErrorCode.CLUSTER_SERVER_REMOVED.message(
+                ("this server was removed from its cluster, or its identity was revoked. To add it again,"
+                        + " move %s away, and start with --join")
+                    .formatted(dataDir.root())))
+        : Optional.empty();
+  }
+
+  /** On demand it would move to a random port, which the cluster's clients do not know. */
+  public static void refuseLocalMember(boolean onDemand, Cluster cluster, DataDir dataDir)
+      throws IOException {
+    if (onDemand && !cluster.alone()) {
+      throw new CodedIOException(
+          ErrorCode.CLUSTER_SERVER_STOPPED,
+          "the server of "
+              + dataDir.root()
+              + " belongs to a cluster and is not running; start it with signalbox server, or use --server");
+    }
+  }
+
+  /** Only a new directory can join: what another has would be lost. */
+  public static void refuseFounder(Cluster cluster, DataDir dataDir) throws IOException {
+    if (dataDir.founded()
+        && cluster.alone()
+        && !Files.exists(dataDir.root().resolve(DataDir.FOUNDED_WITH_JOIN))) {
+      throw new CodedIOException(
+          ErrorCode.CLUSTER_ALREADY_FOUNDED,
+          ("%s already has its own cluster, and cannot join another."
+                  + " Omit --join, or choose a new --data-dir")
+              .formatted(dataDir.root()));
+    }
+  }
+}

@@ -1,0 +1,13 @@
+package dev.signalbox.server.cluster;
+
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.InputPart;
+import dev.signalbox.core.run.InputTaken;
+import java.util.concurrent.CompletionStage;
+
+/** Sends a client's input to a live attempt, wherever it runs. */
+@FunctionalInterface
+public interface TaskInput {
+  /** Completes when the attempt has room for the part, which may be never. */
+  CompletionStage<InputTaken> input(AttemptKey attempt, InputPart part);
+}

@@ -1,0 +1,71 @@
+package dev.signalbox.server.compat.armada;
+
+import dev.signalbox.armada.Peers;
+import dev.signalbox.server.cluster.MemberChannels;
+import dev.signalbox.server.cluster.OtherServers;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Group.Member;
+import io.grpc.Channel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Divides the job sets among the servers of the cluster: each comes first for some of them. All
+ * servers agree without a word, but for who cannot be reached from where.
+ */
+public final class ArmadaPeers implements Peers {
+  private static final long GONE_NS = TimeUnit.SECONDS.toNanos(20);
+
+  private final String self;
+  private final Group group;
+  private final MemberChannels channels;
+
+  /** When each could not be asked last. */
+  private final Map<String, Long> gone = new ConcurrentHashMap<>();
+
+  public ArmadaPeers(OtherServers others) {
+    this.self = others.self();
+    this.group = others.group();
+    this.channels = others.channels();
+  }
+
+  @Override
+  public Optional<Peer> follower(String queue, String jobSet) {
+    return group
+        .members()
+        .all()
+        .filter(member -> member.id().equals(self) || !isGone(member))
+        .min(Comparator.comparingInt(member -> place(member.id(), queue, jobSet)))
+        .filter(member -> !member.id().equals(self) && !member.address().isEmpty())
+        .map(
+            member ->
+                new Peer(
+                    channels.channel(member.address()),
+                    () -> gone.put(member.id(), System.nanoTime())));
+  }
+
+  @Override
+  public List<Channel> all() {
+    return group
+        .members()
+        .all()
+        .filter(member -> !member.id().equals(self) && !member.address().isEmpty())
+        .map(member -> channels.channel(member.address()))
+        .toList();
+  }
+
+  private boolean isGone(Member member) {
+    Long since = gone.get(member.id());
+    return since != null && System.nanoTime() - since < GONE_NS;
+  }
+
+  /** The same on every server. */
+  static int place(String member, String queue, String jobSet) {
+    int hash = (member + '\n' + queue + '\n' + jobSet).hashCode() * 0x9E3779B9;
+    return (hash ^ hash >>> 16) * 0x85EBCA6B;
+  }
+}

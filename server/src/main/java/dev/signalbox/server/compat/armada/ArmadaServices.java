@@ -1,0 +1,219 @@
+package dev.signalbox.server.compat.armada;
+
+import com.google.common.base.Suppliers;
+import dev.signalbox.api.jobservice.JobServiceGrpc;
+import dev.signalbox.api.v1.ArmadaFigures;
+import dev.signalbox.api.v1.ArmadaGrpc;
+import dev.signalbox.api.v1.ListArmadaJobSetsResponse;
+import dev.signalbox.api.v1.OperationRule;
+import dev.signalbox.api.v1.Permission;
+import dev.signalbox.armada.ArmadaCaller;
+import dev.signalbox.armada.ArmadaConfig;
+import dev.signalbox.armada.ArmadaConfig.Login;
+import dev.signalbox.armada.ArmadaJobs;
+import dev.signalbox.armada.ArmadaMethods;
+import dev.signalbox.armada.ArmadaProbe;
+import dev.signalbox.armada.Peers;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.platform.config.ArmadaKeys;
+import dev.signalbox.server.platform.config.PasswordReference;
+import dev.signalbox.server.platform.metrics.Scrape;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.Handler;
+import dev.signalbox.server.rpc.Operation;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+
+/**
+ * What is served for Armada, if it is configured. Nothing else in the server knows of it, and
+ * nothing of it is loaded without need.
+ */
+public final class ArmadaServices implements AutoCloseable {
+  private final Optional<ArmadaJobs> jobs;
+
+  private ArmadaServices(Optional<ArmadaJobs> jobs) {
+    this.jobs = jobs;
+  }
+
+  /**
+   * Begins to answer for Armada, if there are keys for it.
+   *
+   * @throws IOException if they name something that is not there
+   */
+  public static ArmadaServices open(Optional<ArmadaKeys> keys, Path dataDir, Peers peers)
+      throws IOException {
+    if (keys.isEmpty()) {
+      return new ArmadaServices(Optional.empty());
+    }
+    ArmadaJobs jobs = ArmadaJobs.open(config(keys.get()), dataDir.resolve("armada.db"), peers);
+    return new ArmadaServices(Optional.of(jobs));
+  }
+
+  /** See {@link ArmadaProbe#ping}. */
+  public static void ping(ArmadaKeys keys, Duration timeout) throws IOException {
+    ArmadaProbe.ping(config(keys), timeout);
+  }
+
+  private static ArmadaConfig config(ArmadaKeys keys) throws IOException {
+    return new ArmadaConfig(
+        keys.target().toString(),
+        keys.tls(),
+        keys.ca(),
+        login(keys),
+        keys.retention(),
+        keys.streams(),
+        keys.jobs());
+  }
+
+  private static Login login(ArmadaKeys keys) throws IOException {
+    if (!keys.tokenCommand().isEmpty()) {
+      return new Login.Token(keys.tokenCommand());
+    }
+    if (keys.user().isEmpty()) {
+      return new Login.None();
+    }
+    try {
+      String reference = keys.password().orElseThrow(() -> new IOException("it is not set"));
+      String password = PasswordReference.read(reference, System::getenv);
+      String user = keys.user().get();
+      return keys.tokenService().isPresent()
+          ? new Login.Client(keys.tokenService().get(), user, password, keys.tokenScope())
+          : new Login.Basic(user, password);
+    } catch (IOException e) {
+      throw new CodedIOException(
+          ErrorCode.ARMADA_CREDENTIALS_UNREADABLE, "armada.password: " + e.getMessage(), e);
+    }
+  }
+
+  public void register(OperationTable table) {
+    jobs.ifPresent(each -> register(table, each));
+  }
+
+  private static void register(OperationTable table, ArmadaJobs jobs) {
+    table.blocking(
+        ArmadaGrpc.getGetJobsMethod(),
+        (caller, request) -> {
+          request.getQueriesList().forEach(query -> viewer(caller).require(query.getQueue()));
+          return checked(() -> jobs.getJobs(request));
+        });
+    table.blocking(
+        ArmadaGrpc.getListJobSetsMethod(),
+        (caller, _) -> visible(jobs.listJobSets(), viewer(caller)));
+    table.blocking(
+        ArmadaGrpc.getForgetJobSetMethod(),
+        (caller, request) -> {
+          new QueueAccess(caller, Role.ADMIN).require(request.getQueue());
+          return checked(() -> jobs.forgetJobSet(request));
+        });
+    table.add(
+        JobServiceGrpc.getGetJobStatusMethod(),
+        new Handler.Raw<>(
+            caller -> ServerCalls.asyncUnaryCall(jobs.jobService(viewer(caller))::getJobStatus)));
+    table.add(
+        JobServiceGrpc.getHealthMethod(),
+        new Handler.Raw<>(
+            caller -> ServerCalls.asyncUnaryCall(jobs.jobService(viewer(caller))::health)));
+    table.raw(jobs.follow());
+    ArmadaMethods.POLLED.forEach(name -> table.add(relay(jobs, name).orElseThrow()));
+    table.fallback(name -> relay(jobs, name));
+  }
+
+  private static QueueAccess viewer(Caller caller) {
+    return new QueueAccess(caller, Role.VIEWER);
+  }
+
+  /** The totals cover all queues, so they need the role in all of them. */
+  private static ListArmadaJobSetsResponse visible(
+      ListArmadaJobSetsResponse all, QueueAccess access) {
+    return access.allowedIn(ArmadaCaller.EVERY_QUEUE)
+        ? all
+        : ListArmadaJobSetsResponse.newBuilder()
+            .addAllSets(
+                all.getSetsList().stream().filter(set -> access.allowedIn(set.getQueue())).toList())
+            .build();
+  }
+
+  private static Optional<OperationTable.Entry<?, ?>> relay(ArmadaJobs jobs, String name) {
+    Supplier<Operation> operation = Suppliers.memoize(() -> relayed(name));
+    Handler.Raw<byte[], byte[]> handler =
+        new Handler.Raw<>(
+            caller ->
+                jobs.armadaMethods()
+                    .handler(new QueueAccess(caller, operation.get().role().orElse(Role.VIEWER))));
+    return ArmadaMethods.named(name)
+        .map(method -> new OperationTable.Entry<>(method, operation, handler));
+  }
+
+  /** Armada's API has more methods than our .proto file. The others may do anything. */
+  private static Operation relayed(String name) {
+    return dev.signalbox.api.armada.Api.getDescriptor().getServices().stream()
+        .flatMap(service -> service.getMethods().stream())
+        .map(Operation::of)
+        .filter(operation -> operation.name().equals(name))
+        .findFirst()
+        .orElseGet(
+            () ->
+                new Operation(
+                    name,
+                    OperationRule.newBuilder()
+                        .setPermission(Permission.PERMISSION_ADMIN)
+                        .setWaitsForStart(true)
+                        .build(),
+                    null));
+  }
+
+  private static <T> T checked(Callable<T> call) throws Exception {
+    try {
+      return call.call();
+    } catch (IllegalArgumentException e) {
+      throw ServiceException.of(ErrorCode.Status.INVALID, String.valueOf(e.getMessage()));
+    }
+  }
+
+  public void metrics(Scrape scrape) {
+    jobs.ifPresent(each -> metrics(each.figures(), scrape));
+  }
+
+  private static void metrics(ArmadaFigures figures, Scrape scrape) {
+    scrape.gauge("signalbox_armada_jobs", "Armada's jobs in memory.", figures.getJobs());
+    scrape.gauge(
+        "signalbox_armada_streams", "Job sets with an open event stream.", figures.getStreams());
+    scrape.counter(
+        "signalbox_armada_stream_failures_total",
+        "Event streams that ended unexpectedly.",
+        figures.getStreamFailures());
+    scrape.counter(
+        "signalbox_armada_events_total", "Events received from Armada.", figures.getEvents());
+    scrape.gauge(
+        "signalbox_armada_event_age_seconds",
+        "Age of the last event on arrival.",
+        figures.getEventAgeSeconds());
+    scrape.counter(
+        "signalbox_armada_answered_total",
+        "Requests answered from the cache.",
+        figures.getAnswered());
+    scrape.counter(
+        "signalbox_armada_passed_on_total", "Requests forwarded to Armada.", figures.getPassedOn());
+  }
+
+  /** Answers all who wait for a change. */
+  public void wake() {
+    jobs.ifPresent(ArmadaJobs::wake);
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (jobs.isPresent()) {
+      jobs.get().close();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.signalbox.server.ops;
+
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.ClusterWatch;
+import dev.signalbox.server.ops.backup.BackupSource;
+import dev.signalbox.server.ops.backup.Backups;
+import dev.signalbox.server.ops.doctor.DoctorService;
+import dev.signalbox.server.ops.metrics.AlertMetrics;
+import dev.signalbox.server.ops.metrics.ClusterMetrics;
+import dev.signalbox.server.ops.metrics.DiskMetrics;
+import dev.signalbox.server.ops.metrics.RunMetrics;
+import dev.signalbox.server.ops.metrics.ServerMetrics;
+import dev.signalbox.server.ops.metrics.StateMetrics;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.platform.metrics.Metrics;
+import dev.signalbox.server.raft.log.ratis.FsyncMetrics;
+import dev.signalbox.server.raft.replica.StateApplier;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.security.ServerKeys;
+import dev.signalbox.server.service.admin.ClusterService;
+import dev.signalbox.server.service.alert.AlertReplica;
+import dev.signalbox.server.service.alert.AlertSender;
+import dev.signalbox.server.service.alert.Receivers;
+import dev.signalbox.server.store.Store;
+import dev.signalbox.server.worker.LocalWorker;
+import java.io.IOException;
+
+/** Builds the operations layer: backups, the doctor, metrics and alerts. */
+public final class Operations {
+  private static final long ALERT_ROUND_MS = 400;
+
+  private final ServerContext context;
+  private final Cluster cluster;
+  private final Backups backups;
+  private final DoctorService doctor;
+
+  public Operations(
+      ServerContext context, Cluster cluster, Store store, ServerKeys keys, LocalWorker worker)
+      throws IOException {
+    this.context = context;
+    this.cluster = cluster;
+    backups =
+        new Backups(
+            cluster.others(),
+            new BackupSource(
+                cluster.replica(),
+                store.outputs(),
+                store.ownOutputs(),
+                keys.secrets(),
+                context.dataDir().defaultDatabase(),
+                store.blobs()));
+    doctor =
+        new DoctorService(
+            new DoctorService.Self(
+                cluster.others().self(), context.config(), keys.tls(), worker::supervisorPid),
+            cluster);
+    context.metrics().add(scrape -> ServerMetrics.certificates(keys.tls().certificates(), scrape));
+  }
+
+  public void register(OperationTable table) {
+    backups.register(table);
+    doctor.register(table);
+  }
+
+  /** Adds the metrics, and logs changes of the cluster. Must precede the start of the log. */
+  public void watch(StateApplier applier, ClusterService server) {
+    var watch = new ClusterWatch(cluster, cluster.replica(), context.config().cluster().lease());
+    applier.onWorkerLost(watch::workerLost);
+    context.ticker().every(ServerContext.ROUND_MS, watch::round);
+    RunMetrics runs = new RunMetrics();
+    applier.onAppliedAsLeader(runs::applied);
+    Metrics metrics = context.metrics();
+    metrics.add(scrape -> ServerMetrics.collect(server.serverInfo(Caller.NOBODY), scrape));
+    metrics.add(runs::collect);
+    metrics.add(
+        scrape ->
+            new ClusterMetrics(watch, cluster.others().group(), FsyncMetrics.fsyncs())
+                .collect(scrape));
+    metrics.add(new DiskMetrics(context.dataDir().root())::collect);
+    metrics.addLast(new StateMetrics(cluster.replica()::read, System::currentTimeMillis)::collect);
+  }
+
+  /** The log must have been replayed. */
+  public void startAlerts(Receivers receivers) {
+    var alerts =
+        new AlertSender(
+            receivers, new AlertReplica(cluster.replica()), context.blocking(), System::nanoTime);
+    context.ticker().every(ALERT_ROUND_MS, alerts::round);
+    context.metrics().add(scrape -> AlertMetrics.collect(alerts.counts(), scrape));
+  }
+}

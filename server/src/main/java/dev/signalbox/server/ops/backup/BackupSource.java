@@ -1,0 +1,207 @@
+package dev.signalbox.server.ops.backup;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.members.v1.BackupPart;
+import dev.signalbox.api.v1.BackupRequest;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.server.ops.backup.BackupFile.Parts;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.security.rotation.SecretKeys;
+import dev.signalbox.server.store.output.ClusterOutput;
+import dev.signalbox.server.store.output.OutputStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes a backup of this server while it keeps working.
+ *
+ * @param own the outputs that are on this server
+ * @param database the file of the default data source
+ */
+public record BackupSource(
+    Replica replica,
+    ClusterOutput outputs,
+    OutputStore own,
+    SecretKeys keys,
+    Path database,
+    BlobPort blobs) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
+  private static final int RUNS_PER_PAGE = 500;
+
+  /**
+   * One at a time, because a process can hold the database's lock only once.
+   *
+   * @param waiting called every second while the database is locked; may throw to stop the backup
+   */
+  void write(BackupRequest request, OutputStream out, Runnable waiting) throws IOException {
+    BackupFile.write(
+        out,
+        parts -> {
+          parts.add(
+              BackupPart.newBuilder()
+                  .setKey(ByteString.copyFrom(keys.of(0).orElseThrow()))
+                  .build());
+          Set<Blob> used = new LinkedHashSet<>();
+          if (request.getWithoutDatabase()) {
+            writeState(parts, used);
+          } else {
+            writeStateAndDatabase(parts, used, waiting);
+          }
+          writeRuns(parts, used, request.getOutputs());
+          for (Blob blob : used) {
+            writeBlob(parts, blob);
+          }
+        });
+  }
+
+  private void writeState(Parts parts, Set<Blob> used) throws IOException {
+    StateCodec.Copy state = replica.copyState();
+    state.forEachBlob(used::add);
+    try (OutputStream out = pieces(parts, BackupPart.Builder::setState)) {
+      state.write(out);
+    }
+    // After the state, so that a concurrent rotation cannot leave it without a key.
+    ByteString rotated = keys.rotated();
+    if (!rotated.isEmpty()) {
+      parts.add(BackupPart.newBuilder().setSecretKeys(rotated).build());
+    }
+  }
+
+  private void writeStateAndDatabase(Parts parts, Set<Blob> used, Runnable waiting)
+      throws IOException {
+    try (FileChannel lock =
+        FileChannel.open(
+            Path.of(database + ".lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE)) {
+      acquire(lock, waiting);
+      writeState(parts, used);
+      writeFile(database, pieces(parts, BackupPart.Builder::setDatabase));
+      writeFile(Path.of(database + ".wal"), pieces(parts, BackupPart.Builder::setDatabaseLog));
+    }
+  }
+
+  /**
+   * Takes the lock as a SQL program that only reads does: see DatabaseLock in the sql module.
+   * Closing the channel releases the lock, or ends the wait for it.
+   */
+  private static void acquire(FileChannel lock, Runnable waiting) throws IOException {
+    FutureTask<FileLock> acquired =
+        new FutureTask<>(
+            () -> {
+              try (FileLock _ = lock.lock(0, 1, false)) {
+                return lock.lock(1, 1, true);
+              }
+            });
+    Thread.ofPlatform().name("backup-lock").daemon().start(acquired);
+    while (true) {
+      try {
+        var _ = acquired.get(1, TimeUnit.SECONDS);
+        return;
+      } catch (TimeoutException e) {
+        waiting.run();
+      } catch (ExecutionException e) {
+        throw new IOException("cannot lock the default database", e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("the server is stopping", e);
+      }
+    }
+  }
+
+  private static void writeFile(Path file, OutputStream to) throws IOException {
+    try (to) {
+      if (Files.exists(file)) {
+        Files.copy(file, to);
+      }
+    }
+  }
+
+  private static OutputStream pieces(
+      Parts parts, BiFunction<BackupPart.Builder, ByteString, BackupPart.Builder> field) {
+    return new Pieces(piece -> parts.add(field.apply(BackupPart.newBuilder(), piece).build()));
+  }
+
+  /** Includes every run that ended before the state was copied, and some that ended later. */
+  private void writeRuns(Parts parts, Set<Blob> used, boolean withOutputs) throws IOException {
+    for (List<RunId> page = before(Long.MAX_VALUE);
+        !page.isEmpty();
+        page = before(page.getLast().value())) {
+      for (RunId id : page) {
+        // Empty if its retention has just ended.
+        Optional<Run> run = replica.history().find(id);
+        if (run.isPresent() && run.get().state().terminal()) {
+          ByteString bytes = ByteString.copyFrom(RunCodec.encode(run.get()));
+          parts.add(BackupPart.newBuilder().setRun(bytes).build());
+        }
+        if (run.isPresent() && withOutputs) {
+          writeOutputs(parts, run.get());
+          Artifacts.forEachBlob(run.get(), used::add);
+        }
+      }
+    }
+  }
+
+  private void writeBlob(Parts parts, Blob blob) throws IOException {
+    var head = BackupPart.BlobPiece.newBuilder().setSha256(blob.sha256()).setSize(blob.bytes());
+    try (OutputStream out = pieces(parts, (part, piece) -> part.setBlob(head.setData(piece)))) {
+      new Download(blobs, blob).transferTo(out);
+    } catch (FileProblem e) {
+      // As with lost output, the rest is still worth a backup.
+      if (e.code() != ErrorCode.FILE_LOST) {
+        throw e;
+      }
+      LOG.warn("event=blob-lost sha256={}", blob.sha256());
+    }
+  }
+
+  private List<RunId> before(long id) {
+    return replica.history().list(RunQuery.newest(RUNS_PER_PAGE).before(id));
+  }
+
+  private void writeOutputs(Parts parts, Run run) throws IOException {
+    outputs.fetchEnded(run);
+    for (int task = 0; task < run.tasks().size(); task++) {
+      for (Attempt attempt : run.task(task).attempts()) {
+        if (attempt.state().terminal() && own.size(run.id(), task, attempt.number()) > 0) {
+          BackupPart.Output.Builder output =
+              BackupPart.Output.newBuilder()
+                  .setRun(run.id().value())
+                  .setTask(task)
+                  .setAttempt(attempt.number());
+          writeFile(
+              own.file(run.id(), task, attempt.number()),
+              pieces(parts, (part, piece) -> part.setOutput(output.setData(piece))));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package dev.signalbox.server.ops.doctor;
+
+import dev.signalbox.api.v1.Check;
+import dev.signalbox.api.v1.Diagnosis;
+import dev.signalbox.server.cluster.JoinToken;
+import dev.signalbox.server.platform.config.Address;
+import dev.signalbox.server.platform.config.ArmadaKeys;
+import dev.signalbox.server.platform.config.ConfigLoader;
+import dev.signalbox.server.platform.config.ConfigResult;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.logging.LogProvider;
+import dev.signalbox.server.platform.logging.Logging;
+import dev.signalbox.server.platform.tls.BootstrapDirectory;
+import dev.signalbox.server.platform.tls.TlsDirectory;
+import dev.signalbox.wire.doctor.Checks;
+import dev.signalbox.wire.doctor.Probes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks whether a server or worker could run on this machine. The CLI starts it. */
+public final class MachineCheck {
+  public static final String COMMAND = "check-machine";
+
+  /** Systems choose ports from here on. A server that had such a port will take another. */
+  private static final int EPHEMERAL_PORT_MIN = 32_768;
+
+  private final ServerConfig config;
+  private final Path dataDir;
+  private final boolean worker;
+  private final boolean configured;
+  private final Probes probes;
+
+  private MachineCheck(ServerConfig config, boolean worker, boolean configured, Duration timeout) {
+    this.config = config;
+    this.dataDir = config.dataDir();
+    this.worker = worker || Files.exists(dataDir.resolve("worker.key"));
+    this.configured = configured;
+    this.probes = new Probes(timeout);
+  }
+
+  /**
+   * Prints the result as one line for the CLI.
+   *
+   * @param arguments the timeout in seconds; {@code server}, {@code worker}, or {@code directory}
+   *     if the configuration is not known; then the arguments of that program
+   */
+  public static int run(List<String> arguments) throws IOException, InterruptedException {
+    LogProvider.use();
+    Logging.level("ERROR");
+    Duration timeout = Duration.ofSeconds(Long.parseLong(arguments.getFirst()));
+    boolean worker = arguments.get(1).equals("worker");
+    boolean configured = !arguments.get(1).equals("directory");
+    List<String> rest = arguments.subList(2, arguments.size());
+    List<Check> checks =
+        switch (worker ? ConfigLoader.loadWorker(rest) : ConfigLoader.load(rest)) {
+          case ConfigResult.Refused refused -> invalid(refused);
+          case ConfigResult.Loaded loaded ->
+              new MachineCheck(loaded.config(), worker, configured, timeout).check();
+        };
+    Diagnosis diagnosis = Diagnosis.newBuilder().addAllChecks(Checks.on("machine", checks)).build();
+    System.out.println(
+        Checks.RESULT_PREFIX + Base64.getEncoder().encodeToString(diagnosis.toByteArray()));
+    return 0;
+  }
+
+  private static List<Check> invalid(ConfigResult.Refused refused) {
+    List<Check> checks = new ArrayList<>();
+    for (var problem : refused.problems()) {
+      checks.add(
+          Checks.failed(
+              "config", problem.toString(), "Correct it (docs/reference/configuration.md)."));
+    }
+    checks.add(
+        Checks.unknown(
+            "machine", "nothing else was checked", "Check again with a valid configuration."));
+    return checks;
+  }
+
+  private List<Check> check() throws IOException, InterruptedException {
+    List<Check> checks = new ArrayList<>(List.of(configuration()));
+    Optional<Check> obstacle = DirectoryChecks.obstacle(dataDir);
+    if (obstacle.isPresent()) {
+      checks.add(obstacle.get());
+      checks.add(
+          Checks.unknown(
+              "machine", "nothing else was checked", "Check again with a usable data directory."));
+      return checks;
+    }
+    probes.start("data-dir", "Check the disk and its mount.", () -> DirectoryChecks.check(dataDir));
+    probes.start("lock", "Check the disk and its mount, and DNS.", this::lockAndPorts);
+    DiskChecks.start(probes, DirectoryChecks.nearest(dataDir), config.diskFreeMin().value());
+    startJoins();
+    probes.start("join-token", "Check the disks of its files.", this::joinCredentials);
+    probes.start("certificate", "Check the disks of the certificate files.", this::security);
+    probes.start(
+        "open-files",
+        "Check /proc.",
+        () ->
+            List.of(
+                EngineChecks.openFiles(
+                    Processes.openFilesMax(ProcessHandle.current().pid()),
+                    config.worker().slots())));
+    Optional<Check> skipped = startAsOwner();
+    checks.addAll(PortChecks.withoutAnyPeer(probes.results()));
+    skipped.ifPresent(checks::add);
+    return checks;
+  }
+
+  private Check configuration() {
+    if (!configured) {
+      return Checks.unknown(
+          "config",
+          "none was given, so the defaults were checked",
+          "If the server has a configuration file, add --config FILE.");
+    }
+    return worker && config.cluster().join().isEmpty()
+        ? Checks.failed("config", "a worker needs a server to connect to", "Set join.")
+        : Checks.ok("config", "the configuration is valid");
+  }
+
+  /**
+   * These checks load drivers and run credential programs that the directory's user may control.
+   * Root must not run those, and would not find out what that user can reach.
+   *
+   * @return what was not checked
+   */
+  private Optional<Check> startAsOwner() throws IOException {
+    String self = Processes.ownUser();
+    // Anybody may start a server in an unused directory of root's that they can write, as a volume.
+    Optional<String> owner =
+        DirectoryChecks.user(dataDir)
+            .filter(user -> !user.equals(self))
+            .filter(user -> !user.equals("root") || Files.exists(dataDir.resolve("server.lock")));
+    if (owner.isPresent()) {
+      return Optional.of(
+          Checks.unknown(
+              "user",
+              "engines, data sources and file permissions were not checked: the server must run as %s, and you are %s"
+                  .formatted(owner.get(), self),
+              "Run the same command with: sudo -u " + owner.get()));
+    }
+    EngineChecks.startContainers(probes, config, !worker);
+    if (!worker) {
+      new DataSourceChecks(config, false).start(probes);
+      String password = config.armada().flatMap(ArmadaKeys::password).orElse("");
+      if (DataSourceChecks.isUnsetVariable(password)) {
+        return Optional.of(DataSourceChecks.withoutVariable("armada", "Armada", password));
+      }
+      EngineChecks.startArmada(probes, config);
+    }
+    return Optional.empty();
+  }
+
+  private List<Check> lockAndPorts() throws IOException {
+    Optional<Long> holder = DirectoryChecks.holder(dataDir);
+    List<Check> checks = new ArrayList<>();
+    checks.add(DirectoryChecks.lock(holder, holder.filter(Processes::isStopped).isPresent()));
+    if (!worker) {
+      Check.Status severity = configured ? Check.Status.FAILED : Check.Status.WARNING;
+      checks.add(PortChecks.listen("listen", address(0, config.listen().grpc()), holder, severity));
+      checks.add(PortChecks.listen("http", address(1, config.listen().http()), holder, severity));
+      config
+          .listen()
+          .metrics()
+          .listen()
+          .ifPresent(at -> checks.add(PortChecks.listen("metrics.listen", at, holder, severity)));
+    }
+    return checks;
+  }
+
+  /** Without the configuration, the server's last address is the best guess. */
+  private Address address(int line, Address ofConfig) {
+    List<String> last = Processes.lines(dataDir.resolve(ConfigLoader.LAST_ADDRESSES));
+    if (configured || last.size() != 2) {
+      return ofConfig;
+    }
+    Address address = Address.parse(last.get(line));
+    return address.port() < EPHEMERAL_PORT_MIN ? address : new Address("127.0.0.1", 0);
+  }
+
+  private boolean isNew() {
+    return !Files.exists(dataDir.resolve(worker ? "worker.key" : "server.key"));
+  }
+
+  private boolean startsSecured() {
+    return !config.listen().tls().joinToken().isEmpty()
+        || config.listen().tls().bootstrap().isPresent();
+  }
+
+  /** The files and the token that a node needs to form or join a secured cluster. */
+  private List<Check> joinCredentials() {
+    Optional<BootstrapDirectory> bootstrap = config.listen().tls().bootstrap();
+    boolean joins = isNew() && startsSecured() && !config.cluster().join().isEmpty();
+    if (!joins && (worker || bootstrap.isEmpty())) {
+      return List.of();
+    }
+    String token = config.listen().tls().joinToken();
+    if (joins && DataSourceChecks.isUnsetVariable(token)) {
+      return List.of(DataSourceChecks.withoutVariable("join-token", "the token", token));
+    }
+    try {
+      if (!worker && bootstrap.isPresent()) {
+        bootstrap.get().checkSecrets();
+        var _ = bootstrap.get().authority();
+      }
+      if (joins) {
+        var _ =
+            JoinToken.of(
+                config,
+                worker ? BootstrapDirectory.Joiner.WORKER : BootstrapDirectory.Joiner.SERVER);
+      }
+      return List.of(
+          Checks.ok("join-token", "the credentials for joining are readable and well-formed"));
+    } catch (IOException e) {
+      return List.of(
+          Checks.failed(
+              "join-token",
+              String.valueOf(e.getMessage()),
+              "Correct join-token or bootstrap, and let the server's user read their files."));
+    }
+  }
+
+  private void startJoins() {
+    boolean lacksToken = isNew() && !startsSecured();
+    for (Address address : config.cluster().join()) {
+      probes.start(
+          "join",
+          "Check DNS for " + address.host() + ".",
+          () ->
+              !worker && PortChecks.isOwn(address, config)
+                  ? List.of()
+                  : PortChecks.join(address, lacksToken, probes.timeout()));
+    }
+  }
+
+  private List<Check> security() {
+    if (worker) {
+      return CertificateChecks.ofDirectory(config, Instant.now());
+    }
+    List<Check> checks = new ArrayList<>();
+    boolean enforced = new TlsDirectory(dataDir).enforced();
+    if (enforced || (configured && !startsSecured())) {
+      checks.add(
+          CertificateChecks.security(
+              Files.exists(dataDir.resolve("tls/ca.pem")),
+              enforced,
+              CertificateChecks.exposed(config)));
+    }
+    checks.addAll(CertificateChecks.check(config, Optional.empty(), Instant.now()));
+    return checks;
+  }
+}

@@ -1,0 +1,112 @@
+package dev.signalbox.server.ops.doctor;
+
+import dev.signalbox.api.v1.Check;
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.state.State;
+import dev.signalbox.wire.doctor.Checks;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Judges the replicated state: tokens, workers' certificates, and tasks that no worker can take.
+ */
+final class StateChecks {
+  private static final long TOKEN_NOTICE_MS = Duration.ofDays(14).toMillis();
+
+  private StateChecks() {}
+
+  static List<Check> judge(State state, Duration certificateLifetime, Instant now) {
+    List<Check> checks = new ArrayList<>();
+    checks.add(placement(state));
+    AuthState auth = state.auth();
+    if (auth.authority().isPresent()) {
+      checks.add(tokens(auth.all(ApiToken.KIND).toList(), now.toEpochMilli()));
+      List<NodeIdentity> workers =
+          state.workers().stream()
+              .flatMap(worker -> auth.get(NodeIdentity.KIND, worker.id().value()).stream())
+              .toList();
+      workerCertificates(workers, certificateLifetime, now).ifPresent(checks::add);
+    }
+    return checks;
+  }
+
+  private static Check placement(State state) {
+    int waiting = 0;
+    String example = "";
+    for (Run run : state.runs().values()) {
+      Optional<String> lacking = state.lacking(run);
+      if (lacking.isPresent() && waiting++ == 0) {
+        example = run.id() + ": " + lacking.get();
+      }
+    }
+    return waiting == 0
+        ? Checks.ok("labels", "no task waits for a label that no worker has")
+        : Checks.warning(
+            "labels",
+            example + (waiting == 1 ? "" : ", and " + Checks.count(waiting - 1, "more run")),
+            "Start or undrain a worker with these labels (see signalbox workers), or correct runs-on.");
+  }
+
+  /** A short-lived token warns late, and one that has a successor of the same name does not. */
+  static Check tokens(List<ApiToken> all, long nowMs) {
+    List<ApiToken> active =
+        all.stream()
+            .filter(token -> token.holder().use() == ApiToken.Use.API)
+            .filter(token -> token.revokedMs() == 0 && !token.expiredAt(nowMs))
+            .toList();
+    var lasting =
+        active.stream()
+            .filter(token -> !endsSoon(token, nowMs))
+            .map(token -> token.holder().name())
+            .collect(Collectors.toSet());
+    List<String> ending =
+        active.stream()
+            .filter(token -> !lasting.contains(token.holder().name()))
+            .sorted(Comparator.comparingLong(ApiToken::expiresMs))
+            .map(
+                token ->
+                    "%s (%s) in %s"
+                        .formatted(
+                            token.holder().name(),
+                            token.id(),
+                            Checks.span(token.expiresMs() - nowMs)))
+            .toList();
+    return ending.isEmpty()
+        ? Checks.ok("tokens", Checks.count(active.size(), "API token") + ", none about to expire")
+        : Checks.warning(
+            "tokens",
+            "API tokens expire: " + Checks.some(ending),
+            "Create new ones (signalbox auth token create --name NAME), and give them to their clients.");
+  }
+
+  private static boolean endsSoon(ApiToken token, long nowMs) {
+    long noticeMs = Math.min(TOKEN_NOTICE_MS, (token.expiresMs() - token.createdMs()) / 4);
+    return token.expiresMs() > 0 && token.expiresMs() - nowMs < noticeMs;
+  }
+
+  /** Judges the certificate that expires first. */
+  static Optional<Check> workerCertificates(
+      List<NodeIdentity> nodes, Duration lifetime, Instant now) {
+    return nodes.stream()
+        .filter(node -> node.expiresMs() > 0 && !node.revoked())
+        .min(Comparator.comparingLong(NodeIdentity::expiresMs))
+        .map(
+            first ->
+                CertificateChecks.validity(
+                    "the oldest certificate of a worker, that of " + first.id() + ",",
+                    new CertificateChecks.Period(
+                        Instant.MIN,
+                        Instant.ofEpochMilli(first.expiresMs()),
+                        CertificateChecks.notice(lifetime)),
+                    now,
+                    "A connected worker should have renewed it. Check that worker's clock and log."));
+  }
+}

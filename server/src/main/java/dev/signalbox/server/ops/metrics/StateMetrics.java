@@ -1,0 +1,133 @@
+package dev.signalbox.server.ops.metrics;
+
+import dev.signalbox.core.queue.QueueCounts;
+import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.platform.metrics.Scrape;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * The gauges of the replicated state: workers, queues and jobs. Users decide how many of those
+ * there are, so they share the room that the other metrics leave, and the totals cover the rest.
+ */
+public final class StateMetrics {
+  private static final int SERIES_PER_WORKER = 2;
+  private static final int SERIES_PER_QUEUE = 4;
+
+  /** Reads the state with its lock held. */
+  public interface Reader {
+    <T> T read(Function<State, T> view);
+  }
+
+  private record Worker(String id, int slots, int used, boolean drained) {}
+
+  private final Reader replica;
+  private final LongSupplier wallClockMs;
+
+  public StateMetrics(Reader replica, LongSupplier wallClockMs) {
+    this.replica = replica;
+    this.wallClockMs = wallClockMs;
+  }
+
+  public void collect(Scrape scrape) {
+    State state = replica.read(all -> all);
+    long nowMs = wallClockMs.getAsLong();
+    scrape.gauge("signalbox_feature_level", "The cluster's feature level.", state.level().number());
+    workers(scrape);
+    queues(scrape, state, nowMs);
+    new JobMetrics(replica, nowMs).collect(scrape, state);
+  }
+
+  private static List<Worker> workersOf(State state) {
+    return state.workers().stream()
+        .map(
+            worker ->
+                new Worker(
+                    worker.id().value(),
+                    worker.slots(),
+                    worker.taken(),
+                    state.lines().policy().isDrained(worker.id())))
+        .toList();
+  }
+
+  private void workers(Scrape scrape) {
+    List<Worker> all = replica.read(StateMetrics::workersOf);
+    scrape.gauge("signalbox_workers", "Workers, including those of servers.", all.size());
+    scrape.gauge(
+        "signalbox_workers_drained",
+        "Workers that are drained.",
+        all.stream().filter(Worker::drained).count());
+    scrape.gauge(
+        "signalbox_slots",
+        "Slots of all workers, except the free slots of drained ones.",
+        all.stream().mapToLong(each -> each.drained() ? each.used() : each.slots()).sum());
+    scrape.gauge(
+        "signalbox_slots_used", "Slots in use.", all.stream().mapToLong(Worker::used).sum());
+    var slots = scrape.gauges("signalbox_worker_slots", "Slots of a worker.");
+    var used = scrape.gauges("signalbox_worker_slots_used", "Slots in use on a worker.");
+    int shown = Math.min(all.size(), scrape.room() / 4 / SERIES_PER_WORKER);
+    for (Worker worker : all.subList(0, shown)) {
+      slots.add(worker.slots(), "worker", worker.id());
+      used.add(worker.used(), "worker", worker.id());
+    }
+    scrape.omitted("worker", all.size() - shown);
+  }
+
+  private void queues(Scrape scrape, State state, long nowMs) {
+    List<QueueCounts> all =
+        replica.read(now -> now.queues().stream().map(QueueLine::counts).toList());
+    scrape.gauge(
+        "signalbox_waiting_runs",
+        "Runs that wait in all queues.",
+        all.stream().mapToLong(QueueCounts::waiting).sum());
+    scrape.gauge(
+        "signalbox_running_runs",
+        "Running runs of all queues.",
+        all.stream().mapToLong(QueueCounts::running).sum());
+    Map<String, Long> oldestMs =
+        oldestWaitingMs(state, all.stream().filter(queue -> queue.waiting() > 0).count());
+    var waiting = scrape.gauges("signalbox_queue_waiting_runs", "Runs that wait in a queue.");
+    var running = scrape.gauges("signalbox_queue_running_runs", "Running runs of a queue.");
+    var limit = scrape.gauges("signalbox_queue_concurrency", "A queue's limit of running runs.");
+    var age =
+        scrape.gauges(
+            "signalbox_queue_oldest_waiting_seconds", "Age of a queue's oldest waiting run, or 0.");
+    List<QueueCounts> shown =
+        all.stream()
+            .sorted(
+                Comparator.comparingLong(
+                        (QueueCounts queue) -> oldestMs.getOrDefault(queue.name(), Long.MAX_VALUE))
+                    .thenComparing(queue -> queue.running() == 0))
+            .limit(scrape.room() / 3 / SERIES_PER_QUEUE)
+            .toList();
+    for (QueueCounts queue : shown) {
+      long ageMs = Math.max(0, nowMs - oldestMs.getOrDefault(queue.name(), nowMs));
+      waiting.add(queue.waiting(), "queue", queue.name());
+      running.add(queue.running(), "queue", queue.name());
+      limit.add(queue.concurrency(), "queue", queue.name());
+      age.add(ageMs / 1e3, "queue", queue.name());
+    }
+    scrape.omitted("queue", all.size() - shown.size());
+  }
+
+  /** Needs no lock. The runs come oldest first, so the search ends once each queue is found. */
+  private static Map<String, Long> oldestWaitingMs(State state, long queuesWithWaiting) {
+    Map<String, Long> oldest = new HashMap<>();
+    for (Run run : state.runs().values()) {
+      if (oldest.size() >= queuesWithWaiting) {
+        break;
+      }
+      if (run.state() == RunState.QUEUED && !state.held(run)) {
+        oldest.putIfAbsent(run.spec().queue(), run.createdMs());
+      }
+    }
+    return oldest;
+  }
+}

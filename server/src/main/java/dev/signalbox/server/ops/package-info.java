@@ -1,0 +1,8 @@
+/**
+ * What operators use to watch and save a cluster: metrics, alerts, the doctor and backups. Must not
+ * know the transports.
+ */
+@NullMarked
+package dev.signalbox.server.ops;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,36 @@
+package dev.signalbox.server.platform.config;
+
+import dev.signalbox.core.text.ByteSizes;
+import java.util.Locale;
+
+/**
+ * A number of bytes.
+ *
+ * @param value 0 or more
+ */
+public record ByteCount(long value) {
+  private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB"};
+
+  /**
+   * Reads a form like {@code 64MiB}.
+   *
+   * @throws IllegalArgumentException if it is none; the message says what is expected
+   */
+  public static ByteCount parse(String text) {
+    return new ByteCount(
+        ByteSizes.parse(text)
+            .orElseThrow(() -> new IllegalArgumentException("is not " + ByteSizes.FORM)));
+  }
+
+  /** In the largest unit that shows it exactly. */
+  @Override
+  public String toString() {
+    long number = value;
+    int unit = 0;
+    while (number != 0 && number % 1_024 == 0 && unit < UNITS.length - 1) {
+      number /= 1_024;
+      unit++;
+    }
+    return String.format(Locale.ROOT, "%d%s", number, UNITS[unit]);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.signalbox.server.platform.config;
+
+import java.util.List;
+
+/**
+ * What an alert channel needs to send e-mail.
+ *
+ * @param user to log in as; empty if the mail server asks for none
+ * @param password where that user's is: {@code env:NAME} or {@code file:/PATH}
+ */
+public record MailConfig(String from, List<String> to, String user, String password) {
+  /** Of a channel of another kind. */
+  static final MailConfig NONE = new MailConfig("", List.of(), "", "");
+
+  public MailConfig {
+    to = List.copyOf(to);
+  }
+
+  static MailConfig from(Settings settings, String channelKey) {
+    MailConfig mail =
+        new MailConfig(
+            settings.named(channelKey + "from", MailConfig::address, ""),
+            settings.namedMany(channelKey + "to", MailConfig::address),
+            settings.named(channelKey + "user", text -> text, ""),
+            settings.unshown(channelKey + "password", DataSourceConfig::passwordReference, ""));
+    if (mail.from.isEmpty() || mail.to.isEmpty()) {
+      settings.refuse(
+          channelKey + "url", "is a mail server, so the channel needs \"from\" and \"to\"");
+    }
+    if (mail.user.isEmpty() != mail.password.isEmpty()) {
+      settings.refuse(channelKey + "url", "needs both \"user\" and \"password\" to log in");
+    }
+    return mail;
+  }
+
+  private static String address(String text) {
+    if (!text.matches("[^\\s@<>,;]+@[^\\s@<>,;]+")) {
+      throw new IllegalArgumentException("is not an e-mail address such as ops@example.org");
+    }
+    return text;
+  }
+}

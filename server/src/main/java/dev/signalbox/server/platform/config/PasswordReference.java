@@ -1,0 +1,37 @@
+package dev.signalbox.server.platform.config;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Where a password is, as configurations say it: {@code env:NAME} or {@code file:/PATH}. */
+public final class PasswordReference {
+  private PasswordReference() {}
+
+  /**
+   * Reads the password.
+   *
+   * @param environment gives a variable's value, null if it is not set
+   * @throws IOException if it is not there; the message says so to users
+   */
+  public static String read(String reference, UnaryOperator<@Nullable String> environment)
+      throws IOException {
+    if (reference.startsWith("env:")) {
+      String variable = reference.substring("env:".length());
+      String value = environment.apply(variable);
+      if (value == null) {
+        throw new IOException("the server has no environment variable " + variable);
+      }
+      return value;
+    }
+    Path file = Path.of(reference.substring("file:".length()));
+    try {
+      // Editors end a file's last line; no password ends so.
+      return Files.readString(file).stripTrailing();
+    } catch (IOException e) {
+      throw new IOException("the server cannot read " + e, e);
+    }
+  }
+}

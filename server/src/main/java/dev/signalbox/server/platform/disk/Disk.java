@@ -1,0 +1,91 @@
+package dev.signalbox.server.platform.disk;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Durable writes, directory trees, and positional reads and writes. */
+public final class Disk {
+  private Disk() {}
+
+  /** Makes a file's content durable, or the names in a directory. */
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path)) {
+      channel.force(true);
+    }
+  }
+
+  public static void syncTree(Path root) throws IOException {
+    for (Path path : tree(root)) {
+      sync(path);
+    }
+  }
+
+  /** Does nothing if the root does not exist. */
+  public static void deleteTree(Path root) throws IOException {
+    if (Files.exists(root)) {
+      for (Path path : tree(root).reversed()) {
+        Files.delete(path);
+      }
+    }
+  }
+
+  /** The root and everything below it, sorted by name. */
+  public static List<Path> tree(Path root) throws IOException {
+    try (Stream<Path> paths = Files.walk(root)) {
+      return paths.sorted().toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /** The entries of a directory, sorted by name. */
+  public static List<Path> list(Path dir) throws IOException {
+    try (Stream<Path> paths = Files.list(dir)) {
+      return paths.sorted().toList();
+    }
+  }
+
+  /** Replaces a file of the directory atomically and durably. */
+  public static void replace(Path dir, String name, byte[] bytes) throws IOException {
+    Path fresh = dir.resolve(name + ".new");
+    Files.write(fresh, bytes);
+    sync(fresh);
+    Files.move(fresh, dir.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    sync(dir);
+  }
+
+  /** Reads from the offset until the buffer is full or the file ends. */
+  public static void fill(FileChannel channel, long offset, ByteBuffer into) throws IOException {
+    long start = offset - into.position();
+    while (into.hasRemaining() && channel.read(into, start + into.position()) >= 0) {}
+  }
+
+  /** Returns fewer bytes than the count only if the file ends. */
+  public static byte[] read(FileChannel channel, long offset, int count) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(count);
+    fill(channel, offset, buffer);
+    return buffer.hasRemaining()
+        ? Arrays.copyOf(buffer.array(), buffer.position())
+        : buffer.array();
+  }
+
+  /**
+   * Writes the data from index {@code from} on at the end of the file, and returns the new size.
+   */
+  public static long append(FileChannel channel, byte[] data, int from) throws IOException {
+    long size = channel.size();
+    ByteBuffer rest = ByteBuffer.wrap(data).position(from);
+    while (rest.hasRemaining()) {
+      size += channel.write(rest, size);
+    }
+    return size;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.signalbox.server.platform.logging;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import org.slf4j.Logger;
+
+/**
+ * The log for a program that reads it: JSON, or lines for systemd's journal, or both. Everything
+ * else that Java code writes to standard error becomes a log entry too.
+ */
+final class StructuredLog {
+  static final String APPENDER = "structured";
+
+  /** The journal has its own timestamps. */
+  private static final String JOURNAL_PATTERN = "%-5level %logger{0} %msg%n%ex{short}";
+
+  private StructuredLog() {}
+
+  static void install(LoggerContext context, boolean json, boolean journal) {
+    Layout<ILoggingEvent> layout = json ? new JsonLayout() : text(context);
+    LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+    encoder.setLayout(journal ? new JournalLayout(layout) : layout);
+    encoder.setCharset(StandardCharsets.UTF_8);
+    OutputStreamAppender<ILoggingEvent> appender = new OutputStreamAppender<>();
+    appender.setContext(context);
+    appender.setName(APPENDER);
+    appender.setEncoder(encoder);
+    // A PrintStream hides write errors, after which the appender would stop for good.
+    var standardError = new EscapingOutput(new FileOutputStream(FileDescriptor.err));
+    appender.setOutputStream(new PrintStream(standardError));
+    appender.addFilter(new RaftRepeatFilter(System::nanoTime));
+    appender.start();
+    var root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.detachAndStopAllAppenders();
+    root.addAppender(appender);
+
+    Logger stray = context.getLogger("stderr");
+    System.setErr(new PrintStream(new LineOutput(stray::warn), true, StandardCharsets.UTF_8));
+  }
+
+  private static Layout<ILoggingEvent> text(LoggerContext context) {
+    PatternLayout layout = new PatternLayout();
+    layout.setContext(context);
+    layout.setPattern(JOURNAL_PATTERN);
+    layout.start();
+    return layout;
+  }
+}

@@ -1,0 +1,36 @@
+package dev.signalbox.server.platform.runtime;
+
+import com.google.common.primitives.Longs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Tells from the kernel's scheduler statistics whether a thread is short of CPU. */
+public final class CpuWait {
+  private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
+  private static final int WAIT_PER_RUN_MAX = 4;
+
+  /** Less waiting than this may be one hiccup. */
+  private static final long WAIT_NS_MIN = 2_000_000_000L;
+
+  private CpuWait() {}
+
+  /** For the whole life of the calling platform thread. False if the kernel does not say. */
+  public static boolean isExcessive() {
+    try {
+      return isExcessive(Files.readString(STATISTICS));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** The text begins with the nanoseconds spent running, and those spent waiting for a core. */
+  static boolean isExcessive(String statistics) {
+    String[] fields = statistics.strip().split(" ", -1);
+    Long runNs = Longs.tryParse(fields[0]);
+    Long waitNs = fields.length > 1 ? Longs.tryParse(fields[1]) : null;
+    return runNs != null
+        && waitNs != null
+        && waitNs > Math.max(WAIT_NS_MIN, WAIT_PER_RUN_MAX * runNs);
+  }
+}

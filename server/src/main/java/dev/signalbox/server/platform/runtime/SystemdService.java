@@ -1,0 +1,144 @@
+package dev.signalbox.server.platform.runtime;
+
+import dev.signalbox.core.error.ErrorCode;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Reports this process's state to systemd, for a unit with {@code Type=notify}. Does nothing in any
+ * other process.
+ */
+public final class SystemdService {
+  private static final Logger LOG = LoggerFactory.getLogger(SystemdService.class);
+
+  /** The launcher moves NOTIFY_SOCKET here, so that no child process inherits the variable. */
+  private static final String SOCKET_PROPERTY = "signalbox.notify.socket";
+
+  /** EX_CONFIG of sysexits.h. The units list it in RestartPreventExitStatus. */
+  static final int EXIT_PERMANENT = 78;
+
+  /** Errors that every further start would repeat, until an administrator acts. */
+  private static final List<ErrorCode> PERMANENT_ERRORS =
+      List.of(
+          ErrorCode.UNAUTHENTICATED,
+          ErrorCode.FORBIDDEN,
+          ErrorCode.CLUSTER_ALREADY_FOUNDED,
+          ErrorCode.CLUSTER_MEMBER_EXPECTED,
+          ErrorCode.CLUSTER_SERVER_REMOVED,
+          ErrorCode.CONFIG_UNKNOWN_KEY,
+          ErrorCode.CONFIG_INVALID_VALUE,
+          ErrorCode.CONFIG_INVALID_FILE,
+          ErrorCode.CONFIG_INVALID_ARGUMENTS,
+          ErrorCode.LOG_WRONG_VERSION,
+          ErrorCode.DATA_DIR_UNUSABLE,
+          ErrorCode.STATE_DIVERGED,
+          ErrorCode.UPGRADE_LEVEL_UNKNOWN,
+          ErrorCode.UPGRADE_REPLAY_DIFFERS,
+          ErrorCode.UPGRADE_LEVEL_UNSUPPORTED,
+          ErrorCode.WORKER_WRONG_DATA_DIR);
+
+  private static final long ROUND_MS = 1_000;
+  private static final String EXTEND_TIMEOUT = "EXTEND_TIMEOUT_USEC=60000000\n";
+
+  private enum Phase {
+    STARTING,
+    READY,
+    STOPPING
+  }
+
+  private final boolean active;
+  private final Consumer<String> socket;
+  private Supplier<String> status = () -> "Starting";
+  private String reportedStatus = "";
+  private Phase phase = Phase.STARTING;
+
+  SystemdService(boolean active, Consumer<String> socket) {
+    this.active = active;
+    this.socket = socket;
+  }
+
+  /** Whether systemd has started this process, and waits for its notifications. */
+  public static boolean isActive() {
+    return !System.getProperty(SOCKET_PROPERTY, "").isEmpty();
+  }
+
+  /** Reports to nobody. */
+  public static SystemdService none() {
+    return new SystemdService(false, message -> {});
+  }
+
+  /** Begins to report, until the process ends. */
+  public static SystemdService start() {
+    SystemdService service = new SystemdService(isActive(), SystemdService::send);
+    if (service.active) {
+      new Ticker("signalbox-systemd").every(ROUND_MS, service::report);
+      Runtime.getRuntime()
+          .addShutdownHook(Thread.ofPlatform().unstarted(() -> service.stopping("Stopping")));
+    }
+    return service;
+  }
+
+  private static void send(String message) {
+    try {
+      NotifySocket.send(System.getProperty(SOCKET_PROPERTY, ""), message);
+    } catch (IOException e) {
+      // The other messages may repeat each second.
+      LOG.atLevel(message.startsWith("READY") ? Level.WARN : Level.DEBUG)
+          .log("event=systemd-not-notified reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  /** Sets the source of the line that {@code systemctl status} shows. It must not block. */
+  public synchronized void status(Supplier<String> source) {
+    status = source;
+  }
+
+  /** A start may wait for other servers for any time, so it keeps moving the start timeout. */
+  synchronized void report() {
+    if (phase == Phase.STARTING) {
+      send(EXTEND_TIMEOUT, status.get());
+    } else if (phase == Phase.READY && !status.get().equals(reportedStatus)) {
+      send("", status.get());
+    }
+  }
+
+  /** Reports that calls are being served. */
+  public synchronized void ready() {
+    if (active && phase == Phase.STARTING) {
+      phase = Phase.READY;
+      send("READY=1\n", status.get());
+    }
+  }
+
+  synchronized void stopping(String reason) {
+    if (active && phase != Phase.STOPPING) {
+      // Before READY, systemd would take STOPPING for a start that was abandoned in good order.
+      send(phase == Phase.READY ? "STOPPING=1\n" : "", reason);
+      phase = Phase.STOPPING;
+    }
+  }
+
+  /**
+   * Reports why the process is about to exit.
+   *
+   * @return the given exit code, or under systemd 78 if a restart cannot help
+   */
+  public int failed(String reason, int exitCode) {
+    stopping(reason);
+    return active && PERMANENT_ERRORS.stream().anyMatch(code -> code.isCodeOf(reason))
+        ? EXIT_PERMANENT
+        : exitCode;
+  }
+
+  private void send(String assignments, String text) {
+    reportedStatus = text;
+    // systemd ignores a message of more than 4 KiB, and each line is an assignment.
+    String line = text.substring(0, Math.min(text.length(), 1000)).replaceAll("\\p{Cc}", " ");
+    socket.accept(assignments + "STATUS=" + line + "\n");
+  }
+}

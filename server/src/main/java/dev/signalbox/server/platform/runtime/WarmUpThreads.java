@@ -1,0 +1,56 @@
+package dev.signalbox.server.platform.runtime;
+
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Marks the threads of throwaway servers, whose log lines and metrics must not appear as the real
+ * server's. The mark is per thread because logging and Ratis's metrics are global to the JVM.
+ */
+public final class WarmUpThreads {
+  private static final InheritableThreadLocal<AtomicBoolean> MARK =
+      new InheritableThreadLocal<>() {
+        @Override
+        protected AtomicBoolean initialValue() {
+          return new AtomicBoolean();
+        }
+
+        @Override
+        protected AtomicBoolean childValue(AtomicBoolean parent) {
+          return isShared() ? initialValue() : parent;
+        }
+      };
+
+  private WarmUpThreads() {}
+
+  /** Marks this thread, and all threads that it starts, until the work returns. */
+  public static void during(Runnable work) {
+    AtomicBoolean mark = new AtomicBoolean(true);
+    MARK.set(mark);
+    try {
+      work.run();
+    } finally {
+      mark.set(false);
+    }
+  }
+
+  /** Gives the factory's threads the current thread's mark, whoever starts them. */
+  public static ThreadFactory withCurrentMark(ThreadFactory factory) {
+    AtomicBoolean mark = MARK.get();
+    return task ->
+        factory.newThread(
+            () -> {
+              MARK.set(mark);
+              task.run();
+            });
+  }
+
+  public static boolean includeCurrent() {
+    return MARK.get().get() && !isShared();
+  }
+
+  /** gRPC's clients share these threads, whoever has started them. */
+  private static boolean isShared() {
+    return Thread.currentThread().getName().startsWith("grpc-default-");
+  }
+}

@@ -1,0 +1,152 @@
+package dev.signalbox.server.platform.tls;
+
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.error.CodedIOException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.wire.ClusterTrust;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The files from which nodes form a secured cluster without manual steps. A server needs the CA
+ * with its key and both secrets. A worker needs only the CA's certificate and the workers' secret.
+ */
+public record BootstrapDirectory(Path path) {
+  private static final String CA = "ca.crt";
+  private static final String CA_KEY = "ca.key";
+  private static final int SECRET_CHARS_MIN = 32;
+
+  /** A kind of node. The ids of their join tokens are fixed, because no state records them. */
+  public enum Joiner {
+    SERVER("server.secret", "0000000001"),
+    WORKER("worker.secret", "0000000002");
+
+    private final String file;
+    private final String tokenId;
+
+    Joiner(String file, String tokenId) {
+      this.file = file;
+      this.tokenId = tokenId;
+    }
+
+    public static Optional<Joiner> ofTokenId(String id) {
+      return id.equals(SERVER.tokenId)
+          ? Optional.of(SERVER)
+          : id.equals(WORKER.tokenId) ? Optional.of(WORKER) : Optional.empty();
+    }
+  }
+
+  public CertificateAuthority authority() throws IOException {
+    try {
+      CertificateAuthority ca = CertificateAuthority.parse(read(CA), read(CA_KEY));
+      ClusterTrust.checkDates(ca.certificate(), Instant.now());
+      return ca;
+    } catch (GeneralSecurityException e) {
+      throw unusable(CA + " with " + CA_KEY, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Reads the files anew, so that a changed secret applies without a restart. */
+  public Credential joinToken(Joiner joiner) throws IOException {
+    String secret = read(joiner.file).replace("\uFEFF", "").strip();
+    if (secret.length() < SECRET_CHARS_MIN) {
+      throw unusable(joiner.file, "it needs at least " + SECRET_CHARS_MIN + " random characters");
+    }
+    byte[] hash = Hashes.sha256().digest(secret.getBytes(StandardCharsets.UTF_8));
+    try {
+      return new Credential(
+          ClusterTrust.clusterOf(Pem.certificates(read(CA)).getFirst()),
+          joiner.tokenId,
+          HexFormat.of().formatHex(hash, 0, Credential.SECRET_BYTES));
+    } catch (CertificateException e) {
+      throw unusable(CA, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Rejects files that a server cannot use. It may lack a secret, and then admits no such node. */
+  public void checkSecrets() throws IOException {
+    if (has(Joiner.SERVER)
+        && has(Joiner.WORKER)
+        && joinToken(Joiner.SERVER).secret().equals(joinToken(Joiner.WORKER).secret())) {
+      throw unusable(Joiner.WORKER.file, "it must differ from " + Joiner.SERVER.file);
+    }
+    for (Joiner joiner : Joiner.values()) {
+      if (has(joiner)) {
+        var _ = joinToken(joiner);
+      }
+    }
+  }
+
+  public boolean has(Joiner joiner) {
+    return Files.exists(path.resolve(joiner.file));
+  }
+
+  /**
+   * Generates the files that are missing, and never replaces one.
+   *
+   * @return the names of the new files
+   */
+  public List<String> generate() throws IOException, GeneralSecurityException {
+    Map<String, String> files = new LinkedHashMap<>();
+    if (!Files.exists(path.resolve(CA)) && !Files.exists(path.resolve(CA_KEY))) {
+      CertificateAuthority ca = CertificateAuthority.generate(Instant.now());
+      files.put(CA_KEY, Pem.text(ca.own().key()));
+      files.put(CA, Pem.text(ca.certificate()));
+    } else {
+      var _ = authority();
+    }
+    for (Joiner joiner : Joiner.values()) {
+      if (!has(joiner)) {
+        byte[] random = new byte[SECRET_CHARS_MIN];
+        new SecureRandom().nextBytes(random);
+        files.put(joiner.file, HexFormat.of().formatHex(random) + "\n");
+      }
+    }
+    write(files);
+    checkSecrets();
+    return List.copyOf(files.keySet());
+  }
+
+  /** Copies to another directory the files that a worker needs, and no others. */
+  public void copyForWorkers(Path target) throws IOException {
+    new BootstrapDirectory(target)
+        .write(Map.of(CA, read(CA), Joiner.WORKER.file, read(Joiner.WORKER.file)));
+  }
+
+  private void write(Map<String, String> files) throws IOException {
+    Files.createDirectories(path, PrivateFiles.DIRECTORY);
+    for (var file : files.entrySet()) {
+      PrivateFiles.write(path.resolve(file.getKey()), file.getValue());
+    }
+  }
+
+  private String read(String name) throws IOException {
+    try {
+      return new String(Files.readAllBytes(path.resolve(name)), StandardCharsets.UTF_8);
+    } catch (NoSuchFileException e) {
+      throw unusable(
+          name, "it does not exist; create the files with: signalbox auth bootstrap DIR");
+    } catch (AccessDeniedException e) {
+      throw unusable(name, "this user may not read it");
+    }
+  }
+
+  private IOException unusable(String name, String reason) {
+    return new CodedIOException(
+        ErrorCode.TLS_INVALID_FILE, "cannot use %s in %s: %s".formatted(name, path, reason));
+  }
+}

@@ -1,0 +1,104 @@
+package dev.signalbox.server.platform.tls;
+
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** The certificates that a server presents. They can be replaced while it runs. Thread-safe. */
+public final class ServerTls {
+  private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+  private record Contexts(SslContext grpc, SSLContext http) {}
+
+  private final Map<String, X509Certificate> certificates = new ConcurrentHashMap<>();
+  private volatile @Nullable SslContext forNodes;
+  private volatile @Nullable Contexts issued;
+  private volatile @Nullable Contexts configured;
+
+  /** Sets the certificate from the cluster's CA. Nodes always get this one. */
+  public void useIssued(CertifiedKey identity) throws IOException, GeneralSecurityException {
+    forNodes =
+        grpcBuilder(identity)
+            .clientAuth(ClientAuth.OPTIONAL)
+            .trustManager(new DeferredTrust())
+            .build();
+    issued = contexts(identity);
+    certificates.put("node", identity.certificate());
+    certificates.put("ca", identity.chain().getLast());
+  }
+
+  /** Sets the operator's own certificate, which users' clients get instead. */
+  void useConfigured(CertifiedKey identity) throws IOException, GeneralSecurityException {
+    configured = contexts(identity);
+    certificates.put("configured", identity.certificate());
+  }
+
+  /** The certificates in use, as {@code node}, {@code ca} and {@code configured}. */
+  public Map<String, X509Certificate> certificates() {
+    return Map.copyOf(certificates);
+  }
+
+  public boolean isOn() {
+    return forUsers().isPresent();
+  }
+
+  /**
+   * The context for a new gRPC connection; empty if there is no certificate for it.
+   *
+   * @param ofCluster whether the client has asked for {@link ClusterTrust#SERVER_NAME}
+   */
+  public Optional<SslContext> grpc(boolean ofCluster) {
+    return ofCluster ? Optional.ofNullable(forNodes) : forUsers().map(Contexts::grpc);
+  }
+
+  /** For a new HTTPS connection. Requires {@link #isOn}. */
+  public SSLEngine httpEngine() {
+    SSLEngine engine = forUsers().orElseThrow().http().createSSLEngine();
+    engine.setEnabledProtocols(PROTOCOLS.toArray(String[]::new));
+    engine.setEnabledCipherSuites(
+        Stream.of(engine.getEnabledCipherSuites())
+            .filter(suite -> !suite.contains("_CBC_"))
+            .toArray(String[]::new));
+    return engine;
+  }
+
+  private Optional<Contexts> forUsers() {
+    return Optional.ofNullable(configured).or(() -> Optional.ofNullable(issued));
+  }
+
+  private static Contexts contexts(CertifiedKey identity)
+      throws IOException, GeneralSecurityException {
+    // This kind of store does not spend time on deriving a key from the password.
+    KeyStore store = KeyStore.getInstance("JKS");
+    char[] noPassword = {};
+    store.load(null, noPassword);
+    store.setKeyEntry("key", identity.key(), noPassword, identity.chainArray());
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(store, noPassword);
+    SSLContext http = SSLContext.getInstance("TLS");
+    http.init(keys.getKeyManagers(), new TrustManager[0], null);
+    // Without a trust manager the builder would load the system's certificates.
+    return new Contexts(grpcBuilder(identity).trustManager(new DeferredTrust()).build(), http);
+  }
+
+  private static SslContextBuilder grpcBuilder(CertifiedKey identity) {
+    return GrpcSslContexts.configure(
+            SslContextBuilder.forServer(identity.key(), identity.chainArray()))
+        .protocols(PROTOCOLS);
+  }
+}

@@ -1,0 +1,91 @@
+package dev.signalbox.server.platform.tls;
+
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.server.platform.disk.Disk;
+import dev.signalbox.wire.ClusterTrust;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.util.Optional;
+
+/** The {@code tls} directory of a data directory: a node's own key, and what it has of the CA. */
+public record TlsDirectory(Path dataDir) {
+  private static final String CA = "tls/ca.pem";
+  private static final String CA_KEY = "tls/ca.key";
+  private static final String KEY = "tls/node.key";
+  private static final String PUBLIC_KEY = "tls/node.pub";
+  private static final String CERTIFICATE = "tls/node.pem";
+
+  /**
+   * Exists once the cluster requires credentials, so that this holds before the log is replayed.
+   */
+  private static final String ENFORCED = "tls/enforced";
+
+  public boolean enforced() {
+    return has(ENFORCED);
+  }
+
+  public void enforce() throws IOException {
+    write(ENFORCED, "");
+  }
+
+  /** This node's keys, generated on first use. They never change. */
+  public KeyPair keys() throws IOException, GeneralSecurityException {
+    if (!has(KEY)) {
+      KeyPair keys = CertificateAuthority.newKeys();
+      write(PUBLIC_KEY, Pem.base64(keys.getPublic()));
+      write(KEY, Pem.text(keys.getPrivate()));
+    }
+    return new KeyPair(Pem.publicKey(read(PUBLIC_KEY)), Pem.privateKey(read(KEY)));
+  }
+
+  /** A server's copy of the CA. */
+  public Optional<CertificateAuthority> authority() throws IOException, GeneralSecurityException {
+    return has(CA_KEY)
+        ? Optional.of(CertificateAuthority.parse(read(CA), read(CA_KEY)))
+        : Optional.empty();
+  }
+
+  public void saveAuthority(String certificate, String key) throws IOException {
+    write(CA, certificate);
+    write(CA_KEY, key);
+  }
+
+  /** A worker's key and certificate, followed by the CA's. */
+  public Optional<CertifiedKey> workerIdentity() throws IOException, GeneralSecurityException {
+    return has(CERTIFICATE)
+        ? Optional.of(CertifiedKey.parse(read(CERTIFICATE), read(KEY)))
+        : Optional.empty();
+  }
+
+  public void saveWorkerIdentity(String certificate, String ca) throws IOException {
+    write(CERTIFICATE, certificate + ca);
+  }
+
+  /** The token with which the directory's owner is an admin on this server. */
+  public Optional<Credential> ownerToken() throws IOException {
+    return has(ClusterTrust.OWNER_TOKEN)
+        ? Credential.parse(read(ClusterTrust.OWNER_TOKEN).strip())
+        : Optional.empty();
+  }
+
+  public void saveOwnerToken(Credential token) throws IOException {
+    write(ClusterTrust.OWNER_TOKEN, token.text() + "\n");
+  }
+
+  private boolean has(String name) {
+    return Files.exists(dataDir.resolve(name));
+  }
+
+  private String read(String name) throws IOException {
+    return Files.readString(dataDir.resolve(name));
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(dataDir.resolve("tls"), PrivateFiles.DIRECTORY);
+    PrivateFiles.write(dataDir.resolve(name), text);
+    Disk.sync(dataDir);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.signalbox.server.raft.leader;
+
+import dev.signalbox.core.run.RunId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Who fetches in time. Soft state of the leader: a new leader, or a server that was down, starts
+ * every lease anew, so that its own absence counts against nobody. Monotonic time.
+ */
+final class FetchLeases {
+  private record Due(long atNs, RunId run) {}
+
+  private static final class Lease {
+    private final long timeoutNs;
+    private volatile long renewedNs;
+    private Due due;
+
+    private Lease(RunId run, long timeoutNs, long nowNs) {
+      this.timeoutNs = timeoutNs;
+      this.renewedNs = nowNs;
+      this.due = new Due(nowNs + timeoutNs, run);
+    }
+  }
+
+  private final ConcurrentHashMap<RunId, Lease> leases = new ConcurrentHashMap<>();
+  // A renewal does not move its place here: it is put back when its old time comes.
+  private final TreeSet<Due> due =
+      new TreeSet<>(Comparator.comparingLong(Due::atNs).thenComparing(Due::run));
+
+  synchronized void begin(RunId run, long timeoutMs, long nowNs) {
+    Lease lease = new Lease(run, timeoutMs * 1_000_000, nowNs);
+    if (leases.putIfAbsent(run, lease) == null) {
+      due.add(lease.due);
+    }
+  }
+
+  void renew(RunId run, long nowNs) {
+    Lease lease = leases.get(run);
+    if (lease != null) {
+      lease.renewedNs = nowNs;
+    }
+  }
+
+  synchronized void end(RunId run) {
+    Lease lease = leases.remove(run);
+    if (lease != null) {
+      due.remove(lease.due);
+    }
+  }
+
+  /** The runs whose lease is over; they are not told again. */
+  synchronized List<RunId> expired(long nowNs) {
+    List<RunId> expired = new ArrayList<>();
+    while (!due.isEmpty() && due.first().atNs - nowNs <= 0) {
+      Due first = due.removeFirst();
+      Lease lease = leases.get(first.run);
+      if (lease == null) {
+        throw new IllegalStateException("a lease that has ended is due: " + first.run);
+      }
+      long endNs = lease.renewedNs + lease.timeoutNs;
+      if (endNs - nowNs > 0) {
+        lease.due = new Due(endNs, first.run);
+        due.add(lease.due);
+      } else {
+        leases.remove(first.run);
+        expired.add(first.run);
+      }
+    }
+    return expired;
+  }
+}

@@ -1,0 +1,66 @@
+package dev.signalbox.server.raft.leader;
+
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.State;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Chooses the command that ends each entry. It names the workers that may get tasks or, if that is
+ * much shorter, those that may not.
+ */
+final class FillCommands {
+  /** A list of this length costs less than the rest of an entry. */
+  private static final int LISTED_MAX = 8;
+
+  private final State state;
+
+  /** Workers that the log may add at any moment. They get no tasks before their first lease. */
+  private final Set<WorkerId> registering = new HashSet<>();
+
+  private List<WorkerId> working;
+  private volatile Command current;
+
+  FillCommands(State state, WorkerId own) {
+    this.state = state;
+    working = List.of(own);
+    current = new Command.FillSlots(working);
+  }
+
+  /** May be called by any thread. */
+  Command current() {
+    return current;
+  }
+
+  /** From now on only these workers get tasks. They are sorted by id. */
+  void choose(List<WorkerId> chosen) {
+    working = chosen;
+    if (chosen.size() > LISTED_MAX && state.level().has(Feature.LARGE_CLUSTERS)) {
+      Set<WorkerId> excluded = new HashSet<>(registering);
+      state.workers().forEach(worker -> excluded.add(worker.id()));
+      chosen.forEach(excluded::remove);
+      if (excluded.size() < chosen.size()) {
+        current =
+            new Command.FillSlotsExcept(
+                excluded.stream().sorted(Comparator.comparing(WorkerId::value)).toList());
+        return;
+      }
+    }
+    current = new Command.FillSlots(chosen);
+  }
+
+  /** Must be called before the registration is proposed. */
+  void registering(WorkerId worker) {
+    if (registering.add(worker)) {
+      choose(working);
+    }
+  }
+
+  void registered(WorkerId worker) {
+    registering.remove(worker);
+  }
+}

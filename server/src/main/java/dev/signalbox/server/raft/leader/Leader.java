@@ -1,0 +1,333 @@
+package dev.signalbox.server.raft.leader;
+
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.schedule.Plan;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Event;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.server.raft.log.Log.Origin;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * What only a leader does, from the beginning of its term to its end: nothing of it outlives the
+ * term. The loop calls it with its lock held, but for {@link #closing} and {@link #fetched}.
+ */
+public final class Leader {
+  /** A wall clock that is less off, as after a leap second, is not worth an entry. */
+  private static final long CLOCK_OFF_MS = 1_000;
+
+  /** What is due within it shares an entry. */
+  private static final long MOMENT_MS = 5;
+
+  /** How many schedules are read at a time: each takes some microseconds, with the lock held. */
+  private static final int PLANS_MAX = 500;
+
+  /** How many of a schedule's ticks are found at a time. */
+  private static final int TICKS_AHEAD = 8;
+
+  private final State state;
+  private final Proposer proposer;
+  private final NodeClock clock;
+  private final NodeSettings settings;
+  private final Consumer<Command> lost;
+  private final FetchLeases fetchLeases = new FetchLeases();
+  private final WorkerLeases workerLeases;
+  private final LeaseLength leaseLength;
+  private final FillCommands fillCommands;
+  private boolean timePasses;
+
+  /** What is due could not be done: there was no place for it, say. */
+  private boolean inVain;
+
+  private boolean settingClock;
+  private boolean settingLease;
+  private boolean filling;
+  private boolean configured;
+
+  /** The jobs whose next ticks are on their way into the state. */
+  private final Set<String> finding = new HashSet<>();
+
+  /** Workers whose loss is proposed. A new lease would let one start attempts that others get. */
+  private final Set<WorkerId> losing = new HashSet<>();
+
+  /**
+   * @param lost is told of commands that may not have made it; hands them to {@link #lost} with the
+   *     lock held
+   */
+  public Leader(
+      State state,
+      Proposer proposer,
+      NodeClock clock,
+      NodeSettings settings,
+      Consumer<Command> lost) {
+    this.state = state;
+    this.proposer = proposer;
+    this.clock = clock;
+    this.settings = settings;
+    this.lost = lost;
+    this.workerLeases =
+        new WorkerLeases(
+            settings.lease().toNanos(),
+            state.workers().stream().map(WorkerSlots::id).toList(),
+            clock.nanos());
+    this.leaseLength = new LeaseLength(state, settings.lease(), clock.nanos());
+    this.fillCommands = new FillCommands(state, settings.workerId());
+  }
+
+  public void begin(boolean raiseLevel) {
+    clock.leader().begin(state.timeMs(), state.aheadMs());
+    if (raiseLevel) {
+      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    }
+    // Before anything that gets a time.
+    setClock();
+    state.runs().values().forEach(this::beginLease);
+    configure();
+  }
+
+  // ---- what comes of its commands ------------------------------------------------------------
+
+  public void applied(Command command, Decision decision) {
+    switch (command) {
+      case Command.PassTime passed -> {
+        timePasses = false;
+        inVain = decision instanceof Decision.Accepted accepted && accepted.events().isEmpty();
+      }
+      case Command.SetClock set -> settingClock = false;
+      case Command.SetLease set -> settingLease = false;
+      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
+      case Command.LoseWorker loss -> losing.remove(loss.worker());
+      case Command.RegisterWorker worker -> fillCommands.registered(worker.worker());
+      case Command.PlanTicks plan -> finding.remove(plan.job());
+      case Command.SubmitRun submitted -> {
+        if (decision instanceof Decision.Accepted accepted) {
+          accepted.events().forEach(this::beginLease);
+        }
+      }
+      default -> {}
+    }
+    if (decision instanceof Decision.Accepted accepted) {
+      accepted.ended().forEach(run -> fetchLeases.end(run.id()));
+    }
+  }
+
+  private void beginLease(Event event) {
+    if (event instanceof Event.OfRun(RunEvent.RunSubmitted submitted)) {
+      beginLease(submitted.submitted());
+    }
+  }
+
+  private void beginLease(Run run) {
+    long timeoutMs = run.submission().fetchTimeoutMs();
+    if (timeoutMs > 0) {
+      fetchLeases.begin(run.id(), timeoutMs, clock.nanos());
+    }
+  }
+
+  private void propose(Command command) {
+    proposer
+        .propose(command, Origin.INTERNAL)
+        .whenComplete(
+            (decision, failure) -> {
+              if (failure != null) {
+                lost.accept(command);
+              }
+            });
+  }
+
+  /** A proposal did not make it, or we cannot know: the next tick proposes what is still due. */
+  public void lost(Command command) {
+    switch (command) {
+      case Command.FillSlots _, Command.FillSlotsExcept _ -> filling = false;
+      case Command.PassTime passed -> timePasses = false;
+      case Command.SetClock set -> settingClock = false;
+      case Command.SetLease set -> settingLease = false;
+      // The lease told of its end only once: it begins anew, and tells again.
+      case Command.CancelRun cancel -> state.run(cancel.run()).ifPresent(this::beginLease);
+      case Command.LoseWorker worker -> {
+        losing.remove(worker.worker());
+        workerLeases.renew(worker.worker(), true, clock.nanos());
+      }
+      case Command.RegisterWorker registered -> configured = false;
+      case Command.ConfigureQueue configure -> configured = false;
+      case Command.ConfigureEngines configure -> configured = false;
+      case Command.PlanTicks plan -> finding.remove(plan.job());
+      default -> {}
+    }
+  }
+
+  // ---- what becomes due ----------------------------------------------------------------------
+
+  public void tick() {
+    if (!configured) {
+      configure();
+    }
+    setClock();
+    findTicks();
+    OptionalLong due = state.nextDueMs();
+    if (due.isPresent() && !timePasses && due.getAsLong() <= clock.leader().millis()) {
+      timePasses = true;
+      propose(new Command.PassTime());
+    }
+    long nowNs = clock.nanos();
+    for (RunId run : fetchLeases.expired(nowNs)) {
+      state.run(run).ifPresent(r -> propose(notFetched(r)));
+    }
+    expireLeases(nowNs);
+    chooseWorkers(nowNs);
+    fill();
+  }
+
+  private void expireLeases(long nowNs) {
+    if (!settingLease) {
+      Optional<Command> record = leaseLength.due(nowNs);
+      settingLease = record.isPresent();
+      record.ifPresent(this::propose);
+    }
+    if (leaseLength.inheritedMayLast(nowNs)) {
+      return;
+    }
+    for (WorkerId worker : workerLeases.over(nowNs)) {
+      if (state.worker(worker).isPresent()) {
+        losing.add(worker);
+        propose(new Command.LoseWorker(worker, 0.5, true));
+      }
+    }
+  }
+
+  private void chooseWorkers(long nowNs) {
+    fillCommands.choose(workerLeases.working(nowNs));
+  }
+
+  /** For how long nothing will be due, but not longer than this; at least a moment. */
+  public long idleMs(long maxMs) {
+    if (!state.plans().wanting(1).isEmpty()) {
+      return MOMENT_MS;
+    }
+    OptionalLong due = state.nextDueMs();
+    if (due.isEmpty() || inVain) {
+      return maxMs;
+    }
+    return Math.clamp(due.getAsLong() - clock.leader().millis(), MOMENT_MS, maxMs);
+  }
+
+  private void setClock() {
+    long aheadMs = clock.leader().aheadMs();
+    if (!settingClock && Math.abs(aheadMs - state.aheadMs()) >= CLOCK_OFF_MS) {
+      settingClock = true;
+      propose(new Command.SetClock(aheadMs));
+    }
+  }
+
+  /** The state runs short of ticks: what its rules mean in times is asked of a library, here. */
+  private void findTicks() {
+    long nowMs = clock.leader().millis() + clock.leader().aheadMs();
+    for (Plan plan : state.plans().wanting(PLANS_MAX)) {
+      if (finding.add(plan.job())) {
+        ScheduleTimes.Found found =
+            new ScheduleTimes(plan.schedule()).next(plan, nowMs, TICKS_AHEAD);
+        propose(new Command.PlanTicks(plan.job(), plan.knownMs(), found.ticks(), found.untilMs()));
+      }
+    }
+  }
+
+  private static Command notFetched(Run run) {
+    return new Command.CancelRun(
+        run.id(),
+        StopCause.NOT_FETCHED,
+        "no client fetched the run for " + Spans.text(run.submission().fetchTimeoutMs()));
+  }
+
+  /** What goes last into every entry of this term. May be called by any thread. */
+  public Command closing() {
+    return fillCommands.current();
+  }
+
+  /** Entries close with it; this is for what none of them has: the disk was full, say. */
+  private void fill() {
+    if (!filling && proposer.accepting() && state.placeable()) {
+      filling = true;
+      propose(fillCommands.current());
+    }
+  }
+
+  /** Says what the configuration wants; what is so already changes nothing. */
+  private void configure() {
+    configured = true;
+    settings
+        .queues()
+        .forEach((name, concurrency) -> propose(new Command.ConfigureQueue(name, concurrency)));
+    state.queues().stream()
+        .filter(queue -> !settings.queues().containsKey(queue.name()))
+        .forEach(queue -> propose(new Command.ConfigureQueue(queue.name(), 0)));
+    if (!state.lines().engines().equals(settings.engines())) {
+      propose(new Command.ConfigureEngines(settings.engines()));
+    }
+    register(settings.worker());
+  }
+
+  private void register(Command.RegisterWorker worker) {
+    fillCommands.registering(worker.worker());
+    propose(worker);
+  }
+
+  // ---- leases --------------------------------------------------------------------------------
+
+  /**
+   * Lets a worker go on for another lease.
+   *
+   * @return false if it is not registered yet, or its loss is being recorded: it asks again in a
+   *     moment
+   */
+  public boolean renew(Command.RegisterWorker worker, boolean takesNew) {
+    if (losing.contains(worker.worker())) {
+      return false;
+    }
+    if (!state.registered(worker)) {
+      register(worker);
+      return false;
+    }
+    Duration interval =
+        worker.labels().contains(Labels.SERVER)
+            ? RenewalInterval.SHORTEST
+            : RenewalInterval.of(state);
+    workerLeases.renew(worker.worker(), takesNew, clock.nanos(), interval);
+    return true;
+  }
+
+  /** The length of the leases that {@link #renew} grants now. */
+  public Duration lease() {
+    return leaseLength.granted();
+  }
+
+  /** No entry from now on assigns a task to the worker, until it asks for new ones again. */
+  public void signOff(WorkerId worker) {
+    workerLeases.signOff(worker);
+    chooseWorkers(clock.nanos());
+  }
+
+  /** For how long a worker has not been heard of; empty if it is not known. */
+  public OptionalLong silentNs(WorkerId worker) {
+    return workerLeases.silentNs(worker, clock.nanos());
+  }
+
+  /** May be called by any thread. */
+  public void fetched(RunId run) {
+    fetchLeases.renew(run, clock.nanos());
+  }
+}

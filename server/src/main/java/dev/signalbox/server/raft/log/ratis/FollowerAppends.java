@@ -1,0 +1,73 @@
+package dev.signalbox.server.raft.log.ratis;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.IOUtils;
+
+/**
+ * Passes a leader's appends to Ratis, and acknowledges entries only when they are on the disk.
+ *
+ * <p>Ratis 3.3.0 needs help with that. With its "compose" option, it drops an append whose first
+ * index is still being written, whatever the term. {@link Settings} turns that off. Then Ratis
+ * needs one append at a time, and it acknowledges a resent entry as soon as it is in memory.
+ */
+final class FollowerAppends {
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** Completes when all earlier writes have ended. Guarded by the lock. */
+  private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
+
+  FollowerAppends(RaftServer server, RaftServer.Division division) {
+    this.server = server;
+    this.division = division;
+  }
+
+  /** Waits for the disk. */
+  AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws IOException {
+    lock.lock();
+    return IOUtils.getFromFuture(appendAndUnlock(request), () -> "an append");
+  }
+
+  /** Empty, and without effect, if another thread is appending. */
+  Optional<CompletableFuture<AppendEntriesReplyProto>> tryAppend(AppendEntriesRequestProto request)
+      throws IOException {
+    return lock.tryLock() ? Optional.of(appendAndUnlock(request)) : Optional.empty();
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> appendAndUnlock(
+      AppendEntriesRequestProto request) throws IOException {
+    try {
+      CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(request);
+      if (request.getEntriesCount() == 0) {
+        return reply;
+      }
+      written = CompletableFuture.allOf(written, reply).handle((_, _) -> null);
+      return written.thenCompose(_ -> reply).thenApply(answer -> verified(request, answer));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * The entries may still be in the queue of this server's own time as the leader. And a vote that
+   * it cast during the append did not count them, so the old leader must not count them either.
+   */
+  private AppendEntriesReplyProto verified(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS
+        && (division.getRaftLog().getFlushIndex() < reply.getMatchIndex()
+            || division.getInfo().getCurrentTerm() != request.getLeaderTerm())) {
+      throw new CompletionException(
+          new IOException("entry " + reply.getMatchIndex() + " is not stored in this term"));
+    }
+    return reply;
+  }
+}

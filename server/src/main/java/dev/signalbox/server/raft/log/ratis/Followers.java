@@ -1,0 +1,147 @@
+package dev.signalbox.server.raft.log.ratis;
+
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.LeadershipChecks;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * The other members while this one leads. They learn that an entry is committed with the next one,
+ * or else with the next heartbeat, up to 200 ms later: until then none of them starts the tasks
+ * that it gives them. So they are told at once when no other entry is on its way.
+ */
+final class Followers {
+  /** How long after its last snapshot chunk a follower has to fetch the entries that follow. */
+  private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
+
+  private record Transfer(long snapshotIndex, long lastChunkNs) {}
+
+  private final Map<RaftPeerId, Transfer> transfers = new ConcurrentHashMap<>();
+  private final Map<RaftPeerId, LogAppender> appenders = new ConcurrentHashMap<>();
+
+  /** What a follower has acknowledged: its last entry, and the commit index that it was sent. */
+  private record Position(long last, long commit) {}
+
+  private final Map<RaftPeerId, Position> positions = new ConcurrentHashMap<>();
+
+  /** The latest leadership check when each follower was last sent a request. */
+  private final Map<RaftPeerId, Long> asked = new ConcurrentHashMap<>();
+
+  private final LeadershipChecks checks;
+  private volatile long applied = -1;
+
+  Followers(LeadershipChecks checks) {
+    this.checks = checks;
+  }
+
+  /** Each new leadership has new ones; those of an older one are idle. */
+  LogAppender add(LogAppender appender) {
+    positions.remove(appender.getFollowerId());
+    appenders.put(appender.getFollowerId(), appender);
+    return appender;
+  }
+
+  void chunkSent(RaftPeerId follower, long snapshotIndex) {
+    transfers.put(follower, new Transfer(snapshotIndex, System.nanoTime()));
+  }
+
+  /**
+   * The last entry that may be purged. A follower needs the log from the snapshot that it is
+   * receiving. Otherwise a slow transfer under load would be followed by another, indefinitely.
+   */
+  long purgeLimit() {
+    transfers.values().removeIf(each -> System.nanoTime() - each.lastChunkNs > CATCH_UP_NS);
+    // The snapshot's own last entry stays too: the next append refers to its term.
+    return transfers.values().stream()
+        .mapToLong(each -> each.snapshotIndex - 1)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * Resumes replication to members that Ratis has dropped. When a join times out, Ratis stops
+   * sending not only to the joiner but also to every learner that was added in this term.
+   *
+   * @param silentMsMax members that have not answered for longer are skipped
+   */
+  void restartStopped(RaftServer.Division server, long silentMsMax) {
+    synchronized (server) {
+      if (!server.getInfo().isLeader()) {
+        return;
+      }
+      for (LogAppender appender : List.copyOf(appenders.values())) {
+        RaftPeerId id = appender.getFollowerId();
+        if (!appender.isRunning()
+            && server.getRaftConf().getPeer(id, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                != null
+            && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() <= silentMsMax) {
+          appender.getLeaderState().restart(appender);
+        }
+      }
+    }
+  }
+
+  /** See {@link Group#confirmLeadership}. */
+  CompletionStage<Void> confirmLeadership(long term, long commitIndex) {
+    CompletionStage<Void> confirmed = checks.start(term, commitIndex);
+    appenders.values().forEach(this::heartbeatIfDue);
+    return confirmed;
+  }
+
+  /** Called before each request is sent. Returns its number for {@link #accepted}. */
+  long sending(RaftPeerId follower) {
+    long number = checks.latest();
+    asked.put(follower, number);
+    return number;
+  }
+
+  void accepted(RaftPeerId follower, long term, long number) {
+    checks.accepted(follower.toString(), term, number);
+  }
+
+  void applied(long index) {
+    applied = index;
+    for (LogAppender appender : appenders.values()) {
+      if (index == appender.getRaftLog().getLastCommittedIndex()) {
+        heartbeatIfDue(appender);
+      }
+    }
+  }
+
+  /** A follower whose append was still in flight at the commit needs its notice now. */
+  void appended(
+      RaftPeerId follower, AppendEntriesRequestProto sent, AppendEntriesReplyProto reply) {
+    LogAppender appender = appenders.get(follower);
+    if (appender != null && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+      long has = sent.getPreviousLog().getIndex() + sent.getEntriesCount();
+      positions.put(follower, new Position(has, Math.min(has, sent.getLeaderCommit())));
+      heartbeatIfDue(appender);
+    }
+  }
+
+  /**
+   * Sends a heartbeat for a commit notice or a leadership check, unless entries are about to carry
+   * it. Ratis sends a triggered heartbeat instead of entries, so constant reads would block writes.
+   */
+  private void heartbeatIfDue(LogAppender appender) {
+    RaftPeerId follower = appender.getFollowerId();
+    Position known = positions.get(follower);
+    boolean checkDue =
+        checks.startedAfter(asked.getOrDefault(follower, 0L))
+            && checks.isInQuorum(follower.toString());
+    if (known != null
+        && (known.commit < applied || checkDue)
+        && known.last + 1 >= appender.getRaftLog().getNextIndex()) {
+      appender.triggerHeartbeat();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.signalbox.server.raft.log.ratis;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.platform.disk.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Who is in the group: Ratis writes that anew at each start, into the same file, and a full disk
+ * empties it. So there is a copy, which is replaced as a whole.
+ */
+final class GroupFile {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
+  private static final String FILE = "raft-meta.conf";
+  private static final String COPY = "group.conf";
+
+  private final Path ratisDir;
+  private final Path ownDir;
+  private final Path file;
+  private final Path copy;
+
+  /**
+   * @param ratisDir where Ratis has its file
+   * @param ownDir for the copy
+   */
+  GroupFile(Path ratisDir, Path ownDir) {
+    this.ratisDir = ratisDir;
+    this.ownDir = ownDir;
+    this.file = ratisDir.resolve(FILE);
+    this.copy = ownDir.resolve(COPY);
+  }
+
+  /** Before Ratis reads it. */
+  void mend() throws IOException {
+    if (!Files.exists(file)) {
+      return;
+    }
+    if (isWhole(file)) {
+      keep(Files.readAllBytes(file));
+    } else if (Files.exists(copy) && isWhole(copy)) {
+      LOG.warn("event=group_file_mended file={}", file);
+      Disk.replace(ratisDir, FILE, Files.readAllBytes(copy));
+    } else if (logBegins()) {
+      // Its first entry says who founded the group.
+      Files.delete(file);
+    } else {
+      throw new LogDamagedException(
+          ErrorCode.LOG_DAMAGED,
+          ("the log is damaged: %s is truncated. Restore the data directory"
+                  + " from a backup, or rebuild this server from another one")
+              .formatted(file));
+    }
+  }
+
+  private boolean logBegins() throws IOException {
+    List<String> logs =
+        Disk.list(ratisDir).stream()
+            .map(each -> each.getFileName().toString())
+            .filter(n -> n.startsWith("log_"))
+            .toList();
+    return logs.isEmpty()
+        || logs.stream().anyMatch(n -> n.startsWith("log_0-") || n.equals("log_inprogress_0"));
+  }
+
+  /** The group has changed. */
+  void changed(long term, long index, RaftConfigurationProto group) throws IOException {
+    try {
+      keep(
+          LogEntryProto.newBuilder()
+              .setTerm(term)
+              .setIndex(index)
+              .setConfigurationEntry(group)
+              .build()
+              .toByteArray());
+    } catch (IOException e) {
+      // Nothing is better than a group of before, which might think that it is a majority.
+      Files.deleteIfExists(copy);
+      throw e;
+    }
+  }
+
+  private void keep(byte[] bytes) throws IOException {
+    if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), bytes)) {
+      Disk.replace(ownDir, COPY, bytes);
+    }
+  }
+
+  private static boolean isWhole(Path path) throws IOException {
+    try {
+      return LogEntryProto.parseFrom(Files.readAllBytes(path))
+              .getConfigurationEntry()
+              .getPeersCount()
+          > 0;
+    } catch (org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,357 @@
+package dev.signalbox.server.raft.log.ratis;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.raft.log.Applier;
+import dev.signalbox.server.raft.log.LeadershipChecks;
+import dev.signalbox.server.raft.log.SnapshotWriter;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis on one side, the {@link Applier} on the other; one for each opening of the log. After
+ * {@link #detach} it calls the applier no more, whatever Ratis still does.
+ */
+final class StateMachineBridge extends BaseStateMachine {
+  /** What the bridge tells the log. */
+  interface Events {
+    void applied(long index);
+
+    void leading(boolean leads);
+
+    /** Takes a snapshot's writer to where it may take its time. */
+    void snapshotDue(StateCopy copy);
+
+    /** This opening of the log is over, but for its pieces. */
+    void broken(Throwable cause);
+
+    /** The applier is wrong: no opening will help. */
+    void applierFailed(Throwable cause);
+  }
+
+  /**
+   * What was found on disk.
+   *
+   * @param logFirst the index of the first entry of the log, -1 if there is none
+   */
+  record Opened(long logFirst, SnapshotTrigger trigger) {}
+
+  /** The state after a log entry, ready to be written as a snapshot. */
+  record StateCopy(TermIndex at, SnapshotWriter writer) {}
+
+  private final LeadershipChecks checks;
+  private final Followers followers;
+  private final Applier applier;
+  private final GroupFile group;
+  private final SnapshotStore snapshots;
+  private final SnapshotReceiver receiver;
+  private final Events events;
+  private final SnapshotTrigger trigger;
+  private final long logFirst;
+
+  /** The last entry that the applier received. Raft's own entries do not change the state. */
+  private long lastCommandIndex = -1;
+
+  private volatile boolean detached;
+  private volatile long configurationTerm;
+  private volatile long deposedTerm = -1;
+
+  StateMachineBridge(RatisNode.Wiring wiring, GroupFile group, Opened opened) {
+    this.checks = new LeadershipChecks(wiring.config().membership().self(), this::voterSets);
+    this.followers = new Followers(checks);
+    this.applier = wiring.applier();
+    this.snapshots = wiring.store();
+    this.events = wiring.events();
+    this.receiver = new SnapshotReceiver(snapshots, wiring.gate(), events::broken);
+    this.group = group;
+    this.trigger = opened.trigger();
+    this.logFirst = opened.logFirst();
+  }
+
+  @Override
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
+    super.initialize(server, group, storage);
+    getLifeCycle().startAndTransition(this::restore, IOException.class);
+  }
+
+  private List<List<String>> voterSets() {
+    RaftConfiguration configuration;
+    try {
+      configuration = getServer().join().getDivision(getGroupId()).getRaftConf();
+    } catch (IOException closed) {
+      return List.of(List.of());
+    }
+    List<String> current = ids(configuration.getCurrentPeers());
+    List<String> previous = ids(configuration.getPreviousPeers());
+    return previous.isEmpty() ? List.of(current) : List.of(current, previous);
+  }
+
+  private static List<String> ids(Collection<RaftPeer> peers) {
+    return peers.stream().map(peer -> peer.getId().toString()).toList();
+  }
+
+  private synchronized void restore() throws IOException {
+    TermIndex at = snapshots.restore(applier).orElse(TermIndex.INITIAL_VALUE);
+    if (logFirst > at.getIndex() + 1) {
+      // Ratis would wait for the missing entries for ever.
+      throw new LogDamagedException(
+          ErrorCode.LOG_DAMAGED,
+          ("the log begins at entry %d, but the newest usable snapshot ends"
+                  + " at %d. Restore the data directory from a backup, or rebuild this server"
+                  + " from another one")
+              .formatted(logFirst, at.getIndex()));
+    }
+    if (logFirst < 0 && snapshots.fellBack()) {
+      throw new LogDamagedException(
+          ErrorCode.LOG_DAMAGED,
+          "the newest snapshot cannot be read, and the log does not have its entries."
+              + " Restore the data directory from a backup, or rebuild this server from another"
+              + " one");
+    }
+    restored(at);
+  }
+
+  private synchronized void restoreInstalled() {
+    if (detached) {
+      return;
+    }
+    try {
+      restored(snapshots.restoreInstalled(applier));
+    } catch (IOException | RuntimeException e) {
+      // Ratis is not told, as in apply. Reopening either reads the snapshot or reports the damage.
+      detached = true;
+      events.broken(e);
+    }
+  }
+
+  private void restored(TermIndex at) {
+    setLastAppliedTermIndex(at);
+    trigger.restored();
+    events.applied(Math.max(0, at.getIndex()));
+  }
+
+  /** Ratis has received a whole snapshot. An exception rejects it and leaves the log as it is. */
+  @Override
+  public void pause() {
+    if (getLifeCycleState() != LifeCycle.State.RUNNING) {
+      throw new IllegalStateException("the previous snapshot is still being loaded");
+    }
+    receiver.publish();
+    getLifeCycle().transition(LifeCycle.State.PAUSING);
+    getLifeCycle().transition(LifeCycle.State.PAUSED);
+  }
+
+  /** Another member has sent a snapshot. */
+  @Override
+  public void reinitialize() throws IOException {
+    getLifeCycle().startAndTransition(this::restoreInstalled, IOException.class);
+  }
+
+  SnapshotTrigger trigger() {
+    return trigger;
+  }
+
+  SnapshotReceiver receiver() {
+    return receiver;
+  }
+
+  Followers followers() {
+    return followers;
+  }
+
+  /** Returns when no call of the applier is under way, and lets none begin. */
+  synchronized void detach() {
+    detached = true;
+    checks.stepDown();
+  }
+
+  @Override
+  public TransactionContext startTransaction(RaftClientRequest request) {
+    return TransactionContext.newBuilder()
+        .setStateMachine(this)
+        .setClientRequest(request)
+        .setStateMachineContext(request.getMessage())
+        .build();
+  }
+
+  @Override
+  public TransactionContext preAppendTransaction(TransactionContext transaction) {
+    if (transaction.getStateMachineContext() instanceof Proposal proposal) {
+      proposal.enter();
+    }
+    return transaction;
+  }
+
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    LogEntryProto entry = transaction.getLogEntry();
+    Proposal proposal = transaction.getStateMachineContext() instanceof Proposal mine ? mine : null;
+    byte[] bytes =
+        proposal != null
+            ? proposal.entry()
+            : Proposal.entryOf(entry.getStateMachineLogEntry().getLogData());
+    if (apply(TermIndex.valueOf(entry), bytes, proposal)) {
+      if (proposal != null) {
+        proposal.applied();
+      }
+      checks.applied(entry.getIndex());
+      // Last, because the proposer may have appended the next entry, which carries the notice.
+      followers.applied(entry.getIndex());
+    }
+    return CompletableFuture.completedFuture(Message.EMPTY);
+  }
+
+  /**
+   * Applies an entry, unless this opening of the log is over: then it passes by, and is applied
+   * when the log is next opened. Ratis is told neither of that nor of a failure: its updater, if it
+   * fails while the server is being closed, neither stops nor goes on, and the close waits for it.
+   *
+   * @return whether it was applied
+   */
+  private synchronized boolean apply(TermIndex at, byte[] bytes, @Nullable Proposal proposal) {
+    if (detached) {
+      return false;
+    }
+    long index = at.getIndex();
+    try {
+      applier.apply(index, bytes, proposal == null ? null : proposal.local());
+    } catch (RuntimeException | Error bug) {
+      detached = true;
+      events.applierFailed(bug);
+      return false;
+    }
+    lastCommandIndex = index;
+    updateLastAppliedTermIndex(at);
+    events.applied(index);
+    if (trigger.applied(bytes.length)) {
+      copyState().ifPresent(events::snapshotDue);
+    }
+    return true;
+  }
+
+  /** Empty if the newest snapshot is up to date, or if the applier has failed or is detached. */
+  synchronized Optional<StateCopy> copyState() {
+    if (detached || lastCommandIndex <= snapshots.latestIndex()) {
+      return Optional.empty();
+    }
+    TermIndex at = getLastAppliedTermIndex();
+    trigger.begin();
+    return Optional.of(new StateCopy(at, applier.snapshot(at.getIndex())));
+  }
+
+  /** Copies the state and detaches atomically, so that no entry is applied after the copy. */
+  synchronized Optional<StateCopy> copyFinalState() {
+    try {
+      return copyState();
+    } finally {
+      detached = true;
+    }
+  }
+
+  boolean detached() {
+    return detached;
+  }
+
+  @Override
+  public synchronized void notifyTermIndexUpdated(long term, long index) {
+    super.notifyTermIndexUpdated(term, index);
+    if (!detached) {
+      checks.applied(index);
+    }
+    events.applied(index);
+  }
+
+  @Override
+  public void notifyConfigurationChanged(
+      long term, long index, RaftConfigurationProto configuration) {
+    configurationTerm = term;
+    try {
+      group.changed(term, index, configuration);
+    } catch (IOException e) {
+      LOG.warn("event=group_not_copied", e);
+    }
+  }
+
+  /**
+   * Comes on the apply thread right after the configuration entry that a new leader begins with.
+   */
+  @Override
+  public synchronized void notifyLeaderReady() {
+    long term = configurationTerm;
+    if (detached || term <= deposedTerm) {
+      return;
+    }
+    checks.lead(term);
+    events.leading(true);
+    try {
+      applier.leading(term);
+    } catch (RuntimeException | Error refused) {
+      detached = true;
+      events.applierFailed(refused);
+      return;
+    }
+    if (term <= deposedTerm) {
+      // Deposed meanwhile, by another thread, whose word may have come before ours.
+      stopLeading();
+    }
+  }
+
+  /**
+   * Comes on any thread, with Ratis' own locks held: so this takes none of ours, lest the apply
+   * thread, holding ours and appending, wait for theirs.
+   */
+  @Override
+  public void notifyNotLeader(Collection<TransactionContext> pending) {
+    deposedTerm = configurationTerm;
+    stopLeading();
+  }
+
+  private void stopLeading() {
+    checks.stepDown();
+    if (!detached) {
+      events.leading(false);
+      applier.following();
+    }
+  }
+
+  @Override
+  public void notifyLogFailed(Throwable cause, LogEntryProto failedEntry) {
+    events.broken(cause);
+  }
+
+  @Override
+  public long takeSnapshot() {
+    // Never asked for: the trigger is ours, and so is the purge.
+    return -1;
+  }
+
+  @Override
+  public StateMachineStorage getStateMachineStorage() {
+    return snapshots;
+  }
+
+  @Override
+  public void close() {
+    if (!detached) {
+      events.broken(new IllegalStateException("the Raft server has closed"));
+    }
+  }
+}

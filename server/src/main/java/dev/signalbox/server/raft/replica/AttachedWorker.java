@@ -1,0 +1,142 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.queue.TaskRef;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.run.FirstRelease;
+import dev.signalbox.core.run.InputPart;
+import dev.signalbox.core.run.InputTaken;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.state.State;
+import dev.signalbox.worker.session.WorkerPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker that this member tells what the state wants of it: its own, or one that is connected
+ * here. Used with the loop's lock held.
+ */
+public final class AttachedWorker {
+  private final WorkerId id;
+  private final WorkerPort port;
+  private final LongSupplier nanos;
+  private boolean begun;
+
+  /**
+   * Until when it may start attempts, on the lease clock; null while the log is read again, whose
+   * entries it has long obeyed.
+   */
+  private @Nullable Long leaseEndNs;
+
+  AttachedWorker(WorkerId id, WorkerPort port, LongSupplier nanos) {
+    this.id = id;
+    this.port = port;
+    this.nanos = nanos;
+  }
+
+  WorkerId id() {
+    return id;
+  }
+
+  /** The log is read again. */
+  void forgetLease() {
+    leaseEndNs = null;
+  }
+
+  /**
+   * It may start what the state gives it, and go on with it, until this time. The state must be as
+   * new as the leader's was when it said so: then nothing that is assigned here can have been given
+   * to another worker since.
+   *
+   * @param untilNs a time of {@code NodeClock.leaseNanos}
+   */
+  void mayWork(long untilNs, State state) {
+    boolean worked = mayStart();
+    leaseEndNs = untilNs;
+    port.renew(untilNs);
+    if (!begun) {
+      begun = true;
+      port.begin(held(state));
+      Effect.due(state, id).stream()
+          .filter(Effect.StopAttempt.class::isInstance)
+          .forEach(stop -> tell(stop, state));
+    } else if (!worked) {
+      Effect.due(state, id).forEach(effect -> tell(effect, state));
+    }
+  }
+
+  private boolean mayStart() {
+    Long end = leaseEndNs;
+    return end != null && (end == Long.MAX_VALUE || nanos.getAsLong() < end);
+  }
+
+  /** Gives one of its attempts a part of its input. Any thread may call this. */
+  public CompletionStage<InputTaken> input(AttemptKey key, InputPart part) {
+    return port.input(key, part);
+  }
+
+  /** Passes on what is for this worker. */
+  void tell(Effect effect, State state) {
+    if (leaseEndNs == null || !effect.worker().equals(id)) {
+      return;
+    }
+    switch (effect) {
+      case Effect.StartAttempt start -> {
+        if (mayStart()) {
+          assigned(start.key(), start.task(), state).ifPresent(port::start);
+        }
+      }
+      case Effect.StopAttempt stop -> port.stop(stop);
+      case Effect.ForgetAttempt forget -> port.forget(forget.key());
+    }
+  }
+
+  private List<WorkerPort.Held> held(State state) {
+    return state.worker(id).stream()
+        .flatMap(worker -> worker.held().stream())
+        .map(ref -> held(ref, state))
+        .toList();
+  }
+
+  static WorkerPort.Held held(TaskRef ref, State state) {
+    Run run = state.run(new RunId(ref.run())).orElseThrow();
+    return held(run.key(ref.task(), run.liveAttempt(ref.task())), run, ref.task(), state);
+  }
+
+  private static WorkerPort.Held held(AttemptKey key, Run run, int task, State state) {
+    Run given =
+        state.levels().of(run.id()).has(Feature.REFERENCES)
+            ? run
+            : FirstRelease.withLiteralReferences(run);
+    FilePlan files =
+        state.levels().of(run.id()).has(Feature.FILES) ? FilePlan.of(run, task) : FilePlan.NONE;
+    var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
+    return new WorkerPort.Held(
+        key, given, task, TaskSecrets.of(given, task, state.values()), files, policy);
+  }
+
+  /**
+   * The attempt, if it is still to be started: a later command of the same entry may have ended it.
+   */
+  private static Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
+    return state
+        .run(key.run())
+        .filter(
+            run ->
+                run.task(task)
+                    .live()
+                    .filter(a -> a.fence() == key.fence() && a.state() == AttemptState.ASSIGNED)
+                    .isPresent())
+        .map(run -> held(key, run, task, state));
+  }
+}

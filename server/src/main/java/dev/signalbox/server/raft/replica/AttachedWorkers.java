@@ -1,0 +1,104 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.raft.leader.NodeClock;
+import dev.signalbox.worker.session.WorkerPort;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The workers that get their effects from this server: its own, and the worker processes that are
+ * connected to it. It shares the applier's lock, so a worker sees effects in the order of the log.
+ */
+public final class AttachedWorkers {
+  private final Object lock;
+  private final Supplier<State> state;
+  private final NodeClock clock;
+  private final Map<WorkerId, AttachedWorker> attached = new ConcurrentHashMap<>();
+  private final AttachedWorker own;
+
+  /**
+   * @param state read only while the lock is held
+   */
+  AttachedWorkers(Object lock, Supplier<State> state, StateApplier.Ports ports) {
+    this.lock = lock;
+    this.state = state;
+    this.clock = ports.clock();
+    this.own = attach(ports.settings().workerId(), ports.worker());
+  }
+
+  /** The worker gets effects from its first lease on. */
+  public AttachedWorker attach(WorkerId id, WorkerPort port) {
+    AttachedWorker worker = new AttachedWorker(id, port, clock::leaseNanos);
+    attached.put(id, worker);
+    return worker;
+  }
+
+  public void detach(AttachedWorker worker) {
+    attached.remove(worker.id(), worker);
+  }
+
+  public Optional<AttachedWorker> find(WorkerId worker) {
+    return Optional.ofNullable(attached.get(worker));
+  }
+
+  public AttachedWorker own() {
+    return own;
+  }
+
+  /** Extends the lease of a worker that is still attached; see {@link AttachedWorker#mayWork}. */
+  public void extendLease(AttachedWorker worker, long untilNs) {
+    synchronized (lock) {
+      if (worker.equals(attached.get(worker.id()))) {
+        worker.mayWork(untilNs, state.get());
+      }
+    }
+  }
+
+  void forgetLeases() {
+    attached.values().forEach(AttachedWorker::forgetLease);
+  }
+
+  /** The caller holds the lock. */
+  void send(List<Effect> effects) {
+    for (Effect effect : effects) {
+      AttachedWorker worker = attached.get(effect.worker());
+      if (worker != null) {
+        worker.tell(effect, state.get());
+      }
+    }
+  }
+
+  /** Stops a run's attempts on these workers before the cancellation is in the log. */
+  void stopUnwritten(RunId run, StopCause cause) {
+    synchronized (lock) {
+      State now = state.get();
+      for (AttachedWorker worker : attached.values()) {
+        now.worker(worker.id()).stream()
+            .flatMap(known -> known.held().stream())
+            .filter(ref -> ref.run() == run.value())
+            .map(ref -> AttachedWorker.held(ref, now))
+            .filter(held -> cause == StopCause.AT_ONCE || !isCleanup(held))
+            .map(held -> stop(held, worker.id(), cause))
+            .forEach(stop -> worker.tell(stop, now));
+      }
+    }
+  }
+
+  private static boolean isCleanup(WorkerPort.Held held) {
+    return held.run().taskSpec(held.task()).when().rule() == TriggerRule.ALWAYS;
+  }
+
+  private static Effect stop(WorkerPort.Held held, WorkerId worker, StopCause cause) {
+    long graceMs = held.run().taskSpec(held.task()).graceMs();
+    return new Effect.StopAttempt(held.key(), worker, cause, graceMs);
+  }
+}

@@ -1,0 +1,154 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.Proposer;
+import dev.signalbox.server.raft.log.Log;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Checks the limits of commands, and proposes them to this server's log or to the leader's. */
+public final class CommandRouter implements Proposals {
+  private static final long MEBIBYTE = 1024 * 1024;
+  private static final Proposer.Limits IN_FLIGHT = new Proposer.Limits(2, 64 * MEBIBYTE);
+
+  private final StateApplier applier;
+  private final Log log;
+  private final NodeSettings.Limits limits;
+  private final Proposer proposer;
+  private final Forwarder forwarder;
+
+  CommandRouter(StateApplier applier, Log log, LeaderPort leader, Timers timers) {
+    this.applier = applier;
+    this.log = log;
+    this.limits = applier.ports().settings().limits();
+    this.proposer =
+        new Proposer(log, applier.ports().clock().leader(), IN_FLIGHT, applier::closing);
+    // This server may win the election that a forwarded command is waiting for.
+    Forwarder.Transport transport =
+        (commands, origin) ->
+            applier.leadingNow() ? proposeHere(commands, origin) : leader.send(commands, origin);
+    this.forwarder =
+        new Forwarder(leader.senderId(), () -> applier.state().level(), transport, timers);
+  }
+
+  void start() {
+    applier.proposeTo(proposer, log.group());
+  }
+
+  /**
+   * Proposes the cluster's own command, which a full disk does not refuse. Fails with a {@link
+   * LogException}.
+   */
+  public CompletionStage<Decision> report(Command command) {
+    return route(List.of(command), Origin.INTERNAL).getFirst();
+  }
+
+  /** Fails instead of forwarding if this server is not the leader. */
+  public List<CompletableFuture<Decision>> proposeHere(List<Command> commands, Origin origin) {
+    return proposer.propose(commands, origin);
+  }
+
+  private List<CompletableFuture<Decision>> route(List<Command> commands, Origin origin) {
+    return LevelGate.propose(
+        applier.state().level(),
+        commands,
+        allowed ->
+            applier.leadingNow()
+                ? proposeHere(allowed, origin)
+                : forwarder.propose(allowed, origin));
+  }
+
+  @Override
+  public List<CompletionStage<Decision>> submitAll(List<Submission> submissions) {
+    Optional<StateUnavailable> refused = exceededLimit();
+    if (refused.isPresent()) {
+      return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(refused.get()));
+    }
+    List<Command> commands = submissions.stream().<Command>map(Command.SubmitRun::new).toList();
+    return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();
+  }
+
+  private Optional<StateUnavailable> exceededLimit() {
+    if (applier.state().liveRuns() >= limits.liveRuns()) {
+      return full(limits.liveRuns() + " live runs");
+    }
+    if (applier.state().liveBytes() >= limits.bytes()) {
+      return full(limits.bytes() / MEBIBYTE + " MiB for live runs");
+    }
+    return refusal().map(why -> new StateUnavailable(StateUnavailable.Kind.DISK_FULL, why));
+  }
+
+  private static Optional<StateUnavailable> full(String what) {
+    String message =
+        ErrorCode.LIVE_RUN_LIMIT.message(
+            "the limit of " + what + " is reached; wait for some runs to end");
+    return Optional.of(new StateUnavailable(StateUnavailable.Kind.OVERLOADED, message));
+  }
+
+  @Override
+  public CompletionStage<Decision> cancel(RunId run, StopCause cause, String message) {
+    if (log.refusal().isPresent()) {
+      // The entry may have to wait for the disk space that this run is using up.
+      applier.workers().stopUnwritten(run, cause);
+    }
+    return forClient(report(new Command.CancelRun(run, cause, message)));
+  }
+
+  @Override
+  public CompletionStage<Decision> propose(Command command) {
+    if (command instanceof Command.ChangeJobs change && change.keeps()) {
+      JobRegistry jobs = applier.state().jobs();
+      if (jobs.count() + change.added() > limits.jobs() || jobs.bytes() > limits.bytes()) {
+        String message =
+            ErrorCode.TOO_MANY_JOBS.message(
+                "this server has reached its limit of "
+                    + limits.jobs()
+                    + " registered jobs, or "
+                    + limits.bytes() / MEBIBYTE
+                    + " MiB in total; delete some jobs");
+        return CompletableFuture.failedFuture(
+            new StateUnavailable(StateUnavailable.Kind.OVERLOADED, message));
+      }
+    }
+    return forClient(route(List.of(command), Origin.CLIENT).getFirst());
+  }
+
+  /** If another server leads, its disk decides. */
+  @Override
+  public Optional<String> refusal() {
+    return !applier.leadingNow() && log.group().leader().isPresent()
+        ? Optional.empty()
+        : refusalHere();
+  }
+
+  /** Why this server's own disk accepts no new work; empty if it does. */
+  public Optional<String> refusalHere() {
+    return log.refusal();
+  }
+
+  private static CompletionStage<Decision> forClient(CompletionStage<Decision> stage) {
+    return stage.exceptionally(
+        failure -> {
+          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          throw cause instanceof LogException e
+              ? new StateUnavailable(
+                  StateUnavailable.Kind.valueOf(e.kind().name()),
+                  Objects.requireNonNullElse(e.getMessage(), e.kind().name()))
+              : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
+        });
+  }
+}

@@ -1,0 +1,108 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.raft.log.Applier;
+import dev.signalbox.server.raft.log.SnapshotWriter;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The loop, with a hash of its state after every so many entries. All members take it at the same
+ * ones, and have the same there unless one of them is wrong.
+ */
+public final class HashedState implements Applier, AutoCloseable {
+  private static final int KEPT = 64;
+
+  private final StateApplier loop;
+  private final long every;
+
+  /**
+   * Of its own: it may take seconds, and whoever has few processors must answer others meanwhile.
+   */
+  private final ExecutorService hashing =
+      Executors.newSingleThreadExecutor(
+          Thread.ofPlatform().name("signalbox-hashes").daemon().factory());
+
+  private final ConcurrentSkipListMap<Long, Long> hashes = new ConcurrentSkipListMap<>();
+  private long last;
+
+  /**
+   * @param every how many entries lie between two hashes
+   */
+  public HashedState(StateApplier loop, long every) {
+    this.loop = loop;
+    this.every = every;
+  }
+
+  /** The newest ones, by the entry after which they were taken. */
+  public NavigableMap<Long, Long> hashes() {
+    return hashes;
+  }
+
+  @Override
+  public void restore(@Nullable Path snapshotDir, long index) throws IOException {
+    loop.restore(snapshotDir, index);
+    last = index;
+  }
+
+  @Override
+  public void apply(long index, byte[] entry, @Nullable Object local) {
+    loop.apply(index, entry, local);
+    if (last / every != index / every) {
+      StateCodec.Copy copy = loop.copy();
+      hashing.execute(() -> hashed(index, copy));
+    }
+    last = index;
+  }
+
+  private void hashed(long index, StateCodec.Copy copy) {
+    hashes.put(index, hash(copy));
+    while (hashes.size() > KEPT) {
+      hashes.pollFirstEntry();
+    }
+  }
+
+  private static long hash(StateCodec.Copy copy) {
+    MessageDigest digest = Hashes.sha256();
+    OutputStream hashed = new DigestOutputStream(OutputStream.nullOutputStream(), digest);
+    try (OutputStream out = new BufferedOutputStream(hashed, 1 << 16)) {
+      copy.write(out);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return ByteBuffer.wrap(digest.digest()).getLong();
+  }
+
+  @Override
+  public SnapshotWriter snapshot(long index) {
+    return loop.snapshot(index);
+  }
+
+  @Override
+  public void leading(long term) {
+    loop.leading(term);
+  }
+
+  @Override
+  public void following() {
+    loop.following();
+  }
+
+  /** The log has been closed. */
+  @Override
+  public void close() {
+    hashing.shutdownNow();
+  }
+}

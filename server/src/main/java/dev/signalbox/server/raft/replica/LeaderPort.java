@@ -1,0 +1,46 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.log.LogException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * How a follower reaches the leader. The cluster layer implements it, and so does the simulator.
+ */
+public interface LeaderPort extends Forwarder.Transport {
+  /** For a server that has no other members. */
+  LeaderPort NONE =
+      new LeaderPort() {
+        @Override
+        public long senderId() {
+          return 0;
+        }
+
+        @Override
+        public List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
+          return Collections.nCopies(commands.size(), noLeader());
+        }
+
+        @Override
+        public CompletionStage<Long> readIndex(FeatureLevel level) {
+          return noLeader();
+        }
+      };
+
+  /** Draws the random number that identifies this process as a sender. Called once. */
+  long senderId();
+
+  /** Asks the leader for its {@link Replica#readIndex}. Does not block. */
+  CompletionStage<Long> readIndex(FeatureLevel level);
+
+  static <T> CompletableFuture<T> noLeader() {
+    return CompletableFuture.failedFuture(
+        new LogException(LogException.Kind.NOT_LEADER, "the cluster has no leader"));
+  }
+}

@@ -1,0 +1,55 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.raft.search.RunSearch;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** The runs in this server's state and archive. */
+record LocalHistory(ReplicatedState replica, Archive archive) implements RunHistory {
+  @Override
+  public Optional<Run> find(RunId run) {
+    // A run that is in neither place may be moving from one to the other. The lock waits for that.
+    return replica
+        .live(run)
+        .or(() -> archive.find(run))
+        .or(() -> replica.read(state -> state.run(run).or(() -> archive.find(run))));
+  }
+
+  @Override
+  public List<RunId> list(RunQuery query) {
+    // Live runs first, so that a run that ends in between is found twice instead of not at all.
+    TreeSet<RunId> found = new TreeSet<>(Comparator.reverseOrder());
+    for (Run run :
+        replica.state().runs().headMap(query.beforeId(), false).descendingMap().values()) {
+      if (found.size() == query.limit()) {
+        break;
+      }
+      if (query.matches(run)) {
+        found.add(run.id());
+      }
+    }
+    found.addAll(archive.list(query));
+    return found.stream().limit(query.limit()).toList();
+  }
+
+  @Override
+  public boolean isComplete() {
+    return !archive.lacksRuns();
+  }
+
+  @Override
+  public RunSearch search() {
+    return new RunSearch(
+        replica.state().runs(),
+        () -> {
+          // The lock waits for runs that have left the state and are not yet in the archive.
+          replica.read(State::index);
+          return archive.snapshot();
+        });
+  }
+}

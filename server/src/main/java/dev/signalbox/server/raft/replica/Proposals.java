@@ -1,0 +1,36 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.server.raft.leader.Proposer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Changes the replicated state for a client. Thread-safe. A stage completes when its command is
+ * durable, or fails with {@link StateUnavailable}. Its dependents must not block.
+ */
+public interface Proposals {
+  /** The largest command that fits into a log entry. */
+  int COMMAND_BYTES_MAX = Proposer.ENTRY_BYTES_MAX - Command.Forwarded.OVERHEAD_BYTES;
+
+  default CompletionStage<Decision> submit(Submission submission) {
+    return submitAll(List.of(submission)).getFirst();
+  }
+
+  /** The stages are in the order of the submissions. */
+  List<CompletionStage<Decision>> submitAll(List<Submission> submissions);
+
+  /** Asks a live run to stop. */
+  CompletionStage<Decision> cancel(RunId run, StopCause cause, String message);
+
+  /** Proposes a command other than a submission or a cancellation. */
+  CompletionStage<Decision> propose(Command command);
+
+  /** The error that a submission would get because the disk is full; empty if there is none. */
+  Optional<String> refusal();
+}

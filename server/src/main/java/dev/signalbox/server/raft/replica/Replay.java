@@ -1,0 +1,19 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.function.Consumer;
+
+/**
+ * How a server replays its log at start-up.
+ *
+ * @param first the feature level at which the log starts
+ * @param contradiction receives each difference from the history, and stops the log by throwing
+ */
+public record Replay(FeatureLevel first, Consumer<String> contradiction) {
+  static final Replay DEFAULT =
+      new Replay(
+          FeatureLevel.L2,
+          difference -> {
+            throw new IllegalStateException(difference);
+          });
+}

@@ -1,0 +1,196 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.WorkerPolicy;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.Log;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * This server's member of the Raft group. It serves reads itself, and has a part for each other
+ * job: {@link #commands}, {@link #history}, {@link #workers} and {@link #leases}.
+ */
+public final class Replica implements ReplicatedState {
+  private final StateApplier applier;
+  private final Log log;
+  private final CommandRouter commands;
+  private final LeaseGrants leases;
+  private final ReadRounds barrier;
+
+  /** Whether this server has led since it became the only member. It then has every change. */
+  private volatile boolean ledAlone;
+
+  /** Renewals of fetch leases that the leader has not received yet. */
+  private final Set<RunId> fetched = ConcurrentHashMap.newKeySet();
+
+  /** The log must apply its entries to {@code applier}. */
+  public Replica(StateApplier applier, Log log, LeaderPort leader, Timers timers) {
+    this.applier = applier;
+    this.log = log;
+    this.commands = new CommandRouter(applier, log, leader, timers);
+    this.leases = new LeaseGrants(applier, log.group(), timers);
+    this.barrier =
+        new ReadRounds(
+            log.group(),
+            this::isOnlyServer,
+            () -> leads() ? readIndex() : leader.readIndex(level()),
+            applier.applied(),
+            timers);
+  }
+
+  public CommandRouter commands() {
+    return commands;
+  }
+
+  /** The runs that this server has, without asking others. */
+  public RunHistory history() {
+    return new LocalHistory(this, applier.ports().archive());
+  }
+
+  public AttachedWorkers workers() {
+    return applier.workers();
+  }
+
+  public LeaseGrants leases() {
+    return leases;
+  }
+
+  /** From now on this server does the leader's duties whenever it leads. */
+  public void start() {
+    commands.start();
+  }
+
+  /** Called a few times a second, and when a timer is due. */
+  public void tick() {
+    applier.tick();
+    var _ = barrier.leaderlessNs();
+    if (!isOnlyServer() && leads()) {
+      leases.renewOwn();
+    }
+  }
+
+  /** The delay until the next {@link #tick} is due, at most {@code maxMs}. */
+  public long idleMs(long maxMs) {
+    return applier.idleMs(maxMs);
+  }
+
+  public boolean leads() {
+    return applier.leadingNow();
+  }
+
+  /** Whether the group has no other member. */
+  public boolean alone() {
+    return log.group().members().all().count() <= 1;
+  }
+
+  private boolean isOnlyServer() {
+    Group.Members members = log.group().members();
+    boolean only =
+        members.voters().size() == 1 && members.learners().isEmpty() && (ledAlone || leads());
+    if (only != ledAlone) {
+      ledAlone = only;
+    }
+    return only;
+  }
+
+  /**
+   * As the leader, an index that includes every change that any server has acknowledged or shown so
+   * far. See {@link Group#confirmLeadership} for failures and threads.
+   */
+  public CompletionStage<Long> readIndex() {
+    return log.group().confirmLeadership().thenApply(_ -> index());
+  }
+
+  /** Completes with true once the log entry is applied here, or with false after the timeout. */
+  public CompletionStage<Boolean> awaitApplied(long index, Duration timeout) {
+    return applier
+        .applied()
+        .await(index)
+        .thenApply(_ -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public ReadBarrier barrier() {
+    return barrier;
+  }
+
+  @Override
+  public long index() {
+    return applier.applied().get();
+  }
+
+  @Override
+  public <T> T read(Function<State, T> view) {
+    return applier.read(view);
+  }
+
+  @Override
+  public State state() {
+    return applier.state();
+  }
+
+  public StateCodec.Copy copyState() {
+    return applier.copy();
+  }
+
+  public FeatureLevel level() {
+    return state().level();
+  }
+
+  public WorkerPolicy policy() {
+    return state().lines().policy();
+  }
+
+  /** All workers of the cluster, each with at most {@code attemptsMax} of its attempts. */
+  public List<WorkerStatus> workerStatuses(int attemptsMax) {
+    return applier.workerStatuses(attemptsMax);
+  }
+
+  @Override
+  public Optional<Run> live(RunId run) {
+    return state().run(run).map(live -> WaitingRuns.explained(live, state()));
+  }
+
+  /** The smallest id of a live run, or the largest long if there is none. */
+  public long oldestLive() {
+    var first = state().runs().firstEntry();
+    return first == null ? Long.MAX_VALUE : first.getKey();
+  }
+
+  @Override
+  public Wakeups wakeups() {
+    return applier.ports().wakeups();
+  }
+
+  @Override
+  public ChangeLog changes() {
+    return applier.changes();
+  }
+
+  @Override
+  public void fetched(RunId run) {
+    if (!applier.fetched(run)) {
+      fetched.add(run);
+    }
+  }
+
+  /** Removes and returns the runs whose fetch lease the leader must renew. */
+  public List<RunId> takeFetched() {
+    List<RunId> taken = List.copyOf(fetched);
+    taken.forEach(fetched::remove);
+    return taken;
+  }
+}

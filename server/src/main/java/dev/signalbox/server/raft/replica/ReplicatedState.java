@@ -1,0 +1,61 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.schedule.Backfills;
+import dev.signalbox.core.state.LevelHistory;
+import dev.signalbox.core.state.State;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Reads this server's copy of the replicated state. Thread-safe. */
+public interface ReplicatedState {
+  /**
+   * Reads any part of the state between two log entries. The view runs with the state's lock held,
+   * so it must be quick, must not block, and must return a value or a copy.
+   */
+  <T> T read(Function<State, T> view);
+
+  /** The state without its lock. Use only its thread-safe methods, or {@link #read}. */
+  State state();
+
+  default JobRegistry jobs() {
+    return state().jobs();
+  }
+
+  default Backfills backfills() {
+    return state().backfills();
+  }
+
+  default SharedValues values() {
+    return state().values();
+  }
+
+  default Alerts alerts() {
+    return state().alerts();
+  }
+
+  default LevelHistory levels() {
+    return state().levels();
+  }
+
+  /** A run from memory, without a lock or a wait; empty if it is not live. */
+  Optional<Run> live(RunId run);
+
+  /** The last log entry that is applied here. */
+  long index();
+
+  ReadBarrier barrier();
+
+  /** Wakes readers after a change of a run is visible, and after an attempt's output has grown. */
+  Wakeups wakeups();
+
+  /** The latest changes of the state. Each is added after it is visible to readers. */
+  ChangeLog changes();
+
+  /** Renews the run's fetch lease, because a client is reading it. Cheap, and not replicated. */
+  void fetched(RunId run);
+}

@@ -1,0 +1,34 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.RunSearch;
+import dev.signalbox.server.raft.search.RunTally;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds runs, live or finished. Each method may read a disk or ask another server. */
+public interface RunHistory {
+  Optional<Run> find(RunId run);
+
+  /** Newest first. Only ids, because a page of runs with large programs may not fit into memory. */
+  List<RunId> list(RunQuery query);
+
+  /** Whether this server has all runs that retention has left. */
+  boolean isComplete();
+
+  /** Filters the runs that this server has; see {@link #isComplete}. */
+  RunSearch search();
+
+  /**
+   * Adds the matching runs to the tally.
+   *
+   * @return false if runs may be missing
+   */
+  default boolean count(RunFilter filter, RunTally into) {
+    boolean complete = isComplete();
+    search().count(filter, into);
+    return complete;
+  }
+}

@@ -1,0 +1,365 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Effect;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.state.Event;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import dev.signalbox.server.raft.leader.Leader;
+import dev.signalbox.server.raft.leader.NodeClock;
+import dev.signalbox.server.raft.leader.NodeSettings;
+import dev.signalbox.server.raft.leader.Proposer;
+import dev.signalbox.server.raft.log.Applier;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.log.SnapshotWriter;
+import dev.signalbox.worker.session.WorkerPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies log entries to the state, and passes the results to the archive, the workers, waiting
+ * readers and, on the leader, the {@link Leader}. It has no thread. One lock guards the state.
+ * While it is held, the only wait for a disk is that for a history writer whose backlog is full.
+ */
+public final class StateApplier implements Applier {
+  /** What the applier calls in the layers above it. */
+  public record Ports(
+      Archive archive,
+      WorkerPort worker,
+      NodeClock clock,
+      Wakeups wakeups,
+      NodeSettings settings) {}
+
+  /** The lease of a single server, whose attempts no other worker could take over. */
+  static final long ENDLESS = Long.MAX_VALUE;
+
+  private final Ports ports;
+  private final AppliedIndex applied = new AppliedIndex();
+  private final FeatureLevel first;
+  private final ReplayCheck replayCheck;
+  private final ChangeLog changes = new ChangeLog();
+  private State state;
+  // The state for readers. After a restore it stays ahead until the replay has caught up, so
+  // that reads never go back in time.
+  private volatile State shown;
+  private @Nullable Proposer proposer;
+  private Group group = Group.ALONE;
+  private volatile boolean leads;
+
+  /** Null while another member leads. */
+  private volatile @Nullable Leader leader;
+
+  private final AttachedWorkers workers;
+  private boolean stopping;
+  private volatile BiConsumer<Command.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
+  private volatile BiConsumer<State, Decision.Accepted> appliedAsLeader = (_, _) -> {};
+
+  public StateApplier(Ports ports) {
+    this(ports, Replay.DEFAULT);
+  }
+
+  public StateApplier(Ports ports, Replay replay) {
+    this.ports = ports;
+    first = replay.first();
+    replayCheck = new ReplayCheck(ports.archive(), replay.contradiction());
+    state = new State(first);
+    shown = state;
+    workers = new AttachedWorkers(this, () -> state, ports);
+  }
+
+  /** The log may lead before this call, so the leader's duties start with whichever is last. */
+  synchronized void proposeTo(Proposer to, Group members) {
+    proposer = to;
+    group = members;
+    if (leads) {
+      beginLeading(to);
+    }
+  }
+
+  @Override
+  public synchronized void restore(@Nullable Path snapshotDir, long index) throws IOException {
+    State restored = StateFile.read(snapshotDir, index, first);
+    // Not the snapshot's index: that may belong to one of Raft's own entries, which the state and
+    // the archive never see.
+    ports.archive().logBegins(restored.index());
+    state = restored;
+    show();
+    changes.skipTo(restored.index());
+    applied.advance(shown.index());
+    following();
+    workers.forgetLeases();
+  }
+
+  @Override
+  public void apply(long index, byte[] entry, @Nullable Object local) {
+    Proposer.Batch batch = local instanceof Proposer.Batch b ? b : null;
+    Entry read =
+        batch == null ? Entry.decode(entry) : new Entry(Entry.timeMs(entry), batch.commands());
+    List<Decision> decisions = new ArrayList<>(read.commands().size());
+    List<Effect> effects = new ArrayList<>();
+    synchronized (this) {
+      List<Run> ended = new ArrayList<>();
+      for (Command command : read.commands()) {
+        Decision decision = state.apply(index, read.timeMs(), command);
+        decisions.add(decision);
+        if (decision instanceof Decision.Accepted accepted) {
+          effects.addAll(accepted.effects());
+          ended.addAll(accepted.ended());
+        }
+        Leader now = leader;
+        if (now != null) {
+          now.applied(command.unwrapped(), decision);
+          if (decision instanceof Decision.Accepted accepted) {
+            appliedAsLeader.accept(state, accepted);
+            if (command instanceof Command.LoseWorker loss) {
+              losses.accept(loss, accepted);
+            }
+          }
+        }
+      }
+      replayCheck.applied(state, ended);
+      if (!ended.isEmpty()) {
+        ports.archive().append(index, ended);
+      }
+      workers.send(effects);
+      show();
+      changes.append(state.index(), StateChange.of(state, decisions));
+      applied.advance(shown.index());
+    }
+    decisions.forEach(this::wake);
+    if (batch != null) {
+      for (int i = 0; i < batch.outcomes().size(); i++) {
+        batch.outcomes().get(i).complete(decisions.get(i));
+      }
+    }
+  }
+
+  private void wake(Decision decision) {
+    if (decision instanceof Decision.Accepted accepted) {
+      RunId last = null;
+      for (Event event : accepted.events()) {
+        if (event instanceof Event.OfRun(RunEvent ofRun) && !ofRun.run().equals(last)) {
+          last = ofRun.run();
+          ports.wakeups().wake(last);
+        }
+      }
+    }
+  }
+
+  synchronized StateCodec.Copy copy() {
+    return StateCodec.copy(state);
+  }
+
+  @Override
+  public synchronized SnapshotWriter snapshot(long index) {
+    SnapshotWriter file = StateFile.writerOf(StateCodec.copy(state));
+    // So that the archive knows that nothing is missing up to here, though no run ended lately.
+    ports.archive().append(state.index(), List.of());
+    return dir -> {
+      file.write(dir);
+      // After a snapshot the log forgets how the runs of before have ended.
+      ports.archive().flush();
+    };
+  }
+
+  @Override
+  public synchronized void leading(long term) {
+    long archived = ports.archive().durableIndex();
+    if (archived > state.index()) {
+      throw new IllegalStateException(
+          ErrorCode.HISTORY_AHEAD_OF_LOG.message(
+              "history/ has runs up to entry "
+                  + archived
+                  + " of the log, and the log in raft/ ends at "
+                  + state.index()
+                  + ": a part of it is missing. Restore the whole data directory from one backup, or"
+                  + " begin anew with an empty one"));
+    }
+    leads = true;
+    if (proposer != null) {
+      beginLeading(proposer);
+    }
+  }
+
+  private void beginLeading(Proposer to) {
+    Leader begun = new Leader(state, to, ports.clock(), ports.settings(), this::lost);
+    leader = begun;
+    begun.begin(raisesLevelAtOnce());
+    keepWorking(begun);
+  }
+
+  /**
+   * Whether no other process can depend on the old level: the log is new, or this server's alone.
+   */
+  public synchronized boolean raisesLevelAtOnce() {
+    boolean alone =
+        group.members().all().count() <= 1
+            && state.workers().stream()
+                .allMatch(worker -> worker.id().equals(ports.settings().workerId()));
+    return state.level().isBelow(FeatureLevel.CURRENT) && (alone || state.index() == 0);
+  }
+
+  /** Takes no lock, because the caller may hold locks of the log. */
+  @Override
+  public void following() {
+    leads = false;
+    leader = null;
+  }
+
+  private synchronized void lost(Command command) {
+    Leader now = leader;
+    if (now != null) {
+      now.lost(command);
+    }
+  }
+
+  /** Called a few times a second. Proposes what has become due. */
+  public synchronized void tick() {
+    Leader now = leader;
+    if (now != null) {
+      keepWorking(now);
+      now.tick();
+    }
+  }
+
+  /** The delay until the next {@link #tick} is due, at most {@code maxMs}. */
+  synchronized long idleMs(long maxMs) {
+    Leader now = leader;
+    return now == null ? maxMs : now.idleMs(maxMs);
+  }
+
+  /** A server without other members needs no lease. In a cluster, {@link LeaseGrants} renews it. */
+  private void keepWorking(Leader now) {
+    now.renew(ports.settings().worker(), !stopping);
+    if (group.members().all().count() <= 1) {
+      workers.extendLease(workers.own(), ENDLESS);
+    }
+  }
+
+  synchronized boolean stopping() {
+    return stopping;
+  }
+
+  /** The command that ends each entry of this leader. Thread-safe. */
+  Optional<Command> closing() {
+    return Optional.ofNullable(leader).map(Leader::closing);
+  }
+
+  /** The worker's new lease; zero if this member does not lead, or does not know the worker yet. */
+  synchronized Duration renew(Command.RegisterWorker worker, boolean takesNew) {
+    Leader now = leader;
+    return now != null && now.renew(worker, takesNew) ? now.lease() : Duration.ZERO;
+  }
+
+  synchronized void signOff(WorkerId worker) {
+    stopping |= worker.equals(ports.settings().workerId());
+    Leader now = leader;
+    if (now != null) {
+      now.signOff(worker);
+    }
+  }
+
+  /**
+   * The listener is called for each worker that is lost while this server leads. It must not block.
+   */
+  public void onWorkerLost(BiConsumer<Command.LoseWorker, Decision.Accepted> listener) {
+    losses = listener;
+  }
+
+  /** The same for each accepted command, with the state after it. A replay does not call it. */
+  public void onAppliedAsLeader(BiConsumer<State, Decision.Accepted> listener) {
+    appliedAsLeader = listener;
+  }
+
+  AttachedWorkers workers() {
+    return workers;
+  }
+
+  synchronized List<WorkerStatus> workerStatuses(int attemptsMax) {
+    Leader now = leader;
+    return state.workers().stream()
+        .map(
+            worker ->
+                new WorkerStatus(
+                    worker.id(),
+                    worker.slots(),
+                    List.copyOf(worker.labels()),
+                    worker.held().size(),
+                    worker.held().stream()
+                        .limit(attemptsMax)
+                        .map(ref -> AttachedWorker.held(ref, state).key())
+                        .toList(),
+                    now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
+        .toList();
+  }
+
+  /** See {@link ReplicatedState#state}. */
+  State state() {
+    return shown;
+  }
+
+  private void show() {
+    if (state.index() >= shown.index()) {
+      shown = state;
+    }
+  }
+
+  /** See {@link ReplicatedState#read}. */
+  synchronized <T> T read(Function<State, T> view) {
+    return view.apply(shown);
+  }
+
+  ChangeLog changes() {
+    return changes;
+  }
+
+  /** Whether something runs, waits or will begin by itself, or a client watches for changes. */
+  public boolean busy() {
+    return liveRuns() > 0
+        || changes.hasReaders()
+        || shown.jobs().anyScheduled()
+        || shown.backfills().live().stream().anyMatch(b -> b.next().isPresent());
+  }
+
+  public long liveRuns() {
+    return shown.liveRuns();
+  }
+
+  /** Returns false if this server is not the leader, so the renewal must be forwarded. */
+  boolean fetched(RunId run) {
+    Leader now = leader;
+    if (now != null) {
+      now.fetched(run);
+    }
+    return now != null;
+  }
+
+  /** Whether the log has been read to its end, and this node leads. */
+  public boolean leadingNow() {
+    return leader != null;
+  }
+
+  public Ports ports() {
+    return ports;
+  }
+
+  AppliedIndex applied() {
+    return applied;
+  }
+}

@@ -1,0 +1,136 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.auth.ApiToken;
+import dev.signalbox.core.auth.AuthRecord;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Event;
+import dev.signalbox.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A change that clients can see. It holds no run or job, so that it is small. */
+public sealed interface StateChange {
+  /** The name of what belongs to no namespace, and may be seen with a role in any. */
+  String SHARED = "";
+
+  /** The name of what may be seen only with a role in all namespaces. */
+  String CLUSTER_WIDE = Grants.EVERY + "/";
+
+  /** The log entry that made the change. */
+  long index();
+
+  /** A full name. Its namespace decides who may learn of the change. */
+  String name();
+
+  record OfRun(long index, String name, RunId run, RunState state) implements StateChange {}
+
+  record OfTopic(long index, String name, Topic topic) implements StateChange {}
+
+  /** What changes apart from runs. */
+  enum Topic {
+    JOBS,
+    BACKFILLS,
+    QUEUES,
+    CLUSTER,
+    VALUES,
+    AUTH
+  }
+
+  /** The changes of the entry that the state has just applied. */
+  static List<StateChange> of(State state, List<Decision> decisions) {
+    Collector collector = new Collector(state, new ArrayList<>());
+    for (Decision decision : decisions) {
+      if (decision instanceof Decision.Accepted accepted) {
+        collector.add(accepted);
+      }
+    }
+    return collector.changes();
+  }
+
+  /** Derives changes from events. */
+  record Collector(State state, List<StateChange> changes) {
+    private void add(Decision.Accepted accepted) {
+      RunId last = null;
+      for (Event event : accepted.events()) {
+        if (!(event instanceof Event.OfRun(RunEvent ofRun))) {
+          add(event);
+        } else if (!ofRun.run().equals(last)) {
+          last = ofRun.run();
+          if (ofRun instanceof RunEvent.RunSubmitted(Run submitted)) {
+            add(submitted);
+          } else {
+            // A run that is not live has ended in this entry, and is added with its end.
+            state.run(last).ifPresent(this::add);
+          }
+        }
+      }
+      for (Run run : accepted.ended()) {
+        add(run);
+        if (run.submission().origin().backfill() > 0) {
+          add(Topic.BACKFILLS, run.spec().name());
+        }
+      }
+    }
+
+    private void add(Event event) {
+      switch (event) {
+        case Event.JobsChanged e -> {
+          e.jobs().forEach(job -> add(Topic.JOBS, job.name()));
+          e.gone().forEach(job -> add(Topic.JOBS, job));
+          e.gone().forEach(job -> add(Topic.BACKFILLS, job));
+        }
+        case Event.TickDecided e -> add(Topic.JOBS, e.job());
+        case Event.TickWaits e -> add(Topic.JOBS, e.job());
+        case Event.TickLate e -> add(Topic.JOBS, e.job());
+        case Event.BackfillBegun e -> add(Topic.BACKFILLS, e.order().job());
+        case Event.BackfillChanged e -> addBackfill(e.backfill());
+        case Event.BackfillRan e -> addBackfill(e.backfill());
+        case Event.QueueConfigured e ->
+            add(Topic.QUEUES, e.name().equals(JobSpec.QUEUE_DEFAULT) ? SHARED : e.name());
+        case Event.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
+        case Event.ValueShared e -> add(Topic.VALUES, e.value().name());
+        case Event.ValueGone e -> add(Topic.VALUES, e.value().name());
+        case Event.AuthChanged e -> {
+          e.removed().forEach(this::add);
+          e.added().forEach(this::add);
+        }
+        case Event.WorkerRegistered _,
+            Event.WorkerLost _,
+            Event.EnginesConfigured _,
+            Event.LevelRaised _,
+            Event.PolicyChanged _ ->
+            add(Topic.CLUSTER, SHARED);
+        case Event.AlertsChanged _ -> add(Topic.CLUSTER, CLUSTER_WIDE);
+        case Event.OfRun _, Event.TicksFound _, Event.ClockSet _, Event.RequestsForgotten _ -> {}
+      }
+    }
+
+    private void add(AuthRecord record) {
+      add(Topic.AUTH, CLUSTER_WIDE);
+      if (record instanceof ApiToken token) {
+        token.holder().grants().roles().keySet().forEach(each -> add(Topic.AUTH, each + "/"));
+      } else if (record instanceof NamespacePolicy policy) {
+        add(Topic.AUTH, policy.namespace() + "/");
+      }
+    }
+
+    private void add(Run run) {
+      changes.add(new OfRun(state.index(), run.spec().name(), run.id(), run.state()));
+    }
+
+    private void add(Topic topic, String name) {
+      changes.add(new OfTopic(state.index(), name, topic));
+    }
+
+    private void addBackfill(long number) {
+      state.backfills().get(number).ifPresent(each -> add(Topic.BACKFILLS, each.order().job()));
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package dev.signalbox.server.raft.replica;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.state.State;
+
+/** Adds to a live run the reason why it cannot start. Reads only what any thread may read. */
+final class WaitingRuns {
+  private WaitingRuns() {}
+
+  /** What waits for something that is not there says so. */
+  static Run explained(Run run, State state) {
+    if (state.held(run)) {
+      String job = run.spec().name();
+      return waiting(run, "job \"" + job + "\" is paused: `signalbox job resume " + job + "`");
+    }
+    String queue = run.spec().queue();
+    if (run.stop().requested()) {
+      return run;
+    }
+    if (run.state() == RunState.QUEUED && !state.hasQueue(queue)) {
+      return waiting(
+          run,
+          "queue \""
+              + queue
+              + "\" no longer exists: run `signalbox queue set "
+              + queue
+              + " --concurrency N`, or cancel the run");
+    }
+    return state
+        .lacking(run)
+        .map(why -> waiting(run, why + ", but none is available; see signalbox workers"))
+        .orElse(run);
+  }
+
+  /** A late run still says that it is late. */
+  private static Run waiting(Run run, String why) {
+    return run.waiting(run.isLate() ? run.message() + "; " + why : why);
+  }
+}

@@ -1,0 +1,36 @@
+package dev.signalbox.server.raft.search;
+
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects runs by their job's full name.
+ *
+ * @param namespaces the job is in one of them; null for any
+ * @param exact empty for any
+ * @param search text that the name contains, ignoring case; empty for any
+ */
+public record NameFilter(@Nullable Set<String> namespaces, String exact, String search) {
+  public static final NameFilter ANY = new NameFilter(null, "", "");
+
+  public NameFilter {
+    namespaces = namespaces == null ? null : Set.copyOf(namespaces);
+    search = search.toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether the namespace alone decides. */
+  public boolean ignoresName() {
+    return exact.isEmpty() && search.isEmpty();
+  }
+
+  boolean matchesNamespace(String namespace) {
+    return namespaces == null || namespaces.contains(namespace);
+  }
+
+  /** Does not check the namespace. */
+  public boolean matchesName(String name) {
+    return (exact.isEmpty() || exact.equals(name))
+        && (search.isEmpty() || name.toLowerCase(Locale.ROOT).contains(search));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.signalbox.server.raft.search;
+
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.RunState;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Selects runs. A run must pass every part.
+ *
+ * @param states empty for any
+ * @param causes empty for any
+ * @param queue its full name; empty for any
+ * @param backfill its number; 0 for any
+ * @param startedBy empty for any
+ * @param ended any range but {@link TimeRange#ALL} excludes live runs
+ * @param late only live runs that are late
+ */
+public record RunFilter(
+    NameFilter names,
+    Set<RunState> states,
+    Set<Cause> causes,
+    String queue,
+    long backfill,
+    String startedBy,
+    TimeRange created,
+    TimeRange ended,
+    boolean late) {
+  /** The causes of all runs but interactive sessions. */
+  public static final Set<Cause> WITHOUT_SESSIONS =
+      Set.copyOf(EnumSet.complementOf(EnumSet.of(Cause.SESSION)));
+
+  public static final RunFilter ALL = of(NameFilter.ANY, Set.of(), TimeRange.ALL);
+
+  public RunFilter {
+    states = Set.copyOf(states);
+    causes = Set.copyOf(causes);
+  }
+
+  public static RunFilter of(NameFilter names, Set<Cause> causes, TimeRange ended) {
+    return new RunFilter(names, Set.of(), causes, "", 0, "", TimeRange.ALL, ended, false);
+  }
+
+  /** The runs of one job, without sessions. */
+  public static RunFilter ofJob(String name) {
+    return of(new NameFilter(null, name, ""), WITHOUT_SESSIONS, TimeRange.ALL);
+  }
+
+  /** The same filter without the runs that ended before the time. For finished runs only. */
+  public RunFilter notEndedBefore(long ms) {
+    return new RunFilter(
+        names, states, causes, queue, backfill, startedBy, created, ended.notBefore(ms), late);
+  }
+
+  public boolean matches(RunRow run) {
+    return names.matchesName(run.name())
+        && matches(run.traits())
+        && created.contains(run.createdMs())
+        && (run.traits().state().terminal()
+            ? ended.contains(run.endedMs())
+            : ended.equals(TimeRange.ALL))
+        && (!late || run.late());
+  }
+
+  /** Whether runs with these traits can match. Their names and times decide the rest. */
+  public boolean matches(RunTraits traits) {
+    return (states.isEmpty() || states.contains(traits.state()))
+        && (causes.isEmpty() || causes.contains(traits.cause()))
+        && names.matchesNamespace(traits.namespace())
+        && (queue.isEmpty() || queue.equals(traits.queue()))
+        && (backfill == 0 || backfill == traits.backfill())
+        && (startedBy.isEmpty() || startedBy.equals(traits.startedBy()))
+        && !(late && traits.state().terminal());
+  }
+
+  boolean mayMatchLive() {
+    return ended.equals(TimeRange.ALL)
+        && (states.isEmpty() || states.stream().anyMatch(state -> !state.terminal()));
+  }
+
+  boolean mayMatchFinished() {
+    return !late && (states.isEmpty() || states.stream().anyMatch(RunState::terminal));
+  }
+}

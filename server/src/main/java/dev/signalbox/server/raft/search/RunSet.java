@@ -1,0 +1,31 @@
+package dev.signalbox.server.raft.search;
+
+import java.util.List;
+
+/** An immutable set of finished runs. Its methods may read a disk. */
+public interface RunSet {
+  /** Adds the matching runs to the tally. */
+  void count(RunFilter filter, RunTally into);
+
+  /** Offers at least those matching runs that the collector needs. */
+  void collect(RunFilter filter, NewestRuns into);
+
+  /** A set without an index, for a few runs. */
+  static RunSet of(List<RunRow> rows) {
+    return new RunSet() {
+      @Override
+      public void count(RunFilter filter, RunTally into) {
+        rows.stream().filter(filter::matches).forEach(into::add);
+      }
+
+      @Override
+      public void collect(RunFilter filter, NewestRuns into) {
+        for (RunRow row : rows.reversed()) {
+          if (filter.matches(row)) {
+            into.add(row);
+          }
+        }
+      }
+    };
+  }
+}

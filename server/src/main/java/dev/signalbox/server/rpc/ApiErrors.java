@@ -1,0 +1,372 @@
+package dev.signalbox.server.rpc;
+
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.SpecCheck.Problem;
+import dev.signalbox.server.raft.replica.StateUnavailable;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The errors that several handlers share, and the translation of rejected commands. */
+public final class ApiErrors {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiErrors.class);
+  private static final int PROBLEMS_SHOWN = 10;
+
+  private ApiErrors() {}
+
+  /** The same error for every defect of a token. */
+  public static ServiceException badToken() {
+    return new ServiceException(
+        ErrorCode.TOKEN_INVALID,
+        "the token is not valid for this cluster; submit again to get a new token");
+  }
+
+  public static ServiceException otherRun(RunId run) {
+    return new ServiceException(
+        ErrorCode.TOKEN_INVALID, "the token belongs to another run, not to " + run);
+  }
+
+  /** The run never existed, or has expired. */
+  public static ServiceException noSuchRun(String text) {
+    return new ServiceException(
+        ErrorCode.RUN_NOT_FOUND,
+        "run "
+            + Quoting.quote(text)
+            + " does not exist, or its retention has ended. To list the runs, use `signalbox"
+            + " list`");
+  }
+
+  /** A task was marked after its run had ended. */
+  public static ServiceException ended(RunId run) {
+    return new ServiceException(
+        ErrorCode.TASK_NOT_MARKABLE,
+        "run "
+            + run
+            + " has ended, so its tasks cannot be marked; to run them again, use `signalbox"
+            + " retry`");
+  }
+
+  public static ServiceException noRunOf(String job) {
+    return new ServiceException(
+        ErrorCode.RUN_NOT_FOUND,
+        "job "
+            + Quoting.quote(job)
+            + " has no runs, or their retention has ended. To list the runs, use `signalbox list`");
+  }
+
+  /**
+   * For a job that is not registered.
+   *
+   * @param hint what was probably meant, as a sentence; may be empty
+   */
+  public static ServiceException noSuchJob(String name, String hint) {
+    return new ServiceException(
+        ErrorCode.JOB_NOT_FOUND,
+        "job "
+            + Quoting.quote(name)
+            + " is not registered."
+            + hint
+            + " To list the registered jobs, use `signalbox job list`");
+  }
+
+  public static ServiceException noSuchBackfill(String id) {
+    return new ServiceException(
+        ErrorCode.BACKFILL_NOT_FOUND,
+        "backfill "
+            + Quoting.quote(id)
+            + " does not exist. To list recent backfills, use `signalbox backfill list`");
+  }
+
+  public static ServiceException noSuchAlertChannel(String name, String hint) {
+    return new ServiceException(
+        ErrorCode.ALERT_CHANNEL_NOT_FOUND,
+        "alert channel "
+            + Quoting.quote(name)
+            + " does not exist."
+            + hint
+            + " Define it with alerts.NAME.url in the server's configuration");
+  }
+
+  public static ServiceException noInput(RunId run) {
+    return new ServiceException(
+        ErrorCode.INPUT_NOT_ACCEPTED,
+        "the task of run " + run + " does not accept input; to send input, submit it with `input`");
+  }
+
+  /** A request that is malformed or out of its bounds. */
+  public static ServiceException badRequest(String text) {
+    return new ServiceException(ErrorCode.REQUEST_INVALID, text);
+  }
+
+  public static ServiceException badSpec(List<Problem> problems) {
+    String text =
+        problems.stream()
+            .limit(PROBLEMS_SHOWN)
+            .map(Problem::toString)
+            .collect(Collectors.joining("; "));
+    int more = problems.size() - PROBLEMS_SHOWN;
+    return new ServiceException(
+        ErrorCode.SPEC_INVALID, more > 0 ? text + "; and " + more + " more" : text);
+  }
+
+  /**
+   * Lists the problems of a document with their positions, under the first one's code.
+   *
+   * @param name of the document; may be empty
+   */
+  public static ServiceException badDocument(
+      String name, List<dev.signalbox.jobfile.yaml.Problem> problems) {
+    String text =
+        problems.stream()
+            .limit(PROBLEMS_SHOWN)
+            .map(problem -> problem.show(name.isEmpty() ? "document" : name))
+            .collect(Collectors.joining("; "));
+    ErrorCode code = problems.getFirst().code();
+    return new ServiceException(code, ErrorCode.Status.INVALID, text.replaceFirst(code + ": ", ""));
+  }
+
+  public static ServiceException sameJob(String name) {
+    return new ServiceException(
+        ErrorCode.JOB_DUPLICATE,
+        "two documents define the job " + Quoting.quote(name) + "; rename one of them");
+  }
+
+  /** Joins the errors of several documents, under the first one's code. */
+  public static ServiceException badDocuments(List<ServiceException> problems) {
+    String text = problems.stream().map(ServiceException::text).collect(Collectors.joining("; "));
+    return new ServiceException(problems.getFirst().code(), ErrorCode.Status.INVALID, text);
+  }
+
+  public static ServiceException tooManyWaiting(int max) {
+    return new ServiceException(
+        ErrorCode.TOO_MANY_FETCHES,
+        "the limit of "
+            + max
+            + " waiting fetches is reached; fetch without `wait`, or retry later");
+  }
+
+  public static ServiceException tooMuchUnderWay() {
+    return new ServiceException(
+        ErrorCode.SERVER_OVERLOADED,
+        "the server has too many requests in progress; retry in a moment");
+  }
+
+  public static ServiceException notAppliedYet() {
+    return new ServiceException(
+        ErrorCode.SERVER_UNAVAILABLE,
+        "this server has not caught up with the token yet; retry in a moment");
+  }
+
+  private static ServiceException ofTask(Decision.Reason reason, String value) {
+    return switch (reason) {
+      case UNKNOWN_TASK ->
+          new ServiceException(
+              ErrorCode.TASK_NOT_FOUND,
+              "task " + value + " does not exist; to list the run's tasks, use `signalbox status`");
+      case RUN_QUEUED ->
+          new ServiceException(
+              ErrorCode.TASK_NOT_MARKABLE,
+              "run " + value + " is still queued; mark its tasks after it has started");
+      default ->
+          new ServiceException(
+              ErrorCode.TASK_NOT_MARKABLE,
+              "task " + value + " is running or has ended, so it cannot be marked");
+    };
+  }
+
+  /** The errors of queues and concurrency limits. */
+  private static ServiceException ofLimit(Decision.Rejected rejected, String value) {
+    return switch (rejected.reason()) {
+      case UNKNOWN_QUEUE ->
+          new ServiceException(
+              ErrorCode.QUEUE_NOT_FOUND,
+              "queue "
+                  + value
+                  + " does not exist; use \"default\", or create it with `signalbox queue set`");
+      case QUEUE_USED ->
+          new ServiceException(
+              ErrorCode.QUEUE_IN_USE,
+              "queue "
+                  + value
+                  + " still has runs; wait for them or cancel them before you delete it");
+      case JOB_FULL ->
+          new ServiceException(
+              ErrorCode.JOB_CONCURRENCY_LIMIT,
+              "job "
+                  + value
+                  + " is at its concurrency limit and rejects further runs; submit again when a run"
+                  + " has ended: signalbox list --name "
+                  + rejected.detail());
+      default ->
+          new ServiceException(
+              ErrorCode.TOO_MANY_QUEUES,
+              "the cluster has reached its limit of "
+                  + rejected.detail()
+                  + (rejected.reason() == Decision.Reason.TOO_MANY_QUEUES
+                      ? " queues; delete some"
+                      : " namespaces that are active or have a weight; reset some weights to 1"));
+    };
+  }
+
+  /** What a rejection says to the client. */
+  public static ServiceException rejected(Decision.Rejected rejected) {
+    String value = Quoting.quote(rejected.detail());
+    return switch (rejected.reason()) {
+      case UNKNOWN_RUN -> noSuchRun(rejected.detail());
+      case UNKNOWN_TASK, TASK_BEGUN, RUN_QUEUED -> ofTask(rejected.reason(), value);
+      case REQUEST_CONFLICT ->
+          new ServiceException(
+              ErrorCode.REQUEST_ID_CONFLICT,
+              "request id "
+                  + value
+                  + " was used for a different submission in the last 24 h; use a new id, or send"
+                  + " the same body");
+      case UNKNOWN_QUEUE, QUEUE_USED, JOB_FULL, TOO_MANY_QUEUES, TOO_MANY_NAMESPACES ->
+          ofLimit(rejected, value);
+      case TOO_MANY_RUNS ->
+          new ServiceException(
+              ErrorCode.TOO_MANY_RUNS,
+              "the limit of " + rejected.detail() + " live runs is reached; submit later");
+      case TOO_MANY_REQUESTS ->
+          new ServiceException(
+              ErrorCode.TOO_MANY_REQUEST_IDS,
+              "the limit of "
+                  + rejected.detail()
+                  + " request ids in 24 h is reached; submit without an id, or retry later");
+      case UNKNOWN_JOB -> noSuchJob(rejected.detail(), "");
+      case JOB_CHANGED, TOO_MANY_JOBS, JOB_ORDER -> refusedJobs(rejected);
+      case UNKNOWN_BACKFILL -> noSuchBackfill(rejected.detail());
+      case BACKFILL_ENDED, BACKFILL_OVERLAPS, TICK_LIVE, TOO_MANY_BACKFILLS ->
+          refusedBackfill(rejected);
+      case UNKNOWN_VALUE, TOO_MANY_VALUES -> ofValue(SharedValue.Kind.SECRET, rejected);
+      case WRONG_ENGINE -> new ServiceException(ErrorCode.SPEC_INVALID, rejected.detail());
+      case FEATURE_LEVEL -> notFinalized(rejected.detail());
+      case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
+      case NO_VARIABLE -> ServiceException.of(ErrorCode.Status.NOT_FOUND, rejected.detail());
+      // Nothing that a client asks for can be refused for these.
+      case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE, ABANDONED ->
+          internal(new IllegalStateException(rejected.toString()));
+    };
+  }
+
+  public static ServiceException cutOff() {
+    return new ServiceException(
+        ErrorCode.SERVER_UNAVAILABLE,
+        "this server cannot reach a leader; try another server, or see signalbox cluster status");
+  }
+
+  private static ServiceException notFinalized(String detail) {
+    return new ServiceException(
+        ErrorCode.UPGRADE_REQUIRED,
+        detail + ". Upgrade all servers and workers, then run: signalbox cluster upgrade finalize");
+  }
+
+  /** A change of secrets or variables that was not made. */
+  public static ServiceException ofValue(SharedValue.Kind kind, Decision.Rejected rejected) {
+    String what = rejected.detail();
+    boolean secret = kind == SharedValue.Kind.SECRET;
+    String word = secret ? "secret" : "variable";
+    return rejected.reason() == Decision.Reason.UNKNOWN_VALUE
+        ? new ServiceException(
+            secret ? ErrorCode.SECRET_NOT_FOUND : ErrorCode.VARIABLE_NOT_FOUND,
+            "%s %s does not exist; to list the existing ones, use `signalbox %s list`"
+                .formatted(word, Quoting.quote(what), word))
+        : new ServiceException(
+            secret ? ErrorCode.TOO_MANY_SECRETS : ErrorCode.TOO_MANY_VARIABLES,
+            "the cluster has reached its limit of "
+                + what
+                + " secrets and variables, or 64 MiB in total; delete some");
+  }
+
+  /** A rejected change of registered jobs. */
+  private static ServiceException refusedJobs(Decision.Rejected rejected) {
+    String what = rejected.detail();
+    return switch (rejected.reason()) {
+      case JOB_CHANGED ->
+          new ServiceException(
+              ErrorCode.JOB_CHANGED,
+              "job "
+                  + Quoting.quote(what)
+                  + " was changed concurrently, so nothing was applied; review the change and try"
+                  + " again");
+      case TOO_MANY_JOBS ->
+          new ServiceException(
+              ErrorCode.TOO_MANY_JOBS,
+              "the cluster has reached its limit of " + what + " registered jobs; delete some");
+      default ->
+          new ServiceException(ErrorCode.JOB_INVALID_REFERENCE, what + "; nothing was changed");
+    };
+  }
+
+  private static ServiceException refusedBackfill(Decision.Rejected rejected) {
+    String what = rejected.detail();
+    String why =
+        switch (rejected.reason()) {
+          case BACKFILL_ENDED -> "backfill " + what + " has ended";
+          case BACKFILL_OVERLAPS ->
+              "the range overlaps the live backfill "
+                  + what
+                  + "; wait for it, or run `signalbox backfill cancel "
+                  + what
+                  + "`";
+          case TICK_LIVE ->
+              "run " + what + " for one of these times is still live; wait for it to end";
+          default -> "the limit of " + what + " live backfills is reached; wait for one to end";
+        };
+    return new ServiceException(ErrorCode.BACKFILL_CONFLICT, why);
+  }
+
+  public static ServiceException noLeader() {
+    return new ServiceException(
+        ErrorCode.SERVER_UNAVAILABLE,
+        "the cluster has no leader, so it rejects changes; retry in a moment. If this"
+            + " persists, it has lost quorum: `signalbox cluster status` shows which servers"
+            + " are down");
+  }
+
+  public static ServiceException outcomeUnknown() {
+    return new ServiceException(
+        ErrorCode.OUTCOME_UNKNOWN,
+        "the request may have succeeded or failed; check its effect, or retry a submission with"
+            + " the same request id");
+  }
+
+  static ServiceException unavailable(StateUnavailable e) {
+    String text = String.valueOf(e.getMessage());
+    return switch (e.kind()) {
+      case NOT_LEADER -> noLeader();
+      case DISK_FULL -> new ServiceException(ErrorCode.DISK_FULL, ErrorCode.DISK_FULL.textOf(text));
+      case OVERLOADED -> ErrorCode.isCoded(text) ? ServiceException.of(text) : tooMuchUnderWay();
+      case OUTCOME_UNKNOWN -> outcomeUnknown();
+      case CLOSED ->
+          new ServiceException(
+              ErrorCode.SERVER_UNAVAILABLE, "this server is stopping; retry in a moment");
+    };
+  }
+
+  /** Converts any failure to an error that may be sent to the client. */
+  public static ServiceException from(Throwable failure) {
+    return switch (failure) {
+      case CompletionException e when e.getCause() != null -> from(e.getCause());
+      case ServiceException e -> e;
+      case StateUnavailable e -> unavailable(e);
+      case OutputUnavailableException e -> ServiceException.of(String.valueOf(e.getMessage()));
+      default -> internal(failure);
+    };
+  }
+
+  /** A bug or broken I/O: the log gets the details, and the client an id to find them. */
+  private static ServiceException internal(Throwable failure) {
+    String id = UUID.randomUUID().toString().substring(0, 8);
+    LOG.error("event=internal_error id={}", id, failure);
+    return new ServiceException(
+        ErrorCode.INTERNAL, "internal server error; search the server's log for the id " + id);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.signalbox.server.rpc;
+
+import dev.signalbox.core.auth.Credential;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
+
+/**
+ * Who makes a call.
+ *
+ * @param name a token's or user's name, or a node's id
+ * @param tokenId empty without a token
+ */
+public record Caller(Kind kind, String name, String tokenId, Grants grants) {
+  /** Anyone, in a cluster that does not require credentials. */
+  public static final Caller ANONYMOUS = new Caller(Kind.ANONYMOUS, "anonymous", "", Grants.ALL);
+
+  /** A caller that has not been identified, as in a public call. */
+  public static final Caller NOBODY = new Caller(Kind.ANONYMOUS, "anonymous", "", Grants.NONE);
+
+  /** A server that has shown only the cluster's shared key, which does not say which one it is. */
+  public static final Caller SERVER = new Caller(Kind.SERVER, "server", "", Grants.NONE);
+
+  /** The same for a worker. */
+  public static final Caller WORKER = new Caller(Kind.WORKER, "worker", "", Grants.NONE);
+
+  /** This server, acting on its own. */
+  public static final Caller SYSTEM = new Caller(Kind.SYSTEM, "system", "", Grants.ALL);
+
+  /** The id of a data directory's own token, which the state does not have and cannot revoke. */
+  public static final String OWNER_TOKEN_ID = "0".repeat(2 * Credential.ID_BYTES);
+
+  /** How a caller was identified. */
+  public enum Kind {
+    ANONYMOUS,
+    /** By an API token or a session. */
+    USER,
+    /** By a join token for servers. */
+    NEW_SERVER,
+    /** By a join token for workers. */
+    NEW_WORKER,
+    SERVER,
+    WORKER,
+    SYSTEM
+  }
+
+  /** Whether a server needs a current state to know that the caller's token is still valid. */
+  public boolean isRevocable() {
+    return !tokenId.isEmpty() && !tokenId.equals(OWNER_TOKEN_ID);
+  }
+
+  /**
+   * Checks a role.
+   *
+   * @param namespace {@link Grants#EVERY} to require it in all of them
+   * @throws ServiceException if the caller lacks it
+   */
+  public void require(Role role, String namespace) {
+    if (!grants.allows(role, namespace)) {
+      throw AuthErrors.lacks(this, Grants.text(role, namespace));
+    }
+  }
+}

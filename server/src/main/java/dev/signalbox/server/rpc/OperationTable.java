@@ -1,0 +1,107 @@
+package dev.signalbox.server.rpc;
+
+import com.google.common.base.Suppliers;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Every RPC that this server serves, with its handler. Filled once, before the ports use it. */
+public final class OperationTable {
+  /**
+   * A row of the table.
+   *
+   * @param operation read on first use, because descriptors would slow the server's start
+   */
+  public record Entry<A, B>(
+      MethodDescriptor<A, B> method, Supplier<Operation> operation, Handler<A, B> handler) {}
+
+  /** A handler that runs on its own thread. */
+  public interface Blocking<A, B> {
+    B handle(Caller caller, A request) throws Exception;
+  }
+
+  private final List<Entry<?, ?>> entries = new ArrayList<>();
+  private Function<String, Optional<Entry<?, ?>>> fallback = name -> Optional.empty();
+
+  /** Adds a handler that may block, which is the usual kind. */
+  public <A, B> void blocking(MethodDescriptor<A, B> method, Blocking<A, B> handler) {
+    nonBlocking(
+        method, (call, request) -> call.offload(() -> handler.handle(call.caller(), request)));
+  }
+
+  /** Adds a handler that may block, and whose response follows later, such as after a commit. */
+  public <A, B> void deferred(
+      MethodDescriptor<A, B> method, Blocking<A, CompletionStage<B>> handler) {
+    nonBlocking(
+        method,
+        (call, request) ->
+            call.offload(() -> handler.handle(call.caller(), request)).thenCompose(stage -> stage));
+  }
+
+  /** Adds a handler that starts on the event loop, or that needs more of its call. */
+  public <A, B> void nonBlocking(MethodDescriptor<A, B> method, Handler.Unary<A, B> handler) {
+    add(method, handler);
+  }
+
+  /** Adds a handler with many responses. A REST route of it needs its own encoding. */
+  public <A, B> void streaming(MethodDescriptor<A, B> method, Handler.Streaming<A, B> handler) {
+    add(method, handler);
+  }
+
+  public <A, B> void add(MethodDescriptor<A, B> method, Handler<A, B> handler) {
+    entries.add(new Entry<>(method, Suppliers.memoize(() -> declared(method)), handler));
+  }
+
+  /** Adds a method that does not carry a declaration. */
+  public void add(Entry<?, ?> entry) {
+    entries.add(entry);
+  }
+
+  /** Adds a generated gRPC service that handles its calls itself. */
+  public void raw(ServerServiceDefinition service) {
+    raw(service, OperationTable::declared);
+  }
+
+  /** The same for methods that do not carry a declaration. */
+  public void raw(
+      ServerServiceDefinition service, Function<MethodDescriptor<?, ?>, Operation> declare) {
+    service.getMethods().forEach(method -> entries.add(entry(method, declare)));
+  }
+
+  /** Sets where methods are looked up that the table lacks. */
+  public void fallback(Function<String, Optional<Entry<?, ?>>> byFullName) {
+    fallback = byFullName;
+  }
+
+  private static <A, B> Entry<A, B> entry(
+      ServerMethodDefinition<A, B> found, Function<MethodDescriptor<?, ?>, Operation> declare) {
+    MethodDescriptor<A, B> method = found.getMethodDescriptor();
+    return new Entry<>(
+        method,
+        Suppliers.memoize(() -> declare.apply(method)),
+        new Handler.Raw<>(caller -> found.getServerCallHandler()));
+  }
+
+  private static Operation declared(MethodDescriptor<?, ?> method) {
+    var schema =
+        (ProtoMethodDescriptorSupplier) Objects.requireNonNull(method.getSchemaDescriptor());
+    return Operation.of(schema.getMethodDescriptor());
+  }
+
+  public List<Entry<?, ?>> entries() {
+    return List.copyOf(entries);
+  }
+
+  /** A method that is not among the {@link #entries}. */
+  public Optional<Entry<?, ?>> findFallback(String fullMethodName) {
+    return fallback.apply(fullMethodName);
+  }
+}

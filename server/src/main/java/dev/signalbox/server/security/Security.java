@@ -1,0 +1,132 @@
+package dev.signalbox.server.security;
+
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.cluster.OtherServers;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.platform.config.Network;
+import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.raft.log.Group;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.rpc.Authenticator;
+import dev.signalbox.server.rpc.ClientAddresses;
+import dev.signalbox.server.rpc.Dispatcher;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.security.audit.AuditLog;
+import dev.signalbox.server.security.auth.AuthService;
+import dev.signalbox.server.security.auth.AuthStore;
+import dev.signalbox.server.security.auth.ClusterAuthenticator;
+import dev.signalbox.server.security.auth.JoinCalls;
+import dev.signalbox.server.security.auth.NodeCheck;
+import dev.signalbox.server.security.auth.SecurityRounds;
+import dev.signalbox.server.security.auth.TokenService;
+import dev.signalbox.server.security.auth.Tokens;
+import dev.signalbox.server.security.ratelimit.RateLimitService;
+import dev.signalbox.server.security.ratelimit.RateLimiter;
+import dev.signalbox.server.security.rotation.KeyRotation;
+import dev.signalbox.server.security.sso.SsoService;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the security layer: authentication, key rotation, the audit log and rate limits. */
+public final class Security {
+  private static final Logger LOG = LoggerFactory.getLogger(Security.class);
+  private static final long ROUND_MS = 200;
+  private static final long FILES_ROUND_MS = 2_000;
+
+  private final ServerContext context;
+  private final ServerConfig.Listen listen;
+  private final byte[] key;
+  private final ServerKeys keys;
+  private final Cluster cluster;
+  private final AuthStore store;
+  private final NodeCheck nodes;
+  private final SecurityRounds rounds;
+  private final KeyRotation rotation;
+  private final AuditLog audit;
+  private final RateLimiter limiter;
+
+  /** Must precede the first call to another server. */
+  public Security(ServerContext context, ServerKeys keys, Cluster cluster, RunHistory history)
+      throws IOException {
+    this.context = context;
+    this.keys = keys;
+    this.cluster = cluster;
+    listen = context.config().listen();
+    key = context.dataDir().key();
+    OtherServers others = cluster.others();
+    store = new AuthStore(cluster.replica(), cluster.replica().commands());
+    nodes = new NodeCheck(store, keys.node(), () -> others.group().leader().map(Group.Member::id));
+    rounds = new SecurityRounds(nodes, others.group(), others.channels());
+    if (keys.node().enforced()) {
+      rounds.follow();
+    }
+    keys.secrets().follow(store::now);
+    rotation = new KeyRotation(keys.secrets(), store, others.group(), others.self());
+    List<Network> proxies = listen.trustedProxies();
+    var addresses =
+        new ClientAddresses(
+            address ->
+                !proxies.isEmpty() && proxies.stream().anyMatch(each -> each.contains(address)));
+    audit = new AuditLog(context, others, store, history, addresses);
+    limiter = new RateLimiter(store::now, addresses, System::nanoTime);
+  }
+
+  /** Must precede the opening of the ports, so that the audit log is closed after them. */
+  public void observe(Dispatcher dispatcher) {
+    dispatcher.observe(audit.observer());
+    dispatcher.observe(limiter);
+    dispatcher.limit(limiter);
+    context.metrics().add(audit::metrics);
+    context.metrics().add(limiter::metrics);
+    context.closing().add("audit log", audit);
+    context.ticker().every(ROUND_MS, audit::startIfEnabled);
+  }
+
+  public Authenticator authenticator() {
+    var rules =
+        new ClusterAuthenticator.Rules(
+            context.local() && !listen.trusted() && listen.grpc().isLoopback(),
+            listen.tls().required());
+    return new ClusterAuthenticator(nodes, rules, key, cluster::deniedTo);
+  }
+
+  public void register(OperationTable table) {
+    new AuthService(store, cluster.admin(), keys.node()).register(table);
+    new TokenService(new Tokens(store)).register(table);
+    new SsoService(store, key, listen.publicUrl()).register(table);
+    new JoinCalls(cluster, store, keys.node(), key, rotation::share).register(table);
+    new RateLimitService(store).register(table);
+    rotation.register(table);
+    audit.register(table);
+  }
+
+  /** Runs during the replay too, because the cluster may have been secured in the meantime. */
+  public void start(Dispatcher dispatcher) {
+    // Ending lapsed calls must not wait for another server, so there are two threads.
+    Ticker own = context.newTicker("security");
+    Ticker registration = context.newTicker("registration");
+    own.every(ROUND_MS, rounds::follow);
+    own.every(ROUND_MS, dispatcher::endLapsed);
+    keys.files().ifPresent(watched -> own.every(FILES_ROUND_MS, watched::reload));
+    registration.every(ROUND_MS, rotation::round);
+    registration.every(
+        ROUND_MS,
+        () -> rounds.register().map(IllegalStateException::new).ifPresent(context.stop()));
+  }
+
+  /** Called once the log is replayed, before users are admitted. */
+  public void replayed() throws IOException {
+    rounds.completeBootstrap();
+    rounds.follow();
+    if (!context.local() && !keys.node().enforced()) {
+      LOG.warn(
+          "event=no-authentication risk=\"{} can run commands as this server's user\" fix=\"signalbox auth init\"",
+          listen.grpc().isLoopback() && listen.http().isLoopback()
+              ? "every user of this machine"
+              : "anyone who can reach a port");
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package dev.signalbox.server.security.audit;
+
+import com.google.protobuf.Message;
+import dev.signalbox.api.v1.AuditEntry;
+import dev.signalbox.server.platform.metrics.Scrape;
+import dev.signalbox.server.rpc.CallKind;
+import dev.signalbox.server.rpc.CallObserver;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ClientAddresses;
+import dev.signalbox.server.rpc.Dispatcher;
+import dev.signalbox.server.rpc.ServiceException;
+import io.grpc.Status;
+import java.net.InetAddress;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+
+/** Decides which calls are audited, and queues them. Runs on the thread that ends a call. */
+final class Recorder implements CallObserver {
+  private static final String OWN_PACKAGE = "signalbox.v1.";
+  private static final String MEMBERS_PACKAGE = "signalbox.members.v1.";
+
+  private final BooleanSupplier enabled;
+  private final ClientAddresses addresses;
+  private final CallEntries entries;
+  private final AuditWriter writer;
+  private final InstantSource clock;
+  private final Denials denials = new Denials(System.nanoTime());
+  private final LongAdder denied = new LongAdder();
+
+  Recorder(
+      BooleanSupplier enabled,
+      ClientAddresses addresses,
+      CallEntries entries,
+      AuditWriter writer,
+      InstantSource clock) {
+    this.enabled = enabled;
+    this.addresses = addresses;
+    this.entries = entries;
+    this.writer = writer;
+    this.clock = clock;
+  }
+
+  @Override
+  public void started(Dispatcher.Call call) {
+    if (call.kind() == CallKind.CHANGE && enabled.getAsBoolean()) {
+      queue(call, base(call).setOutcome(CallEntries.STARTED).build());
+    }
+  }
+
+  @Override
+  public void ended(Dispatcher.Call call) {
+    if (isDenial(call)) {
+      denied.increment();
+      if (enabled.getAsBoolean()) {
+        denial(call);
+      }
+    } else if (call.kind().mayChange() && enabled.getAsBoolean() && isChange(call)) {
+      boolean ok = call.outcome() == Status.Code.OK;
+      queue(
+          call,
+          base(call)
+              .setOutcome(ok ? CallEntries.OK : CallEntries.FAILED)
+              .setErrorCode(ok ? "" : code(call))
+              .build());
+    }
+  }
+
+  private static boolean isDenial(Dispatcher.Call call) {
+    return switch (call.outcome()) {
+      case OK -> false;
+      case UNAUTHENTICATED, PERMISSION_DENIED -> true;
+      default -> call.error().filter(ServiceException::isDenial).isPresent();
+    };
+  }
+
+  private static boolean isChange(Dispatcher.Call call) {
+    if (call.caller().kind() == Caller.Kind.WORKER) {
+      return false; // It uploads a task's artifacts.
+    }
+    if (call.kind() == CallKind.CHUNK) {
+      Message request = call.request();
+      return request != null
+          && CallEntries.field(request, "offset").isEmpty()
+          && CallEntries.field(request, "data").isPresent();
+    }
+    // A call that was never admitted, as while the server starts, has no known author or effect.
+    return call.kind() == CallKind.PUBLIC
+        ? CallEntries.login(call.response()).isPresent()
+        : !call.caller().equals(Caller.NOBODY);
+  }
+
+  private void denial(Dispatcher.Call call) {
+    Details details = new Details(call::withoutToken);
+    AuditEntry.Builder entry =
+        base(call)
+            .setOutcome(CallEntries.DENIED)
+            .setErrorCode(code(call))
+            .setResource(CallEntries.text(call.resource(), details));
+    call.error().ifPresent(error -> explain(error, entry));
+    AuditEntry denial = entry.build();
+    if (!denials.isFirst(denial)) {
+      return;
+    }
+    if (call.kind() == CallKind.PUBLIC || call.kind() == CallKind.INTERNAL) {
+      writer.offer(() -> List.of(denial), 0);
+    } else {
+      queue(call, denial);
+    }
+  }
+
+  private static void explain(ServiceException error, AuditEntry.Builder entry) {
+    if (!error.tokenId().isEmpty()) {
+      entry.setTokenId(error.tokenId()).setCaller(Details.cut(error.tokenHolder()));
+    }
+    // Other messages may quote the request.
+    if (List.of("AUTH", "SSO").contains(error.code().area()) || error.retryAfterMs() > 0) {
+      entry.putDetails("cause", Details.withoutCredentials(error.text()));
+    }
+  }
+
+  private void queue(Dispatcher.Call call, AuditEntry base) {
+    long bytes = call.retainedBytes();
+    if (writer.hasRoom(bytes)) {
+      writer.offer(() -> describe(entries, call, base), bytes);
+    } else {
+      // The entries are smaller than the call. This thread must not look a run up on the disk.
+      List<AuditEntry> described = describe(new CallEntries(_ -> Optional.empty()), call, base);
+      described.forEach(entry -> writer.offer(() -> List.of(entry), entry.getSerializedSize()));
+    }
+  }
+
+  /** The denied items of a batch are aggregated like denied calls. */
+  private List<AuditEntry> describe(CallEntries source, Dispatcher.Call call, AuditEntry base) {
+    List<AuditEntry> all = source.of(call, base);
+    return base.getOutcome().equals(CallEntries.DENIED)
+        ? all
+        : all.stream()
+            .filter(
+                entry -> !entry.getOutcome().equals(CallEntries.DENIED) || denials.isFirst(entry))
+            .toList();
+  }
+
+  /** Reads the headers, which are gone once an HTTP call has ended. */
+  private AuditEntry.Builder base(Dispatcher.Call call) {
+    InetAddress peer = call.arrival().connection().remote().getAddress();
+    InetAddress client = addresses.of(call.arrival());
+    return AuditEntry.newBuilder()
+        .setTime(AuditTimes.timestamp(clock.instant()))
+        .setCaller(call.caller().equals(Caller.NOBODY) ? "" : Details.cut(call.caller().name()))
+        .setTokenId(call.caller().tokenId())
+        .setAddress(Details.cut(client.getHostAddress()))
+        .setProxy(client.equals(peer) ? "" : peer.getHostAddress())
+        .setProtocol(call.arrival().protocol())
+        .setOperation(operation(call.operation().name()))
+        .setCount(1);
+  }
+
+  /** Without our packages. A relayed method's name is the client's text. */
+  static String operation(String name) {
+    for (String prefix : List.of(OWN_PACKAGE, MEMBERS_PACKAGE)) {
+      if (name.startsWith(prefix)) {
+        return Details.cut(name.substring(prefix.length()));
+      }
+    }
+    return Details.cut(name);
+  }
+
+  private static String code(Dispatcher.Call call) {
+    return call.error().map(error -> error.code().id()).orElse(call.outcome().name());
+  }
+
+  /** Queues the counts of repeated denials when they are due, or else only if asked to. */
+  void queueRepeats(boolean early) {
+    List<AuditEntry> repeats = denials.take(System.nanoTime(), early);
+    if (!repeats.isEmpty()) {
+      writer.offer(() -> repeats.stream().map(entries::withNamespace).toList(), 0);
+    }
+  }
+
+  void metrics(Scrape scrape) {
+    scrape.counter(
+        "signalbox_denied_calls_total",
+        "Calls that were denied for their credentials, roles or rate.",
+        denied.sum());
+  }
+}

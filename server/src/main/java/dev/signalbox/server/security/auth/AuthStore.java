@@ -1,0 +1,67 @@
+package dev.signalbox.server.security.auth;
+
+import dev.signalbox.core.auth.AuthRecord;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Authority;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.AuthErrors;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Reads and changes the replicated security settings. */
+public record AuthStore(ReplicatedState replica, Proposals proposals) {
+  private static final int TRIES_MAX = 5;
+
+  /** This server's copy. A handler's call has passed the read barrier already. */
+  public AuthState now() {
+    return replica.state().auth();
+  }
+
+  /**
+   * Changes one record, and returns its new value once this server has applied it. Blocks.
+   *
+   * @param change from the present value to the new one, with empty for none; may be called again
+   */
+  public <T extends AuthRecord> Optional<T> update(
+      AuthRecord.Kind<T> kind, String key, UnaryOperator<Optional<T>> change) {
+    for (int tries = 1; ; tries++) {
+      boolean fresh = replica.barrier().await();
+      Optional<T> before = now().get(kind, key);
+      Optional<T> after = change.apply(before);
+      if (after.equals(before) && fresh) {
+        return after;
+      }
+      Decision decision =
+          proposals
+              .propose(new Command.ChangeAuth(list(before), list(after)))
+              .toCompletableFuture()
+              .join();
+      if (!(decision instanceof Decision.Rejected rejected)) {
+        replica.barrier().await();
+        return after;
+      }
+      if (rejected.reason() != Decision.Reason.AUTH_CHANGED || tries == TRIES_MAX) {
+        throw ApiErrors.rejected(rejected);
+      }
+    }
+  }
+
+  /** Throws unless {@code auth init} has run. */
+  public Authority authority() {
+    return now()
+        .authority()
+        .orElseThrow(
+            () ->
+                AuthErrors.conflict(
+                    "the cluster has no authentication yet; run: signalbox auth init"));
+  }
+
+  private static List<AuthRecord> list(Optional<? extends AuthRecord> record) {
+    return record.isPresent() ? List.of(record.get()) : List.of();
+  }
+}

@@ -1,0 +1,150 @@
+package dev.signalbox.server.security.auth;
+
+import dev.signalbox.api.v1.GetPolicyRequest;
+import dev.signalbox.api.v1.ListPoliciesRequest;
+import dev.signalbox.api.v1.ListPoliciesResponse;
+import dev.signalbox.api.v1.PoliciesGrpc;
+import dev.signalbox.api.v1.Policy;
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The API calls for namespace policies. */
+public record PolicyService(AuthStore store) {
+  public void register(OperationTable table) {
+    table.blocking(PoliciesGrpc.getSetPolicyMethod(), (caller, request) -> set(request));
+    table.blocking(PoliciesGrpc.getGetPolicyMethod(), this::get);
+    table.blocking(PoliciesGrpc.getListPoliciesMethod(), (caller, request) -> list(request));
+    table.blocking(
+        PoliciesGrpc.getDeletePolicyMethod(), (caller, request) -> delete(request.getNamespace()));
+  }
+
+  private Policy set(Policy request) {
+    boolean server = request.getUser().equals(NamespacePolicy.SERVER);
+    List<String> omitted = server ? List.of(NamespacePolicy.ANY) : List.of();
+    var policy =
+        new NamespacePolicy(
+            request.getNamespace(),
+            request.getUser(),
+            or(request.getEnginesList(), server ? omitted : PolicyCheck.DEFAULT_ENGINES),
+            or(request.getMountsList(), omitted),
+            or(request.getDataSourcesList(), omitted),
+            or(request.getNetworksList(), omitted),
+            or(request.getContainerUsersList(), omitted));
+    Optional<String> problem = PolicyCheck.invalid(policy);
+    if (problem.isPresent()) {
+      throw new ServiceException(ErrorCode.POLICY_INVALID, problem.get());
+    }
+    store.update(NamespacePolicy.KIND, policy.namespace(), _ -> Optional.of(policy));
+    return message(policy);
+  }
+
+  private static List<String> or(List<String> given, List<String> omitted) {
+    return given.isEmpty() ? omitted : given;
+  }
+
+  private Policy get(Caller caller, GetPolicyRequest request) {
+    caller.require(Role.VIEWER, request.getNamespace());
+    return message(
+        NamespacePolicy.stored(store.now(), request.getNamespace())
+            .orElseThrow(() -> notFound(request.getNamespace())));
+  }
+
+  private ListPoliciesResponse list(ListPoliciesRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
+    List<NamespacePolicy> found =
+        store
+            .now()
+            .all(NamespacePolicy.KIND)
+            .filter(each -> each.namespace().compareTo(request.getPageToken()) > 0)
+            .limit(size + 1L)
+            .toList();
+    return ListPoliciesResponse.newBuilder()
+        .addAllPolicies(found.stream().limit(size).map(this::message).toList())
+        .setNextPageToken(found.size() > size ? found.get(size - 1).namespace() : "")
+        .build();
+  }
+
+  private Policy delete(String namespace) {
+    NamespacePolicy before =
+        store.now().get(NamespacePolicy.KIND, namespace).orElseThrow(() -> notFound(namespace));
+    store.update(NamespacePolicy.KIND, namespace, _ -> Optional.empty());
+    return message(before).toBuilder().clearWarnings().build();
+  }
+
+  /** Gives an unrestricted policy to each namespace that has jobs or live runs, but no policy. */
+  void admitNamespacesInUse() {
+    store.replica().barrier().await();
+    for (String namespace : store.replica().read(PolicyService::namespacesInUse)) {
+      if (NamespacePolicy.stored(store.now(), namespace).isEmpty()) {
+        store.update(
+            NamespacePolicy.KIND,
+            namespace,
+            before -> before.or(() -> Optional.of(NamespacePolicy.unrestricted(namespace))));
+      }
+    }
+  }
+
+  private static Set<String> namespacesInUse(State state) {
+    Set<String> namespaces = new TreeSet<>();
+    state.jobs().all().forEach(job -> namespaces.add(FullName.namespace(job.name())));
+    for (Run run : state.runs().values()) {
+      for (int task = 0; task < run.tasks().size(); task++) {
+        namespaces.add(TaskSecrets.namespaceOf(run, task));
+      }
+    }
+    return namespaces;
+  }
+
+  private static ServiceException notFound(String namespace) {
+    return new ServiceException(
+        ErrorCode.POLICY_NOT_FOUND,
+        "namespace %s has no policy. A cluster admin sets one with: signalbox namespace policy set NAME --user OS-USER"
+            .formatted(Quoting.quote(namespace)));
+  }
+
+  private Policy message(NamespacePolicy policy) {
+    return Policy.newBuilder()
+        .setNamespace(policy.namespace())
+        .setUser(policy.user())
+        .addAllEngines(policy.engines())
+        .addAllMounts(policy.mounts())
+        .addAllDataSources(policy.dataSources())
+        .addAllNetworks(policy.networks())
+        .addAllContainerUsers(policy.containerUsers())
+        .addAllWarnings(warnings(policy))
+        .build();
+  }
+
+  private List<String> warnings(NamespacePolicy policy) {
+    if (policy.runsAsServer()) {
+      return List.of("tasks run as the server's user, so they can read its keys and all secrets");
+    }
+    boolean shared =
+        policy.namespace().equals(Grants.EVERY)
+            || store
+                .now()
+                .all(NamespacePolicy.KIND)
+                .anyMatch(
+                    other ->
+                        other.user().equals(policy.user()) && !other.key().equals(policy.key()));
+    return shared
+        ? List.of("namespaces that share an OS user can read each other's secrets and files")
+        : List.of();
+  }
+}

@@ -1,0 +1,124 @@
+package dev.signalbox.server.service.admin;
+
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.DrainRequest;
+import dev.signalbox.api.v1.MaintenanceGrpc;
+import dev.signalbox.api.v1.RemoveServerRequest;
+import dev.signalbox.api.v1.ServerInfo;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.api.v1.TransferLeaderRequest;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.cluster.ClusterAdmin;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunMessages;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/** Shows and maintains the cluster. Each call may block, and returns the cluster as it is then. */
+public record ClusterService(
+    ReplicatedState replica,
+    Proposals proposals,
+    ClusterAdmin admin,
+    Supplier<ServerFacts> server) {
+  public void register(OperationTable table) {
+    table.blocking(SignalboxGrpc.getGetServerInfoMethod(), (caller, request) -> serverInfo(caller));
+    table.blocking(SignalboxGrpc.getGetClusterMethod(), (caller, request) -> describe(caller));
+    table.blocking(SignalboxGrpc.getRemoveServerMethod(), this::removeServer);
+    table.blocking(
+        SignalboxGrpc.getFinalizeUpgradeMethod(), (caller, request) -> finalizeUpgrade(caller));
+    table.blocking(
+        MaintenanceGrpc.getDrainMethod(), (caller, request) -> drain(caller, request, true));
+    table.blocking(
+        MaintenanceGrpc.getUndrainMethod(), (caller, request) -> drain(caller, request, false));
+    table.blocking(MaintenanceGrpc.getTransferLeaderMethod(), this::transferLeader);
+  }
+
+  public ServerInfo serverInfo(Caller caller) {
+    ServerFacts facts = server.get();
+    Optional<String> refusal =
+        replica.barrier().cutOff()
+            ? Optional.ofNullable(ApiErrors.cutOff().getMessage())
+            : proposals.refusal();
+    return ServerInfo.newBuilder()
+        .setVersion(facts.version())
+        .setNode(facts.node())
+        .setCluster(facts.cluster())
+        .setStartTime(RunMessages.time(facts.startMs()))
+        .setLiveRuns(facts.liveRuns())
+        .setFinishedRuns(facts.finishedRuns())
+        .setAppliedIndex(facts.appliedIndex())
+        .setLeader(facts.leader())
+        .setDataDir(facts.dataDir())
+        .setHttpAddress(facts.httpAddress())
+        .setUiUrl(facts.web().uiUrl())
+        .setPublicUrl(facts.web().publicUrl())
+        .addAllHttpHosts(facts.web().hostNames())
+        .setExitsWhenIdle(facts.web().exitsWhenIdle())
+        .setAccepting(refusal.isEmpty())
+        .setRefusal(refusal.orElse(""))
+        .build();
+  }
+
+  public ClusterInfo describe(Caller caller) {
+    ClusterInfo info = admin.describe();
+    if (Roles.seesAll(caller)) {
+      return info;
+    }
+    ClusterInfo.Builder shown = info.toBuilder().clearWarnings();
+    for (ClusterInfo.Worker.Builder worker : shown.getWorkersBuilderList()) {
+      List<String> visible =
+          worker.getAttemptsList().stream().filter(attempt -> sees(caller, attempt)).toList();
+      worker.clearAttempts().addAllAttempts(visible);
+    }
+    return shown.build();
+  }
+
+  /** For an attempt such as "r42/train/1". */
+  private boolean sees(Caller caller, String attempt) {
+    OptionalLong run = RunId.parse(attempt.split("/", 2)[0]);
+    return run.isPresent()
+        && replica
+            .live(new RunId(run.getAsLong()))
+            .filter(live -> Roles.sees(caller, live))
+            .isPresent();
+  }
+
+  public ClusterInfo removeServer(Caller caller, RemoveServerRequest request) {
+    // Released clients expect a conflict for every error of this call.
+    admin
+        .remove(request.getId())
+        .ifPresent(
+            error -> {
+              throw ServiceException.of(ErrorCode.Status.CONFLICT, error);
+            });
+    return describe(caller);
+  }
+
+  public ClusterInfo finalizeUpgrade(Caller caller) {
+    return after(caller, admin.finalizeUpgrade());
+  }
+
+  public ClusterInfo drain(Caller caller, DrainRequest request, boolean drained) {
+    return after(caller, admin.drain(request.getId(), drained));
+  }
+
+  public ClusterInfo transferLeader(Caller caller, TransferLeaderRequest request) {
+    return after(caller, admin.transferLeader(request.getId()));
+  }
+
+  private ClusterInfo after(Caller caller, Optional<String> error) {
+    if (error.isPresent()) {
+      throw ServiceException.of(error.get());
+    }
+    return describe(caller);
+  }
+}

@@ -1,0 +1,181 @@
+package dev.signalbox.server.service.admin;
+
+import dev.signalbox.api.v1.DeleteQueueRequest;
+import dev.signalbox.api.v1.LimitServiceGrpc;
+import dev.signalbox.api.v1.ListNamespacesResponse;
+import dev.signalbox.api.v1.ListQueuesRequest;
+import dev.signalbox.api.v1.ListQueuesResponse;
+import dev.signalbox.api.v1.Namespace;
+import dev.signalbox.api.v1.Queue;
+import dev.signalbox.api.v1.SetNamespaceRequest;
+import dev.signalbox.api.v1.SetQueueRequest;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.queue.NamespaceCounts;
+import dev.signalbox.core.queue.NamespaceLine;
+import dev.signalbox.core.queue.QueueCounts;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Roles;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Queues and namespaces. All of it may wait for other members. */
+public record LimitService(ReplicatedState replica, Proposals proposals) {
+  public void register(OperationTable table) {
+    table.blocking(LimitServiceGrpc.getSetQueueMethod(), this::setQueue);
+    table.blocking(LimitServiceGrpc.getListQueuesMethod(), this::listQueues);
+    table.blocking(LimitServiceGrpc.getDeleteQueueMethod(), this::deleteQueue);
+    table.blocking(LimitServiceGrpc.getSetNamespaceMethod(), this::setNamespace);
+    table.blocking(
+        LimitServiceGrpc.getListNamespacesMethod(), (caller, request) -> listNamespaces(caller));
+  }
+
+  public Queue setQueue(Caller caller, SetQueueRequest request) {
+    String name = editable(caller, request.getName());
+    int concurrency = request.getConcurrency();
+    if (concurrency < 1 || concurrency > Bounds.CONCURRENCY_MAX) {
+      throw refused(
+          "a queue's concurrency must be from 1 to %d, not %d"
+              .formatted(Bounds.CONCURRENCY_MAX, concurrency));
+    }
+    change(new Command.SetQueue(name, concurrency));
+    return queue(name);
+  }
+
+  public Queue deleteQueue(Caller caller, DeleteQueueRequest request) {
+    String name = editable(caller, request.getName());
+    if (name.equals(JobSpec.QUEUE_DEFAULT)) {
+      throw refused("the queue \"default\" cannot be deleted, but its limit can be changed");
+    }
+    for (RegisteredJob job : replica.jobs().all()) {
+      if (job.spec().queue().equals(name)) {
+        throw new ServiceException(
+            ErrorCode.QUEUE_IN_USE,
+            (Roles.sees(caller, job.name()) ? "job " : "")
+                + Roles.shown(caller, job.name())
+                + " runs in queue "
+                + name
+                + "; give it another queue first");
+      }
+    }
+    change(new Command.SetQueue(name, 0));
+    return Queue.newBuilder().setName(name).build();
+  }
+
+  public ListQueuesResponse listQueues(Caller caller, ListQueuesRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
+    String filter = ListQueries.namespace(request.getNamespace());
+    Predicate<String> listed =
+        Roles.listed(caller, filter)
+            .or(name -> filter.isEmpty() && name.equals(JobSpec.QUEUE_DEFAULT));
+    ListQueuesResponse.Builder answer = ListQueuesResponse.newBuilder();
+    for (QueueCounts queue : replica.read(state -> state.lines().queueCounts())) {
+      if (queue.name().compareTo(request.getPageToken()) <= 0 || !listed.test(queue.name())) {
+        continue;
+      }
+      if (answer.getQueuesCount() == size) {
+        return answer.setNextPageToken(answer.getQueues(size - 1).getName()).build();
+      }
+      answer.addQueues(message(queue));
+    }
+    return answer.build();
+  }
+
+  public Namespace setNamespace(Caller caller, SetNamespaceRequest request) {
+    String name = request.getName();
+    int weight = request.getWeight();
+    SpecCheck.name("namespace", name)
+        .ifPresent(
+            problem -> {
+              throw ApiErrors.badRequest(problem.toString());
+            });
+    if (weight < 1 || weight > NamespaceLine.WEIGHT_MAX) {
+      throw ApiErrors.badRequest(
+          "weight " + weight + " must be from 1 to " + NamespaceLine.WEIGHT_MAX);
+    }
+    change(new Command.WeighNamespace(name, weight));
+    return Namespace.newBuilder().setName(name).setWeight(weight).build();
+  }
+
+  public ListNamespacesResponse listNamespaces(Caller caller) {
+    TreeMap<String, NamespaceCounts> all = new TreeMap<>();
+    replica
+        .read(state -> state.lines().namespaceCounts())
+        .forEach(each -> all.put(each.name(), each));
+    for (RegisteredJob job : replica.jobs().all()) {
+      all.computeIfAbsent(
+          FullName.namespace(job.name()),
+          name -> new NamespaceCounts(name, NamespaceLine.WEIGHT_DEFAULT, 0, 0));
+    }
+    all.keySet().removeIf(name -> !caller.grants().allows(Role.VIEWER, name));
+    ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
+    for (NamespaceCounts each : all.values()) {
+      answer
+          .addNamespacesBuilder()
+          .setName(each.name())
+          .setWeight(each.weight())
+          .setRunning(each.running())
+          .setWaiting(each.waiting());
+    }
+    return answer.build();
+  }
+
+  private Queue queue(String name) {
+    OwnWrites.await(replica);
+    return replica.read(state -> state.lines().queueCounts()).stream()
+        .filter(queue -> queue.name().equals(name))
+        .findFirst()
+        .map(LimitService::message)
+        .orElse(Queue.newBuilder().setName(name).build());
+  }
+
+  private void change(Command command) {
+    Decision decision = proposals.propose(command).toCompletableFuture().join();
+    if (decision instanceof Decision.Rejected rejected) {
+      throw ApiErrors.rejected(rejected);
+    }
+  }
+
+  private static String editable(Caller caller, String given) {
+    String name = FullName.in(FullName.DEFAULT, given);
+    SpecCheck.fullName("queue", name)
+        .ifPresent(
+            problem -> {
+              throw refused(problem.toString());
+            });
+    if (name.equals(JobSpec.QUEUE_DEFAULT)) {
+      // All namespaces share it.
+      caller.require(Role.EDITOR, Grants.EVERY);
+    }
+    Roles.require(caller, Role.EDITOR, name);
+    return name;
+  }
+
+  private static ServiceException refused(String why) {
+    return new ServiceException(ErrorCode.QUEUE_INVALID, why);
+  }
+
+  private static Queue message(QueueCounts queue) {
+    return Queue.newBuilder()
+        .setName(queue.name())
+        .setConcurrency(queue.concurrency())
+        .setRunning(queue.running())
+        .setWaiting(queue.waiting())
+        .build();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.signalbox.server.service.admin;
+
+import dev.signalbox.api.v1.DeleteValueRequest;
+import dev.signalbox.api.v1.ListValuesRequest;
+import dev.signalbox.api.v1.ListValuesResponse;
+import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetValueRequest;
+import dev.signalbox.api.v1.VariableServiceGrpc;
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.secret.NamespaceSecrets;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+
+/**
+ * The secrets of namespaces, or their variables. A secret is sealed here, before the log or
+ * anything else sees it. All of it may wait for other members.
+ */
+public final class ValueService {
+  private final ReplicatedState replica;
+  private final Proposals proposals;
+  private final Kind kind;
+  private final BinaryOperator<String> kept;
+
+  /**
+   * @param kept what the state may have of a name and its value
+   */
+  private ValueService(
+      ReplicatedState replica, Proposals proposals, Kind kind, BinaryOperator<String> kept) {
+    this.replica = replica;
+    this.proposals = proposals;
+    this.kind = kind;
+    this.kept = kept;
+  }
+
+  public static ValueService ofSecrets(
+      ReplicatedState replica, Proposals proposals, NamespaceSecrets secrets) {
+    return new ValueService(replica, proposals, Kind.SECRET, secrets::seal);
+  }
+
+  public static ValueService ofVariables(ReplicatedState replica, Proposals proposals) {
+    return new ValueService(replica, proposals, Kind.VARIABLE, (name, value) -> value);
+  }
+
+  public static void register(OperationTable table, ValueService secrets, ValueService variables) {
+    table.blocking(SecretServiceGrpc.getSetMethod(), secrets::set);
+    table.blocking(SecretServiceGrpc.getListMethod(), secrets::list);
+    table.blocking(SecretServiceGrpc.getDeleteMethod(), secrets::delete);
+    table.blocking(VariableServiceGrpc.getSetMethod(), variables::set);
+    table.blocking(VariableServiceGrpc.getListMethod(), variables::list);
+    table.blocking(VariableServiceGrpc.getDeleteMethod(), variables::delete);
+  }
+
+  public dev.signalbox.api.v1.SharedValue set(Caller caller, SetValueRequest request) {
+    String name = name(request.getName());
+    Roles.require(caller, Role.EDITOR, name);
+    String value = request.getValue();
+    String author = Roles.author(caller, request.getAuthor());
+    problem(value)
+        .ifPresent(
+            why -> {
+              throw refused("the value of " + Quoting.quote(name) + " " + why);
+            });
+    change(new Command.ShareValue(kind, name, kept.apply(name, value), author));
+    return message(new SharedValue(kind, name, value, author, System.currentTimeMillis()));
+  }
+
+  private Optional<String> problem(String value) {
+    int bytes = Bounds.bytes(value);
+    if (bytes == 0 && kind == Kind.SECRET) {
+      return Optional.of("is empty; delete the secret if it is not needed");
+    }
+    if (value.indexOf('\0') >= 0) {
+      return Optional.of(
+          "contains a NUL character, which environment variables cannot hold; base64-encode it");
+    }
+    return bytes <= Bounds.VALUE_BYTES_MAX
+        ? Optional.empty()
+        : Optional.of(
+            "has " + bytes + " bytes, and at most " + Bounds.VALUE_BYTES_MAX + " are allowed");
+  }
+
+  public dev.signalbox.api.v1.SharedValue delete(Caller caller, DeleteValueRequest request) {
+    String name = name(request.getName());
+    Roles.require(caller, Role.EDITOR, name);
+    change(new Command.ShareValue(kind, name, null, ""));
+    return dev.signalbox.api.v1.SharedValue.newBuilder().setName(name).build();
+  }
+
+  public ListValuesResponse list(Caller caller, ListValuesRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+    ListValuesResponse.Builder answer = ListValuesResponse.newBuilder();
+    for (SharedValue value : replica.values().all(kind)) {
+      if (value.name().compareTo(request.getPageToken()) <= 0 || !listed.test(value.name())) {
+        continue;
+      }
+      if (answer.getValuesCount() == size) {
+        return answer.setNextPageToken(answer.getValues(size - 1).getName()).build();
+      }
+      answer.addValues(message(value));
+    }
+    return answer.build();
+  }
+
+  private void change(Command command) {
+    Decision decision = proposals.propose(command).toCompletableFuture().join();
+    if (decision instanceof Decision.Rejected rejected) {
+      throw ApiErrors.ofValue(kind, rejected);
+    }
+  }
+
+  private String name(String given) {
+    String name = FullName.in(FullName.DEFAULT, given);
+    SpecCheck.fullName("name", name)
+        .ifPresent(
+            problem -> {
+              throw refused(problem.toString());
+            });
+    if (kind == Kind.VARIABLE && !Bounds.isVariable(FullName.name(name))) {
+      throw refused(
+          Quoting.quote(name)
+              + " is not a valid variable name; use letters, digits and _, and do not start with a digit");
+    }
+    return name;
+  }
+
+  private ServiceException refused(String why) {
+    ErrorCode code = kind == Kind.SECRET ? ErrorCode.SECRET_INVALID : ErrorCode.VARIABLE_INVALID;
+    return new ServiceException(code, why);
+  }
+
+  private dev.signalbox.api.v1.SharedValue message(SharedValue value) {
+    return dev.signalbox.api.v1.SharedValue.newBuilder()
+        .setName(value.name())
+        .setValue(kind == Kind.SECRET ? "" : value.text())
+        .setAuthor(value.author())
+        .setTime(RunMessages.time(value.timeMs()))
+        .build();
+  }
+}

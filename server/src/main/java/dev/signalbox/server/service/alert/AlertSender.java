@@ -1,0 +1,156 @@
+package dev.signalbox.server.service.alert;
+
+import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/**
+ * While this member leads, sends what the state owes to people, and tells the state what came of
+ * it. A message is owed until its receiver has taken it, so it is sent again by whoever leads then.
+ */
+public final class AlertSender {
+  /** Of one channel. Beyond it, the oldest e-mail that still waits for a recipient is dropped. */
+  private static final int DELIVERIES_MAX = 100;
+
+  /** What the sender needs of the replica. */
+  public interface Port {
+    boolean leads();
+
+    /** Whether no other server belongs to the cluster. */
+    boolean alone();
+
+    FeatureLevel level();
+
+    Alerts alerts();
+
+    CompletionStage<Decision> report(Command command);
+  }
+
+  private final Receivers receivers;
+  private final List<AlertChannel> channels;
+  private final Port replica;
+  private final Executor blocking;
+  private final LongSupplier nanos;
+  private final Map<String, ChannelQueue> queues = new ConcurrentHashMap<>();
+  private final AlertCounts counts = new AlertCounts();
+  private volatile boolean configuring;
+
+  /**
+   * @param blocking runs what may wait, each on a thread of its own
+   */
+  public AlertSender(Receivers receivers, Port replica, Executor blocking, LongSupplier nanos) {
+    this.receivers = receivers;
+    this.channels = receivers.channels();
+    this.replica = replica;
+    this.blocking = blocking;
+    this.nanos = nanos;
+  }
+
+  public AlertCounts counts() {
+    return counts;
+  }
+
+  /** Called a few times a second, by one thread; never waits. */
+  public void round() {
+    Alerts alerts = replica.alerts();
+    // One that has joined without a configuration must not erase what the others owe.
+    boolean decides = replica.leads() && (!channels.isEmpty() || replica.alone());
+    if (decides && !alerts.channels().equals(channels) && !configuring) {
+      configuring = true;
+      replica
+          .report(new Command.ConfigureAlerts(channels))
+          .whenComplete((decision, failure) -> configuring = false);
+    }
+    for (Outbox box : alerts.outboxes()) {
+      queues.computeIfAbsent(box.channel().name(), ChannelQueue::new).round();
+    }
+  }
+
+  /** The deliveries of one channel: the message that is owed, and e-mails for late recipients. */
+  private final class ChannelQueue {
+    private final String name;
+    private final NavigableMap<Long, Delivery> deliveries = new TreeMap<>();
+
+    /** While it is set, the deliveries belong to the thread that sends or reports. */
+    private volatile boolean busy;
+
+    ChannelQueue(String name) {
+      this.name = name;
+    }
+
+    void round() {
+      if (busy) {
+        return;
+      }
+      long nowNs = nanos.getAsLong();
+      Optional<Outbox> box = owed();
+      long owed = box.map(each -> each.owed().number()).orElse(0L);
+      // Nobody else knows about late recipients, so they are kept when leadership moves.
+      deliveries.entrySet().removeIf(each -> each.getKey() != owed && !each.getValue().isPartial());
+      if (box.isPresent() && !deliveries.containsKey(owed)) {
+        if (deliveries.size() >= DELIVERIES_MAX) {
+          deliveries.pollFirstEntry().getValue().drop();
+        }
+        List<String> recipients = receivers.recipients(name);
+        deliveries.put(owed, new Delivery(name, box.get().owed(), recipients, counts, nowNs));
+      }
+      Optional<Delivery> due =
+          deliveries.reversed().values().stream().filter(each -> each.isDue(nowNs)).findFirst();
+      busy = true;
+      due.ifPresentOrElse(delivery -> blocking.execute(() -> send(delivery)), this::report);
+    }
+
+    /** The outbox, if this server leads and a message is owed. */
+    private Optional<Outbox> owed() {
+      return replica.alerts().outbox(name).filter(box -> replica.leads() && !box.owed().isEmpty());
+    }
+
+    private void send(Delivery delivery) {
+      try {
+        Answer answer = delivery.send(receivers);
+        delivery.answered(answer, replica.level().has(Feature.REJECTED_ALERTS), nanos.getAsLong());
+      } catch (InterruptedException e) {
+        // The server ends: whoever leads next sends it.
+        Thread.currentThread().interrupt();
+        return;
+      }
+      report();
+    }
+
+    private void report() {
+      owed()
+          .flatMap(this::news)
+          .ifPresentOrElse(
+              command -> replica.report(command).whenComplete((decision, failure) -> busy = false),
+              () -> busy = false);
+    }
+
+    private Optional<Command> news(Outbox box) {
+      long number = box.owed().number();
+      Delivery delivery = deliveries.get(number);
+      if (delivery == null) {
+        return Optional.empty();
+      }
+      // A partial delivery stays owed, and so survives a restart, until it holds up another one.
+      if (delivery.isPartial() && !box.gathering().isEmpty()) {
+        return Optional.of(new Command.AlertTried(name, number, ""));
+      }
+      Command.AlertTried tried = new Command.AlertTried(name, number, delivery.error());
+      boolean newError = !tried.error().isEmpty() && !tried.error().equals(box.error());
+      return delivery.isFinished() || newError ? Optional.of(tried) : Optional.empty();
+    }
+  }
+}

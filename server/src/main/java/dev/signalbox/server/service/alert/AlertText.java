@@ -1,0 +1,182 @@
+package dev.signalbox.server.service.alert;
+
+import dev.signalbox.core.alert.Digest;
+import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.run.RunId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What a message says: to somebody who was woken by it, and to programs. */
+final class AlertText {
+  private static final int DETAIL_CHARS_MIN = 60;
+  private static final String INDENT = "  ";
+
+  private AlertText() {}
+
+  /**
+   * @param uiUrl the web UI's address with a final slash; empty for a message without links
+   */
+  static AlertMessage message(String channel, Digest digest, String uiUrl) {
+    return new AlertMessage(
+        id(channel, digest),
+        subject(digest),
+        () -> texts(digest, uiUrl),
+        document(channel, digest, uiUrl));
+  }
+
+  /**
+   * For a receiver that has refused the full message: nothing that a task has written, and no
+   * links, which a spam filter may have objected to.
+   */
+  static AlertMessage withoutDetails(String channel, Digest digest) {
+    List<Incident> bare = digest.incidents().stream().map(AlertText::withoutDetail).toList();
+    return message(
+        channel, new Digest(digest.number(), digest.sinceMs(), digest.counts(), bare), "");
+  }
+
+  private static Incident withoutDetail(Incident full) {
+    String detail = full.detail().isEmpty() ? "" : "details omitted";
+    return new Incident(full.event(), full.job(), full.run(), full.timeMs(), detail, full.server());
+  }
+
+  /** One that tells of nothing. */
+  static AlertMessage test(String channel, long nowMs) {
+    String text = "This is a test of the alert channel " + channel + ". Nothing has failed.";
+    String id = channel + "-test-" + nowMs;
+    return new AlertMessage(
+        id,
+        "a test",
+        () -> Stream.of(text),
+        Map.of("id", id, "channel", channel, "text", text, "test", true));
+  }
+
+  /** A failure comes first, if there is one. */
+  private static String subject(Digest digest) {
+    Incident first = Collections.min(digest.incidents(), Comparator.comparing(Incident::event));
+    int more = digest.counts().stream().mapToInt(Integer::intValue).sum() - 1;
+    return name(first) + " " + words(first.event()) + (more > 0 ? " (+" + more + " more)" : "");
+  }
+
+  static String id(String channel, Digest digest) {
+    return channel + "-" + digest.number();
+  }
+
+  /** Details are shortened first. If that is not enough, fewer incidents are listed. */
+  private static Stream<String> texts(Digest digest, String uiUrl) {
+    return Stream.concat(
+        IntStream.of(Integer.MAX_VALUE, 400, 300, 200, 150, 100, DETAIL_CHARS_MIN)
+            .mapToObj(chars -> text(digest, Digest.OF_A_KIND_MAX, chars, uiUrl)),
+        IntStream.iterate(Digest.OF_A_KIND_MAX - 1, listed -> listed >= 0, listed -> listed - 1)
+            .mapToObj(listed -> text(digest, listed, DETAIL_CHARS_MIN, uiUrl)));
+  }
+
+  /** For people: the first ones in the order of time, with what to type, and how many more. */
+  private static String text(Digest digest, int ofAKindMax, int detailCharsMax, String uiUrl) {
+    List<String> lines = new ArrayList<>();
+    Map<AlertEvent, Integer> seen = new EnumMap<>(AlertEvent.class);
+    for (Incident incident : digest.incidents()) {
+      if (seen.merge(incident.event(), 1, Integer::sum) > ofAKindMax) {
+        continue;
+      }
+      lines.add(line(incident, detailCharsMax));
+      if (incident.event() == AlertEvent.FAILURE && incident.run() > 0) {
+        lines.add("  signalbox logs " + new RunId(incident.run()));
+      }
+      String url = url(incident, uiUrl);
+      if (!url.isEmpty()) {
+        lines.add(INDENT + url);
+      }
+    }
+    for (AlertEvent event : AlertEvent.values()) {
+      int more = digest.count(event) - ofAKindMax;
+      if (more > 0) {
+        lines.add("and " + more + " more " + words(event));
+      }
+    }
+    return String.join("\n", lines);
+  }
+
+  /** The page of the run, or else of the job. Names have only characters that a path may have. */
+  private static String url(Incident incident, String uiUrl) {
+    if (uiUrl.isEmpty() || !incident.server().isEmpty()) {
+      return "";
+    }
+    return uiUrl
+        + (incident.run() > 0 ? "runs/" + new RunId(incident.run()) : "jobs/" + incident.job());
+  }
+
+  /**
+   * The URL, if a line of a message is a link. Users' text cannot imitate one, because it never
+   * starts a line.
+   */
+  static Optional<String> link(String line) {
+    return line.startsWith(INDENT + "http") ? Optional.of(line.strip()) : Optional.empty();
+  }
+
+  /** A line break in a detail could pass for another incident, or start a Markdown block. */
+  private static String line(Incident incident, int detailCharsMax) {
+    String when = time(incident) + (incident.run() == 0 ? "" : ", " + new RunId(incident.run()));
+    String detail = Bounds.cut(incident.detail(), detailCharsMax).replaceAll("\\p{Cc}|\\R", " ");
+    return "%s %s (%s)%s"
+        .formatted(
+            name(incident), words(incident.event()), when, detail.isEmpty() ? "" : ": " + detail);
+  }
+
+  private static String name(Incident incident) {
+    return incident.server().isEmpty() ? incident.job() : "server " + incident.server();
+  }
+
+  private static String words(AlertEvent event) {
+    return switch (event) {
+      case FAILURE -> "failed";
+      case RECOVERY -> "recovered";
+      case SUCCESS -> "succeeded";
+      case LATE -> "is late";
+    };
+  }
+
+  private static String time(Incident incident) {
+    return Instant.ofEpochMilli(incident.timeMs()).truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+
+  /** For programs. */
+  private static Map<String, Object> document(String channel, Digest digest, String uiUrl) {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("id", id(channel, digest));
+    document.put("channel", channel);
+    document.put("text", text(digest, Digest.OF_A_KIND_MAX, Integer.MAX_VALUE, uiUrl));
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    for (AlertEvent event : AlertEvent.values()) {
+      counts.put(event.word(), digest.count(event));
+    }
+    document.put("counts", counts);
+    document.put("first", digest.incidents().stream().map(each -> document(each, uiUrl)).toList());
+    return document;
+  }
+
+  private static Map<String, Object> document(Incident incident, String uiUrl) {
+    Map<String, Object> document = new LinkedHashMap<>();
+    document.put("event", incident.event().word());
+    document.put("job", incident.job());
+    if (!incident.server().isEmpty()) {
+      document.put("server", incident.server());
+    }
+    document.put("run", incident.run() == 0 ? "" : new RunId(incident.run()).toString());
+    document.put("time", time(incident));
+    document.put("detail", incident.detail());
+    document.put("url", url(incident, uiUrl));
+    return document;
+  }
+}

@@ -1,0 +1,36 @@
+package dev.signalbox.server.service.alert;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The result of one attempt to send a message.
+ *
+ * @param text what the receiver said, or why it said nothing
+ * @param retryAfter the delay that the receiver asked for; zero if it named none
+ * @param pending the e-mail recipients that neither have the message nor were refused permanently
+ */
+public record Answer(Result result, String text, Duration retryAfter, List<String> pending) {
+  enum Result {
+    /** Accepted; an e-mail for at least one recipient. */
+    TAKEN,
+    /** Not accepted, for a reason that does not depend on the content. */
+    FAILED,
+    /** HTTP 403, which can mean wrong credentials or a firewall that dislikes the content. */
+    FORBIDDEN,
+    /** Refused for its content. Sending the same content again is pointless. */
+    REJECTED
+  }
+
+  public Answer {
+    pending = List.copyOf(pending);
+  }
+
+  static Answer failed(String text, List<String> pending) {
+    return new Answer(Result.FAILED, text, Duration.ZERO, pending);
+  }
+
+  public boolean taken() {
+    return result == Result.TAKEN;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.signalbox.server.service.alert;
+
+import dev.signalbox.core.alert.Digest;
+import dev.signalbox.core.alert.Outbox;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The attempts to send one message to one channel. Used by one thread at a time. */
+final class Delivery {
+  private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration FIRST_RECIPIENT_PAUSE = Duration.ofMinutes(1);
+  private static final int DOUBLINGS_MAX = 4;
+
+  /** RFC 5321, 4.5.4.1 asks for at least four to five days. */
+  private static final Duration RECIPIENT_TIME_MAX = Duration.ofDays(5);
+
+  private final String channel;
+  private final Digest digest;
+  private final AlertCounts counts;
+  private final long sinceNs;
+  private List<String> recipients;
+  private boolean withoutDetails;
+  private boolean rejected;
+  private boolean accepted;
+  private boolean finished;
+  private String error = "";
+  private int failures;
+  private long nextNs;
+
+  /**
+   * @param recipients empty unless it is an e-mail
+   */
+  Delivery(String channel, Digest digest, List<String> recipients, AlertCounts counts, long nowNs) {
+    this.channel = channel;
+    this.digest = digest;
+    this.recipients = recipients;
+    this.counts = counts;
+    sinceNs = nowNs;
+    nextNs = nowNs;
+  }
+
+  boolean isDue(long nowNs) {
+    return !finished && nowNs - nextNs >= 0;
+  }
+
+  boolean isFinished() {
+    return finished;
+  }
+
+  /** Whether some recipients have the message, and others are still to get it. */
+  boolean isPartial() {
+    return accepted && !finished;
+  }
+
+  /** As the state records it: empty before the first attempt and after a delivery. */
+  String error() {
+    return error;
+  }
+
+  Answer send(Receivers receivers) throws InterruptedException {
+    try {
+      return receivers.send(channel, message(receivers.uiUrl()), recipients);
+    } catch (RuntimeException e) {
+      // Without its message, which may contain the channel's secret URL.
+      LOG.error("event=alert-failed channel={} at={}", channel, Arrays.toString(e.getStackTrace()));
+      return Answer.failed("internal error: " + e.getClass().getName(), recipients);
+    }
+  }
+
+  private AlertMessage message(String uiUrl) {
+    return withoutDetails
+        ? AlertText.withoutDetails(channel, digest)
+        : AlertText.message(channel, digest, uiUrl);
+  }
+
+  /**
+   * Takes the result of an attempt, and schedules the next one if there is any.
+   *
+   * @param mayDrop whether the cluster's feature level can record a dropped message
+   */
+  void answered(Answer answer, boolean mayDrop, long nowNs) {
+    error = answer.text();
+    if (!answer.taken() || !answer.pending().isEmpty()) {
+      counts.failures().increment();
+      LOG.warn("event=alert-not-sent channel={} message={} reason=\"{}\"", channel, id(), error);
+    }
+    switch (answer.result()) {
+      case TAKEN -> taken();
+      case FAILED -> {}
+      case FORBIDDEN -> withoutDetails = rejected || !withoutDetails;
+      case REJECTED -> rejected(mayDrop);
+    }
+    // While nobody has it, even a permanent refusal is more likely a wrong configuration.
+    if (accepted && !finished) {
+      keep(answer.pending(), nowNs);
+    }
+    Duration first = accepted ? FIRST_RECIPIENT_PAUSE : FIRST_PAUSE;
+    long pauseNs = first.toNanos() << Math.min(failures++, DOUBLINGS_MAX);
+    nextNs = nowNs + Math.max(pauseNs, answer.retryAfter().toNanos());
+  }
+
+  private void taken() {
+    if (withoutDetails) {
+      countRejection();
+    }
+    if (!accepted) {
+      accepted = true;
+      failures = 0;
+      counts.sent().increment();
+    }
+  }
+
+  private void rejected(boolean mayDrop) {
+    if (rejected && (mayDrop || accepted)) {
+      drop();
+    }
+    countRejection();
+    withoutDetails = true;
+  }
+
+  private void countRejection() {
+    if (!rejected) {
+      rejected = true;
+      counts.rejected().increment();
+      LOG.warn("event=alert-rejected channel={} message={} action=omit-details", channel, id());
+    }
+  }
+
+  private void keep(List<String> pending, long nowNs) {
+    recipients = pending;
+    if (pending.isEmpty()) {
+      finished = true;
+      error = "";
+    } else if (nowNs - sinceNs > RECIPIENT_TIME_MAX.toNanos()) {
+      drop();
+    }
+  }
+
+  /** Gives up. The log gets the text, so that the alert is not lost altogether. */
+  void drop() {
+    counts.dropped().increment();
+    LOG.error(
+        "event=alert-dropped channel={} message={} recipients={} reason=\"{}\" text=\"{}\"",
+        channel,
+        id(),
+        recipients,
+        error,
+        AlertText.message(channel, digest, "").text().replace('\n', ' '));
+    finished = true;
+    error = accepted ? "" : Outbox.DROPPED + error;
+  }
+
+  private String id() {
+    return AlertText.id(channel, digest);
+  }
+}

@@ -1,0 +1,267 @@
+package dev.signalbox.server.service.alert;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.core.alert.AlertChannel;
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.server.platform.config.AlertConfig;
+import dev.signalbox.server.platform.config.PasswordReference;
+import dev.signalbox.server.service.alert.Answer.Result;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import javax.crypto.Mac;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ways to people that the configuration has; hands messages over, by HTTP or SMTP. Secrets are
+ * read each time, so that they may change.
+ */
+public final class Receivers {
+  static final String ID = "Signalbox-Message";
+  static final String SIGNATURE = "Signalbox-Signature";
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final int ANSWER_BYTES_MAX = 300;
+  private static final long ANSWER_MS_MAX = 2_000;
+
+  /** RFC 5321, 4.5.3.2.6: a client that gives up earlier causes duplicate messages. */
+  private static final Duration SMTP_TIMEOUT = Duration.ofMinutes(10);
+
+  private static final int RETRY_AFTER_SECONDS_MAX = 3_600;
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final SortedMap<String, AlertConfig> configs;
+  private final UnaryOperator<@Nullable String> environment;
+  private final Supplier<String> uiUrl;
+  private @Nullable HttpClient http;
+
+  /** Receivers whose messages have no links. */
+  public Receivers(
+      SortedMap<String, AlertConfig> configs, UnaryOperator<@Nullable String> environment) {
+    this(configs, environment, () -> "");
+  }
+
+  /**
+   * @param environment gives a variable's value, null if it is not set
+   * @param uiUrl the web UI's address with a final slash, or empty text
+   */
+  public Receivers(
+      SortedMap<String, AlertConfig> configs,
+      UnaryOperator<@Nullable String> environment,
+      Supplier<String> uiUrl) {
+    this.uiUrl = uiUrl;
+    this.configs = configs;
+    this.environment = environment;
+  }
+
+  String uiUrl() {
+    return uiUrl.get();
+  }
+
+  /** The names of the channels. */
+  public Set<String> names() {
+    return configs.keySet();
+  }
+
+  /** As the state is to know them. */
+  List<AlertChannel> channels() {
+    return configs.values().stream().map(AlertConfig::channel).toList();
+  }
+
+  /** The addresses of an e-mail channel; empty for any other. */
+  List<String> recipients(String channel) {
+    AlertConfig config = configs.get(channel);
+    return config == null ? List.of() : config.mail().to();
+  }
+
+  /** Waits for the answer. */
+  Answer send(String channel, AlertMessage message, List<String> recipients)
+      throws InterruptedException {
+    if (!configs.containsKey(channel)) {
+      return Answer.failed("the channel is not in the leader's configuration", recipients);
+    }
+    return send(config(channel), message, recipients, SMTP_TIMEOUT);
+  }
+
+  /** Sends a message that tells of nothing. A client is waiting, so SMTP gets a short timeout. */
+  public Answer test(String channel) throws InterruptedException {
+    AlertMessage message = AlertText.test(channel, System.currentTimeMillis());
+    return send(config(channel), message, recipients(channel), PATIENCE);
+  }
+
+  private AlertConfig config(String channel) {
+    AlertConfig config = configs.get(channel);
+    if (config == null) {
+      throw new IllegalArgumentException("no such alert channel: " + channel);
+    }
+    return config;
+  }
+
+  private Answer send(
+      AlertConfig config, AlertMessage message, List<String> recipients, Duration smtpTimeout)
+      throws InterruptedException {
+    try {
+      return switch (config.kind()) {
+        case WEBHOOK -> post(request(config, message.id(), message.document()));
+        case SLACK -> post(request(config, message.id(), ChatPayloads.slack(message)));
+        case TEAMS -> post(request(config, message.id(), ChatPayloads.teams(message)));
+        case DISCORD -> post(request(config, message.id(), ChatPayloads.discord(message)));
+        case EMAIL ->
+            new Mailer(address(config), config.mail(), read(config.mail().password()), smtpTimeout)
+                .send(message, recipients);
+      };
+    } catch (HttpTimeoutException e) {
+      return Answer.failed("no response within " + PATIENCE.toSeconds() + " seconds", recipients);
+    } catch (ConnectException e) {
+      return Answer.failed("cannot connect to the receiver", recipients);
+    } catch (IOException | IllegalArgumentException e) {
+      String why = e.getMessage();
+      return Answer.failed(why == null ? e.getClass().getSimpleName() : why, recipients);
+    }
+  }
+
+  private URI address(AlertConfig config) throws IOException {
+    return AlertConfig.receiver(read(config.url()), config.kind());
+  }
+
+  private Answer post(HttpRequest request) throws IOException, InterruptedException {
+    HttpResponse<InputStream> response =
+        client().send(request, HttpResponse.BodyHandlers.ofInputStream());
+    int status = response.statusCode();
+    String said = beginning(response.body());
+    Result result =
+        switch (status) {
+          case 400, 413, 415, 422 -> Result.REJECTED;
+          case 403 -> Result.FORBIDDEN;
+          default -> status / 100 == 2 ? Result.TAKEN : Result.FAILED;
+        };
+    Duration delay =
+        retryAfter(response.headers().firstValue("Retry-After").orElse("0"), Instant.now());
+    return new Answer(
+        result, "HTTP " + status + (said.isEmpty() ? "" : ": " + said), delay, List.of());
+  }
+
+  /** Reads seconds or a date (RFC 9110, 10.2.3). Anything else means no delay. */
+  static Duration retryAfter(String header, Instant now) {
+    double seconds;
+    try {
+      seconds =
+          header.matches("\\d+(\\.\\d+)?")
+              ? Double.parseDouble(header)
+              : DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from).getEpochSecond()
+                  - (double) now.getEpochSecond();
+    } catch (DateTimeParseException e) {
+      return Duration.ZERO;
+    }
+    return Duration.ofSeconds((long) Math.ceil(Math.clamp(seconds, 0, RETRY_AFTER_SECONDS_MAX)));
+  }
+
+  /** Without "wait", Discord reports success even for a message that it fails to save. */
+  private static URI confirmed(URI url) {
+    String query = url.getRawQuery();
+    return query != null && query.matches("(.*&)?wait=.*")
+        ? url
+        : URI.create(
+            url.toString().replaceFirst("#.*", "") + (query == null ? "?" : "&") + "wait=true");
+  }
+
+  private HttpRequest request(AlertConfig config, String id, Map<String, Object> document)
+      throws IOException {
+    byte[] body = bytes(document);
+    URI url = address(config);
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(config.kind() == AlertConfig.Kind.DISCORD ? confirmed(url) : url)
+            .timeout(PATIENCE)
+            .header("Content-Type", "application/json")
+            .header(ID, id)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
+    String login = url.getUserInfo();
+    if (login != null) {
+      byte[] pair = (login.contains(":") ? login : login + ":").getBytes(StandardCharsets.UTF_8);
+      request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+    }
+    if (!config.secret().isEmpty()) {
+      long seconds = System.currentTimeMillis() / 1_000;
+      request.header(SIGNATURE, signature(read(config.secret()), seconds, body));
+    }
+    return request.build();
+  }
+
+  private byte[] bytes(Map<String, Object> document) {
+    try {
+      return json.writeValueAsBytes(document);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("texts and numbers are JSON", e);
+    }
+  }
+
+  private String read(String value) throws IOException {
+    return value.startsWith("env:") || value.startsWith("file:")
+        ? PasswordReference.read(value, environment)
+        : value;
+  }
+
+  /** As in {@code t=1700000000,v1=…}: the HMAC of the time, a dot and the body. */
+  static String signature(String secret, long seconds, byte[] body) {
+    if (secret.isEmpty()) {
+      throw new IllegalArgumentException("the secret is empty");
+    }
+    Mac mac = Hashes.hmac(secret.getBytes(StandardCharsets.UTF_8));
+    mac.update((seconds + ".").getBytes(StandardCharsets.UTF_8));
+    return "t=" + seconds + ",v1=" + HexFormat.of().formatHex(mac.doFinal(body));
+  }
+
+  /** The first words of an answer; whether a message was taken does not wait for them. */
+  private static String beginning(InputStream body) throws IOException {
+    CompletableFuture<String> text = new CompletableFuture<>();
+    Thread.ofVirtual()
+        .name("signalbox-alert-answer")
+        .start(
+            () -> {
+              try {
+                byte[] first = body.readNBytes(ANSWER_BYTES_MAX);
+                text.complete(new String(first, StandardCharsets.UTF_8).strip());
+              } catch (IOException e) {
+                text.complete("");
+              }
+            });
+    String said = text.completeOnTimeout("", ANSWER_MS_MAX, TimeUnit.MILLISECONDS).join();
+    body.close();
+    return said.replaceAll("\\s+", " ");
+  }
+
+  /** Made when it is needed: most servers tell nobody. */
+  private synchronized HttpClient client() {
+    HttpClient made = http;
+    if (made == null) {
+      // Asked to upgrade to HTTP/2, some servers drop the body and answer 200.
+      made =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(PATIENCE)
+              .build();
+      http = made;
+    }
+    return made;
+  }
+}

@@ -1,0 +1,19 @@
+package dev.signalbox.server.service.common;
+
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+
+/** For a handler whose response shows the result of its own command. */
+public final class OwnWrites {
+  private OwnWrites() {}
+
+  /**
+   * Blocks until this server has applied the command. Otherwise the response would be stale, and
+   * SB-NODE-503 would invite the client to repeat a write that has taken effect.
+   */
+  public static void await(ReplicatedState replica) {
+    if (!replica.barrier().await()) {
+      throw ApiErrors.outcomeUnknown();
+    }
+  }
+}

@@ -1,0 +1,116 @@
+package dev.signalbox.server.service.common;
+
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.token.Token;
+import dev.signalbox.core.token.TokenCodec;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import java.util.Optional;
+
+/**
+ * Finds the run that a caller names by its id, a token or its job. A run that the caller may not
+ * view looks like one that does not exist.
+ */
+public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec tokens) {
+  /**
+   * Checks no role. A server that knows less of the run than the token's holder catches up first.
+   */
+  public Optional<Run> find(Token token) {
+    boolean applied = token.index() <= replica.index();
+    Optional<Run> run = history.find(token.run());
+    if (run.isEmpty()
+        ? !applied
+        : token.isOf(run.get()) && token.cursor().changes() > run.get().changes().size()) {
+      if (!replica.barrier().await()) {
+        throw ApiErrors.notAppliedYet();
+      }
+      run = history.find(token.run());
+      if (run.isEmpty() && token.index() > replica.index()) {
+        throw ApiErrors.notAppliedYet();
+      }
+    }
+    return run.filter(token::isOf);
+  }
+
+  /** The latest form of a run. It is never older, even while this server replays its log. */
+  public Run refresh(Run known) {
+    return history
+        .find(known.id())
+        .filter(now -> now.changes().size() >= known.changes().size())
+        .orElse(known);
+  }
+
+  /** May read a disk if it is a job's name. */
+  public RunReference reference(Caller caller, String text) {
+    return RunReference.parse(
+        text,
+        tokens,
+        job -> {
+          Roles.require(caller, Role.VIEWER, job);
+          return history.list(RunQuery.latestOf(job)).stream().findFirst();
+        });
+  }
+
+  /** The run, if the caller has the role in its namespace. */
+  public Run found(Caller caller, Role role, String text) {
+    RunReference reference = reference(caller, text);
+    Run run = find(caller, reference).orElseThrow(() -> noSuchRun(caller, reference.run()));
+    Roles.require(caller, role, run.spec().name());
+    return run;
+  }
+
+  public Optional<Run> find(Caller caller, RunReference reference) {
+    return visible(caller, reference.token());
+  }
+
+  /** The same after the caller's own command, which this server may not have applied yet. */
+  public Optional<Run> findAgain(Caller caller, RunReference reference) {
+    OwnWrites.await(replica);
+    return find(caller, reference);
+  }
+
+  /** A hidden run is an error here, so that the audit log can record the denial. */
+  private Optional<Run> visible(Caller caller, Token token) {
+    Optional<Run> run = find(token);
+    if (run.isPresent() && !Roles.sees(caller, run.get())) {
+      throw noSuchRun(caller, token.run()).asDenial();
+    }
+    return run;
+  }
+
+  /** From memory; never blocks. */
+  public Optional<Run> live(Caller caller, RunReference reference) {
+    return replica
+        .live(reference.run())
+        .filter(run -> reference.token().isOf(run) && Roles.sees(caller, run));
+  }
+
+  /** Throws unless the caller may view the token's run. May read a disk. */
+  public void checkToken(Caller caller, String text) {
+    if (!Roles.seesAll(caller)) {
+      Token token = tokens.decode(text).orElseThrow(ApiErrors::badToken);
+      if (visible(caller, token).isEmpty()) {
+        throw noSuchRun(caller, token.run());
+      }
+    }
+  }
+
+  public Token start(Run run) {
+    return Token.start(run, replica.levels().of(run.id()));
+  }
+
+  public static ServiceException noSuchRun(Caller caller, RunId run) {
+    ServiceException error = ApiErrors.noSuchRun(run.toString());
+    return Roles.seesAll(caller)
+        ? error
+        : new ServiceException(
+            error.code(),
+            error.text() + ". Runs of namespaces in which you have no role are hidden");
+  }
+}

@@ -1,0 +1,255 @@
+package dev.signalbox.server.service.common;
+
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.api.v1.StatusChange;
+import dev.signalbox.api.v1.Task;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Lateness;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.TaskOutcomes;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.core.validation.TaskSize;
+import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.wire.SpecMessages;
+import java.time.ZoneOffset;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Runs in the words of the API. */
+public final class RunMessages {
+  /** If a run has more, each task tells its last ones; their numbers show what is left out. */
+  private static final int ATTEMPTS_MAX = 5_000;
+
+  /** The default limit of gRPC clients. */
+  private static final int RESPONSE_BYTES_MAX = 4 << 20;
+
+  private static final int SMALL_TASKS_MAX = 200;
+  private static final int SMALL_BYTES_MAX = 128 << 10;
+
+  private RunMessages() {}
+
+  /** Whether {@link #full} is cheap enough for a network thread. */
+  public static boolean isSmall(Run run) {
+    JobSpec submitted = run.submission().spec();
+    return run.tasks().size() <= SMALL_TASKS_MAX
+        && Stream.concat(submitted.tasks().stream(), run.spec().tasks().stream())
+                    .mapToLong(TaskSize::of)
+                    .sum()
+                + submitted.parameters().stream()
+                    .mapToLong(each -> TaskSize.ofTexts(each.choices()))
+                    .sum()
+                + TaskSize.ofTexts(submitted.params().values())
+            <= SMALL_BYTES_MAX;
+  }
+
+  /** With tasks and spec, and with the definition if that fits a client's default limit. */
+  public static dev.signalbox.api.v1.Run full(Run run) {
+    dev.signalbox.api.v1.Run.Builder message = head(run).setSpec(SpecMessages.spec(run.spec()));
+    int tasks = run.tasks().size();
+    int attemptsEach = run.attemptsTotal() <= ATTEMPTS_MAX ? ATTEMPTS_MAX : ATTEMPTS_MAX / tasks;
+    BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
+    for (int i = 0; i < tasks; i++) {
+      message.addTasks(task(run, i, attemptsEach).setUpstreamFailed(upstreamFailed.get(i)));
+    }
+    dev.signalbox.api.v1.Run without = message.build();
+    if (without.getSerializedSize() >= RESPONSE_BYTES_MAX) {
+      return without;
+    }
+    dev.signalbox.api.v1.Run whole = message.setDefinition(definition(run)).build();
+    return whole.getSerializedSize() <= RESPONSE_BYTES_MAX ? whole : without;
+  }
+
+  /** The job as submitted, because expanding a task drops its loop and condition. */
+  private static String definition(Run run) {
+    JobSpec job = run.submission().spec();
+    List<TaskSpec> nested =
+        run.spec().tasks().stream()
+            .filter(task -> !task.parent().isEmpty() && job.indexOf(task.name()) < 0)
+            .map(RunMessages::redacted)
+            .toList();
+    List<TaskSpec> own = job.tasks().stream().map(RunMessages::redacted).toList();
+    return JobWriter.definition(job.withTasks(own), run.submission().priority(), nested);
+  }
+
+  /** Secrets are stored as references, so only a data source and a literal login need hiding. */
+  public static TaskSpec redacted(TaskSpec task) {
+    TaskSpec shown =
+        task.action() instanceof Action.Sql sql
+            ? task.withAction(sql.withDatasource(SecretSeal.shown(sql.datasource())))
+            : task;
+    String login = task.env().get(Container.LOGIN_VARIABLE);
+    if (login == null || login.matches("\\$\\{secrets\\.[^}]+}")) {
+      return shown;
+    }
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.put(Container.LOGIN_VARIABLE, "…");
+    return shown.withEnv(env);
+  }
+
+  /** Without tasks and spec, as lists show it. */
+  public static dev.signalbox.api.v1.Run brief(Run run) {
+    return head(run).build();
+  }
+
+  private static dev.signalbox.api.v1.Run.Builder head(Run run) {
+    dev.signalbox.api.v1.Run.Builder message =
+        dev.signalbox.api.v1.Run.newBuilder()
+            .setId(run.id().toString())
+            .setName(run.spec().name())
+            .setState(run.state().name())
+            .setMessage(run.message())
+            .setCreateTime(time(run.createdMs()))
+            .setQueue(run.spec().queue())
+            .setPriority(run.submission().priority())
+            .setCause(run.submission().cause().name().toLowerCase(Locale.ROOT))
+            .setStartedBy(run.submission().origin().startedBy())
+            .setLate(Lateness.isReported(run))
+            .setJobVersion(run.submission().origin().version())
+            .putAllParams(ValueType.visible(run.submission().effectiveParams()));
+    Cause cause = run.submission().cause();
+    if (cause == Cause.SCHEDULE || cause == Cause.BACKFILL) {
+      Times.parse(run.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
+          .ifPresent(ms -> message.setScheduledTime(time(ms)));
+    }
+    long backfill = run.submission().origin().backfill();
+    if (backfill > 0) {
+      message.setBackfill(Backfill.id(backfill));
+    }
+    RunId retried = run.submission().origin().retried();
+    if (retried != null) {
+      message
+          .setRetryOf(retried.toString())
+          .setRetryNote(run.submission().origin().note())
+          .setPartial(run.submission().origin().scope() == Origin.Scope.PART);
+    }
+    if (run.startedMs() > 0) {
+      message.setStartTime(time(run.startedMs()));
+    }
+    if (run.endedMs() > 0) {
+      message.setEndTime(time(run.endedMs()));
+    }
+    return message;
+  }
+
+  /** With its last attempts. The caller sets upstream_failed, which depends on all tasks. */
+  public static Task.Builder task(Run run, int index, int attemptsMax) {
+    dev.signalbox.core.run.Task task = run.task(index);
+    Task.Builder message =
+        Task.newBuilder()
+            .setName(run.taskSpec(index).name())
+            .setKind(TaskGroups.kind(run.spec(), run.taskSpec(index)))
+            .setState(task.state().name())
+            .setMessage(task.message().isEmpty() ? job(run, index) : task.message())
+            .addAllNeeds(run.taskSpec(index).needs());
+    task.last().ifPresent(last -> message.putAllValues(ValueType.visible(last.values())));
+    task.attempts().stream()
+        .skip(Math.max(0, task.attempts().size() - attemptsMax))
+        .forEach(attempt -> message.addAttempts(attempt(attempt)));
+    return message;
+  }
+
+  /** Which other job a task runs, if it does. */
+  private static String job(Run run, int index) {
+    if (!(run.taskSpec(index).action() instanceof Action.SubJob job)) {
+      return "";
+    }
+    return "runs " + job.name() + (job.begun() ? " version " + job.version() : "");
+  }
+
+  private static dev.signalbox.api.v1.Attempt attempt(Attempt attempt) {
+    dev.signalbox.api.v1.Attempt.Builder message =
+        dev.signalbox.api.v1.Attempt.newBuilder()
+            .setNumber(attempt.number())
+            .setState(attempt.state().name())
+            .setSignal(attempt.signal())
+            .setMessage(attempt.message())
+            .setCreateTime(time(attempt.assignedMs()))
+            .setWorker(attempt.worker().value());
+    if (attempt.exitCode() >= 0) {
+      message.setExitCode(attempt.exitCode());
+    }
+    if (attempt.startedMs() > 0) {
+      message.setStartTime(time(attempt.startedMs()));
+    }
+    if (attempt.endedMs() > 0) {
+      message.setEndTime(time(attempt.endedMs()));
+    }
+    return message.build();
+  }
+
+  public static JobStatus status(Run run) {
+    return status(code(run.state()), run.message());
+  }
+
+  public static JobStatus status(JobStatus.Code code, String message) {
+    return JobStatus.newBuilder().setCode(code).setMessage(message).build();
+  }
+
+  /** The status of a run that a good token names and nobody knows any more. */
+  public static JobStatus gone() {
+    return status(
+        JobStatus.Code.UNKNOWN,
+        "nothing is known of this run any more: its retention has ended, or it is newer than a restored backup");
+  }
+
+  private static JobStatus.Code code(RunState state) {
+    return switch (state) {
+      case QUEUED -> JobStatus.Code.PENDING;
+      case RUNNING -> JobStatus.Code.RUNNING;
+      case SUCCEEDED -> JobStatus.Code.SUCCEEDED;
+      case FAILED -> JobStatus.Code.FAILED;
+      case CANCELLED -> JobStatus.Code.CANCELLED;
+    };
+  }
+
+  /** A step of a run's story; messages and codes come with the last step of what they belong to. */
+  public static Response change(Run run, Change change) {
+    StatusChange.Builder status =
+        StatusChange.newBuilder().setState(change.word()).setTime(time(change.timeMs()));
+    Response.Builder response = Response.newBuilder();
+    if (change.ofRun()) {
+      if (RunState.values()[change.state()] == run.state()) {
+        status.setMessage(run.message());
+      }
+      return response.setStatus(status).build();
+    }
+    response.setTask(run.taskSpec(change.task()).name()).setAttempt(change.attempt());
+    dev.signalbox.core.run.Task task = run.task(change.task());
+    if (change.ofAttempt()) {
+      Attempt attempt = task.attempts().get(change.attempt() - 1);
+      if (attempt.state().ordinal() == change.state()) {
+        status.setMessage(attempt.message());
+        if (attempt.exitCode() >= 0) {
+          status.setExitCode(attempt.exitCode());
+        }
+      }
+    } else if (task.state().ordinal() == change.state()) {
+      status.setMessage(task.message());
+    }
+    return response.setStatus(status).build();
+  }
+
+  public static Timestamp time(long ms) {
+    return Timestamps.fromMillis(ms);
+  }
+}

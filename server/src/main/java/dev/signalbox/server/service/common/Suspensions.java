@@ -1,0 +1,21 @@
+package dev.signalbox.server.service.common;
+
+import dev.signalbox.core.run.RunId;
+import java.io.IOException;
+import java.util.function.Predicate;
+
+/**
+ * Which runs are suspended. Only their workflows keep that, so Argo's tools and ours cannot
+ * disagree.
+ *
+ * @param suspended answers from memory
+ */
+public record Suspensions(Setter setter, Predicate<RunId> suspended) {
+  /** Of a server without Argo. */
+  public static final Suspensions NONE = new Suspensions((run, suspended) -> false, run -> false);
+
+  /** Suspends or resumes a run; false if it has no workflow. */
+  public interface Setter {
+    boolean set(RunId run, boolean suspended) throws IOException;
+  }
+}

@@ -1,0 +1,156 @@
+package dev.signalbox.server.service.file;
+
+import dev.signalbox.api.v1.Artifact;
+import dev.signalbox.api.v1.FileServiceGrpc;
+import dev.signalbox.api.v1.ListArtifactsRequest;
+import dev.signalbox.api.v1.ListArtifactsResponse;
+import dev.signalbox.api.v1.ReadBlobRequest;
+import dev.signalbox.api.v1.ReadBlobResponse;
+import dev.signalbox.api.v1.WriteBlobRequest;
+import dev.signalbox.api.v1.WriteBlobResponse;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.wire.BlobMessages;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Artifacts, and the transfer of blobs. Every method may read a disk or wait. */
+public record FileService(RunFinder runs, BlobPermits permits) {
+  private static final int PAGE_BYTES_MAX = 1024 * 1024;
+
+  /** Listing an archive may take calls to another server. */
+  private static final int PAGE_ARCHIVES_MAX = 200;
+
+  public void register(OperationTable table) {
+    table.blocking(FileServiceGrpc.getListArtifactsMethod(), this::list);
+    table.blocking(FileServiceGrpc.getWriteBlobMethod(), this::write);
+    table.blocking(FileServiceGrpc.getReadBlobMethod(), this::read);
+  }
+
+  public interface Call<T> {
+    T run() throws IOException;
+  }
+
+  /** Turns the failures of blobs into refusals. */
+  public static <T> T refusing(Call<T> call) {
+    try {
+      return call.run();
+    } catch (BlobPort.Unavailable e) {
+      throw ServiceException.of(ErrorCode.Status.UNAVAILABLE, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw ServiceException.of(FileProblem.describe("read or store files", e));
+    }
+  }
+
+  public WriteBlobResponse write(Caller caller, WriteBlobRequest request) {
+    FeatureLevel level = runs.replica().levels().latest();
+    if (!level.has(Feature.FILES)) {
+      throw ApiErrors.rejected(Entry.rejection(level, Feature.FILES));
+    }
+    return refusing(() -> permits.write(caller, request));
+  }
+
+  public ReadBlobResponse read(Caller caller, ReadBlobRequest request) {
+    refusing(() -> permits.check(caller, request.getBlob()));
+    return refusing(() -> BlobMessages.read(permits.blobs(), request));
+  }
+
+  /** A page token is the task and the path of the first artifact that the page has. */
+  public ListArtifactsResponse list(Caller caller, ListArtifactsRequest request) {
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    String[] from = (request.getPageToken() + "/").split("/", 2);
+    String fromPath = from[1].replaceFirst("/$", "");
+    var page = ListArtifactsResponse.newBuilder().setRun(run.id().toString());
+    int bytes = 0;
+    int archives = 0;
+    for (Map.Entry<String, Blob> of :
+        archives(run, request.getTask()).tailMap(from[0]).entrySet()) {
+      if (++archives > PAGE_ARCHIVES_MAX) {
+        return page.setNextPageToken(of.getKey()).build();
+      }
+      SortedMap<String, Long> files = refusing(() -> Archives.list(permits.blobs(), of.getValue()));
+      var archive = permits.issue(caller, of.getValue());
+      for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
+        if (bytes > PAGE_BYTES_MAX) {
+          return page.setNextPageToken(of.getKey() + "/" + file.getKey()).build();
+        }
+        Artifact artifact =
+            Artifact.newBuilder()
+                .setTask(of.getKey())
+                .setPath(file.getKey())
+                .setSize(file.getValue())
+                .setArchive(archive)
+                .build();
+        bytes += artifact.getSerializedSize();
+        page.addArtifacts(artifact);
+      }
+    }
+    return page.build();
+  }
+
+  private static SortedMap<String, Blob> archives(Run run, String only) {
+    SortedMap<String, Blob> archives = new TreeMap<>();
+    boolean known = only.isEmpty();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      String name = run.taskSpec(task).name();
+      if (only.isEmpty() || (name + ".").startsWith(only + ".")) {
+        known = true;
+        run.task(task).last().map(Attempt::artifacts).ifPresent(blob -> archives.put(name, blob));
+      }
+    }
+    if (!known) {
+      List<String> names = run.spec().tasks().stream().map(task -> task.name()).toList();
+      throw notFound(
+          run.id() + " has no task " + Quoting.quote(only) + Nearest.sentence(only, names));
+    }
+    return archives;
+  }
+
+  /** Writes one artifact to a stream, which is opened only if there is such an artifact. */
+  public void download(
+      Caller caller, ListArtifactsRequest of, String path, Supplier<OutputStream> to) {
+    if (of.getTask().isEmpty() || path.isEmpty()) {
+      throw ApiErrors.badRequest("name the artifact with task and path");
+    }
+    Run run = runs.found(caller, Role.VIEWER, of.getRun());
+    Blob archive =
+        Optional.ofNullable(archives(run, of.getTask()).get(of.getTask()))
+            .filter(blob -> refusing(() -> Archives.list(permits.blobs(), blob)).containsKey(path))
+            .orElseThrow(() -> notFound(of.getTask() + " has no artifact " + Quoting.quote(path)));
+    refusing(
+        () -> {
+          OutputStream out = to.get();
+          Archives.copy(new Download(permits.blobs(), archive), path, out);
+          // Only now: closing says that the file is complete.
+          out.close();
+          return archive;
+        });
+  }
+
+  private static ServiceException notFound(String text) {
+    return new ServiceException(ErrorCode.FILE_NOT_FOUND, text);
+  }
+}

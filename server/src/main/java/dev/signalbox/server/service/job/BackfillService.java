@@ -1,0 +1,315 @@
+package dev.signalbox.server.service.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.signalbox.api.v1.BackfillRequest;
+import dev.signalbox.api.v1.BackfillRun;
+import dev.signalbox.api.v1.BackfillServiceGrpc;
+import dev.signalbox.api.v1.ControlBackfillRequest;
+import dev.signalbox.api.v1.GetBackfillRequest;
+import dev.signalbox.api.v1.ListBackfillsRequest;
+import dev.signalbox.api.v1.ListBackfillsResponse;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.schedule.Backfill;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.BackfillRange;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunMessages;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** Runs for times that are past. All of it may wait for other members. */
+public record BackfillService(ReplicatedState replica, JobService jobs) {
+  private static final List<String> ACTIONS =
+      Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
+
+  public void register(OperationTable table) {
+    table.blocking(BackfillServiceGrpc.getBeginMethod(), this::begin);
+    table.blocking(BackfillServiceGrpc.getGetMethod(), this::get);
+    table.blocking(BackfillServiceGrpc.getListMethod(), this::list);
+    table.blocking(BackfillServiceGrpc.getControlMethod(), this::control);
+  }
+
+  // ---- changing ------------------------------------------------------------------------------
+
+  public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
+    BackfillOrder order = order(caller, request);
+    List<BackfillOrder> more =
+        request.getDownstream() ? downstream(caller, order, request.getBeforeStart()) : List.of();
+    authorize(caller, order);
+    more.forEach(each -> authorize(caller, each));
+    if (request.getDryRun()) {
+      return wouldRun(order)
+          .addAllDownstream(more.stream().map(each -> wouldRun(each).build()).toList())
+          .build();
+    }
+    // Those that come after others wait for them: so it is right however far this gets.
+    dev.signalbox.api.v1.Backfill.Builder begun = begin(order).toBuilder();
+    more.forEach(each -> begun.addDownstream(begin(each)));
+    return begun.build();
+  }
+
+  private void authorize(Caller caller, BackfillOrder order) {
+    JobSpec job = jobs.registered(caller, Role.RUNNER, order.job()).spec();
+    if (!order.queue().isEmpty() && !order.queue().equals(job.queue())) {
+      Roles.requireQueue(caller, Role.RUNNER, order.queue());
+    }
+    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
+  }
+
+  private static dev.signalbox.api.v1.Backfill.Builder wouldRun(BackfillOrder order) {
+    return dev.signalbox.api.v1.Backfill.newBuilder()
+        .setJob(order.job())
+        .setRuns(order.ticks().size())
+        .addAllWaiting(order.ticks().stream().map(BackfillService::message).toList());
+  }
+
+  private dev.signalbox.api.v1.Backfill begin(BackfillOrder order) {
+    return done(
+        new Command.BeginBackfill(order),
+        () ->
+            replica.backfills().ofRequest(order.requestId()).orElseThrow(ApiErrors::notAppliedYet));
+  }
+
+  private List<BackfillOrder> downstream(Caller caller, BackfillOrder first, boolean beforeStart) {
+    List<BackfillOrder> orders = new ArrayList<>();
+    Downstream.of(
+            first,
+            replica.jobs(),
+            System.currentTimeMillis(),
+            beforeStart,
+            job -> Roles.has(caller, Role.RUNNER, job))
+        .forEach(
+            (job, ticks) -> {
+              if (ticks.size() > BackfillOrder.TICKS_MAX) {
+                refuse(
+                    job
+                        + " would need too many downstream runs; split the backfill into smaller ranges");
+              }
+              // Each has an id of its own that a repeated call has again.
+              String id =
+                  UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
+                      .toString();
+              orders.add(
+                  new BackfillOrder(
+                      id,
+                      job,
+                      first.queue(),
+                      first.atMost(),
+                      first.goesOn(),
+                      ticks,
+                      first.startedBy()));
+            });
+    return orders;
+  }
+
+  private BackfillOrder order(Caller caller, BackfillRequest request) {
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
+    int atMost = request.getAtMost() == 0 ? 1 : request.getAtMost();
+    if (atMost < 1 || atMost > BackfillOrder.AT_MOST_MAX) {
+      throw ApiErrors.badRequest(
+          "atMost: " + atMost + " must be from 1 to " + BackfillOrder.AT_MOST_MAX);
+    }
+    if (!request.getQueue().isEmpty() && !FullName.is(request.getQueue())) {
+      throw ApiErrors.badRequest(
+          "queue " + Quoting.quote(request.getQueue()) + " is not a valid name");
+    }
+    if (request.getRequestId().length() > Bounds.NAME_CHARS_MAX) {
+      throw ApiErrors.badRequest(
+          "requestId has more than " + Bounds.NAME_CHARS_MAX + " characters");
+    }
+    String startedBy = Roles.author(caller, "");
+    List<Tick> ticks =
+        ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
+    return new BackfillOrder(
+        requestId(request, startedBy),
+        job.name(),
+        request.getQueue(),
+        atMost,
+        request.getGoOn(),
+        request.getNewestFirst() ? ticks.reversed() : ticks,
+        startedBy);
+  }
+
+  /** The ids of authenticated callers count per namespace. */
+  private static String requestId(BackfillRequest request, String startedBy) {
+    if (request.getRequestId().isEmpty()) {
+      return UUID.randomUUID().toString();
+    }
+    String scoped = FullName.namespace(request.getJob()) + "\0" + request.getRequestId();
+    return startedBy.isEmpty()
+        ? request.getRequestId()
+        : HexFormat.of().formatHex(Hashes.sha256().digest(scoped.getBytes(UTF_8)));
+  }
+
+  private static List<Tick> ticks(Schedule schedule, BackfillRequest request) {
+    long nowMs = System.currentTimeMillis();
+    BackfillRange range = range(schedule, request, nowMs);
+    range.problem(schedule, nowMs).ifPresent(BackfillService::refuse);
+    List<Tick> ticks =
+        new ScheduleTimes(schedule)
+            .between(range.fromMs(), range.toMs(), BackfillOrder.TICKS_MAX + 1);
+    if (ticks.size() > BackfillOrder.TICKS_MAX) {
+      refuse(
+          "the schedule has more than "
+              + BackfillOrder.TICKS_MAX
+              + " scheduled times in that range; split it into smaller ranges");
+    }
+    if (ticks.isEmpty()) {
+      refuse("the schedule, " + schedule + ", has no scheduled time in that range");
+    }
+    return ticks;
+  }
+
+  private static BackfillRange range(Schedule schedule, BackfillRequest request, long nowMs) {
+    ZoneId zone = ZoneId.of(schedule.timezone());
+    OptionalLong from = Times.parse(request.getFrom(), zone);
+    OptionalLong to =
+        request.getTo().isEmpty() ? OptionalLong.of(nowMs) : Times.parseLast(request.getTo(), zone);
+    if (from.isEmpty() || to.isEmpty()) {
+      String wrong = from.isEmpty() ? request.getFrom() : request.getTo();
+      refuse(
+          Quoting.quote(wrong)
+              + " is not a time; write a day such as 2026-01-31, or 2026-01-31T12:00:00Z");
+    }
+    // Today has not ended, and yet somebody may want what it has had so far.
+    boolean today =
+        Times.isDay(request.getTo())
+            && Times.parse(request.getTo(), zone).orElse(Long.MAX_VALUE) <= nowMs;
+    long toMs = today ? Math.min(to.getAsLong(), nowMs) : to.getAsLong();
+    return new BackfillRange(from.getAsLong(), toMs);
+  }
+
+  private static void refuse(String why) {
+    throw new ServiceException(ErrorCode.BACKFILL_INVALID, why);
+  }
+
+  public dev.signalbox.api.v1.Backfill control(Caller caller, ControlBackfillRequest request) {
+    Backfill backfill = find(caller, request.getBackfill());
+    Roles.require(caller, Role.RUNNER, backfill.job());
+    if (!ACTIONS.contains(request.getAction())) {
+      throw ApiErrors.badRequest(
+          "action "
+              + Quoting.quote(request.getAction())
+              + " is not one of "
+              + String.join(", ", ACTIONS)
+              + "."
+              + Nearest.hint(request.getAction(), ACTIONS));
+    }
+    var action = Backfill.Action.valueOf(request.getAction());
+    return done(
+        new Command.ControlBackfill(backfill.number(), action),
+        () -> replica.backfills().get(backfill.number()).orElse(backfill));
+  }
+
+  private dev.signalbox.api.v1.Backfill done(Command command, Supplier<Backfill> then) {
+    Decision decision = jobs.proposals().propose(command).toCompletableFuture().join();
+    if (decision instanceof Decision.Rejected rejected) {
+      throw ApiErrors.rejected(rejected);
+    }
+    OwnWrites.await(replica);
+    return whole(then.get());
+  }
+
+  // ---- reading -------------------------------------------------------------------------------
+
+  public dev.signalbox.api.v1.Backfill get(Caller caller, GetBackfillRequest request) {
+    return whole(find(caller, request.getBackfill()));
+  }
+
+  private Backfill find(Caller caller, String id) {
+    Backfill found =
+        Backfill.parse(id)
+            .flatMap(number -> replica.backfills().get(number))
+            .orElseThrow(() -> ApiErrors.noSuchBackfill(id));
+    if (!Roles.sees(caller, found.job())) {
+      throw ApiErrors.noSuchBackfill(id).asDenial();
+    }
+    return found;
+  }
+
+  public ListBackfillsResponse list(Caller caller, ListBackfillsRequest request) {
+    Predicate<String> listed =
+        Roles.listed(caller, ListQueries.namespace(request.getNamespace()))
+            .and(Roles.listed(caller, request.getJob()));
+    ListBackfillsResponse.Builder answer = ListBackfillsResponse.newBuilder();
+    replica.backfills().all().stream()
+        .filter(b -> listed.test(b.job()))
+        .forEach(backfill -> answer.addBackfills(0, brief(backfill)));
+    return answer.build();
+  }
+
+  private static dev.signalbox.api.v1.Backfill whole(Backfill backfill) {
+    return brief(backfill)
+        .addAllWaiting(
+            backfill.order().ticks().stream()
+                .skip(backfill.begun())
+                .map(BackfillService::message)
+                .toList())
+        .build();
+  }
+
+  private static dev.signalbox.api.v1.Backfill.Builder brief(Backfill backfill) {
+    dev.signalbox.api.v1.Backfill.Builder message =
+        dev.signalbox.api.v1.Backfill.newBuilder()
+            .setId(backfill.id())
+            .setJob(backfill.job())
+            .setStartedBy(backfill.order().startedBy())
+            .setState(backfill.phase().name())
+            .setMessage(backfill.message())
+            .setRuns(backfill.count())
+            .setBegun(backfill.begun())
+            .setFailures(backfill.failures())
+            .setCreateTime(RunMessages.time(backfill.beganMs()));
+    backfill.live().forEach(ran -> message.addRunning(message(ran)));
+    backfill.failed().forEach(ran -> message.addFailed(message(ran)));
+    if (backfill.endedMs() > 0) {
+      message.setEndTime(RunMessages.time(backfill.endedMs()));
+    }
+    return message;
+  }
+
+  private static BackfillRun message(Backfill.Ran ran) {
+    return BackfillRun.newBuilder()
+        .setRun(new RunId(ran.run()).toString())
+        .setTick(message(ran.tick()))
+        .build();
+  }
+
+  static dev.signalbox.api.v1.Tick message(Tick tick) {
+    return dev.signalbox.api.v1.Tick.newBuilder()
+        .setTime(RunMessages.time(tick.timeMs()))
+        .setWindowStart(RunMessages.time(tick.fromMs()))
+        .setWindowEnd(RunMessages.time(tick.toMs()))
+        .build();
+  }
+}

@@ -1,0 +1,205 @@
+package dev.signalbox.server.service.job;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.JobVersion;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.token.SecretSeal;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.core.validation.SpecCheck.Problem;
+import dev.signalbox.files.Archives;
+import dev.signalbox.jobfile.AssetSource;
+import dev.signalbox.jobfile.JobFile;
+import dev.signalbox.jobfile.JobFile.Result.Bad;
+import dev.signalbox.jobfile.JobFile.Result.Good;
+import dev.signalbox.jobfile.NamespaceWriter;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.file.FileService;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Reads jobs from the documents that they are written in. */
+public final class Documents {
+  private Documents() {}
+
+  /**
+   * The job of a document, as it may be kept in the log.
+   *
+   * @throws ServiceException with all that is wrong, and where
+   */
+  public static Good read(JobDocument document, Submitter from) {
+    SubmissionRules rules = from.rules();
+    List<Problem> problems = new ArrayList<>();
+    String name = FullName.in(FullName.DEFAULT, document.getName());
+    if (!name.isEmpty()) {
+      // A namespace alone is enough for a document that has a name.
+      SpecCheck.fullName("document.name", name.endsWith("/") ? name + "job" : name)
+          .ifPresent(problems::add);
+    }
+    if (!document.getDirectory().isEmpty() && !document.getDirectory().startsWith("/")) {
+      problems.add(new Problem("document.directory", "it is not an absolute path"));
+    }
+    if (!document.getWorker().isEmpty()) {
+      SpecCheck.name("document.worker", document.getWorker()).ifPresent(problems::add);
+    }
+    refuse(problems);
+    byte[] text = document.getText().getBytes(StandardCharsets.UTF_8);
+    var defaults =
+        new JobFile.Defaults(
+            document.getName(),
+            document.getDirectory(),
+            AssetSource.of(assets(document), largeAssets(document, from)));
+    return switch (JobFile.parse(text, defaults)) {
+      case Good good when document.hasAssetArchive() && good.spec().assets().archive().isEmpty() ->
+          throw ApiErrors.badSpec(
+              List.of(
+                  new Problem(
+                      "document.assetArchive", "list its paths under \"assets\" in the job")));
+      case Good good ->
+          new Good(
+              rules.withChains(pinned(accepted(good.spec(), rules), document, rules.pinning())),
+              good.priority(),
+              good.schedule(),
+              good.alerts());
+      case Bad bad -> throw ApiErrors.badDocument(document.getName(), bad.problems());
+    };
+  }
+
+  /**
+   * The same of a job that is to be kept, for everybody to read.
+   *
+   * @throws ServiceException as {@link #read}; also if a data source's URL holds a password
+   */
+  static JobDefinition definition(JobDocument document, Submitter from) {
+    Good good = read(document, from);
+    List<Problem> problems = new ArrayList<>();
+    for (TaskSpec task : good.spec().tasks()) {
+      if (task.action() instanceof Action.Sql sql && SecretSeal.isSealed(sql.datasource())) {
+        problems.add(
+            new Problem(
+                "tasks." + task.name() + ".datasource",
+                "the URL may contain a password, which anyone could read in a registered job; use a data"
+                    + " source from the server's configuration"));
+      }
+    }
+    if (!good.schedule().isNone()) {
+      for (String name : Parameters.missingInSchedule(good.spec())) {
+        problems.add(
+            new Problem(
+                "params." + name,
+                "a scheduled run has no value for this parameter; give it a default"));
+      }
+    }
+    for (String channel : good.alerts().to()) {
+      if (!from.channels().contains(channel)) {
+        String what = "unknown alert channel " + Quoting.quote(channel) + ".";
+        String hint = Nearest.hint(channel, from.channels());
+        String advice = " Define channels with alerts.NAME.url in the server's configuration";
+        problems.add(new Problem("alerts.to", what + hint + advice));
+      }
+    }
+    refuse(problems);
+    // What is kept says all of itself: it may be applied again from anywhere.
+    String text = NamespaceWriter.write(document.getText(), good.spec().name());
+    return new JobDefinition(
+        good.spec(),
+        good.priority(),
+        good.schedule(),
+        good.alerts(),
+        text,
+        document.getDirectory(),
+        document.getWorker());
+  }
+
+  private static JobSpec pinned(JobSpec job, JobDocument document, Pinning pinning) {
+    return pinning.toDatabaseFiles(
+        pinning.toDirectory(job, document.getDirectory(), document.getWorker()));
+  }
+
+  private static AssetSource.Rest largeAssets(JobDocument document, Submitter from) {
+    return !document.hasAssetArchive()
+        ? AssetSource.Rest.NONE
+        : FileService.refusing(
+            () -> {
+              Blob archive = from.permits().check(from.caller(), document.getAssetArchive());
+              return new AssetSource.Rest(
+                  Map.of(), Archives.list(from.rules().blobs(), archive), Optional.of(archive));
+            });
+  }
+
+  private static Map<String, byte[]> assets(JobDocument document) {
+    Map<String, byte[]> files = new TreeMap<>();
+    document.getAssetsMap().forEach((name, bytes) -> files.put(name, bytes.toByteArray()));
+    return files;
+  }
+
+  /** Whether a version is known to have just the files that came with a document. */
+  static boolean hasAssets(JobVersion version, JobDocument document) {
+    return !document.hasAssetArchive()
+        && version.assets().archive().isEmpty()
+        && (document.getAssetsCount() == 0 || version.assets().equals(Assets.of(assets(document))));
+  }
+
+  /** The files that a version's document names; none if it has them in itself. */
+  static Map<String, ByteString> assetsBeside(JobVersion version) {
+    Map<String, ByteString> files = new TreeMap<>();
+    byte[] text = version.text().getBytes(StandardCharsets.UTF_8);
+    if (!version.assets().isNone()
+        && JobFile.parse(text, new JobFile.Defaults("job", "/")) instanceof Bad) {
+      version.assets().files().forEach((name, b) -> files.put(name, ByteString.copyFrom(b)));
+    }
+    return files;
+  }
+
+  private static JobSpec accepted(JobSpec job, SubmissionRules rules) {
+    List<Problem> problems = new ArrayList<>();
+    List<TaskSpec> tasks = new ArrayList<>(job.tasks().size());
+    for (TaskSpec task : job.tasks()) {
+      String path = "tasks." + task.name();
+      switch (task.action()) {
+        case Action.Sql sql -> {
+          rules
+              .dataSources()
+              .problem(sql.datasource())
+              .ifPresent(why -> problems.add(new Problem(path + ".datasource", why)));
+          // What goes into the log holds no password that anyone could read.
+          String kept = rules.dataSources().kept(sql.datasource());
+          tasks.add(task.withAction(sql.withDatasource(kept)));
+        }
+        case Action.Fake fake -> {
+          if (!rules.limits().fakeTasks()) {
+            problems.add(
+                new Problem(path + ".fake", "this server's config does not accept fake tasks"));
+          }
+          tasks.add(task);
+        }
+        case Action.Command command -> tasks.add(task);
+        case Action.Script script -> tasks.add(task);
+        case Action.SubJob subJob -> tasks.add(task);
+        case Action.WaitFor wait -> tasks.add(task);
+      }
+    }
+    refuse(problems);
+    return job.withTasks(tasks);
+  }
+
+  private static void refuse(List<Problem> problems) {
+    if (!problems.isEmpty()) {
+      throw ApiErrors.badSpec(problems);
+    }
+  }
+}

@@ -1,0 +1,399 @@
+package dev.signalbox.server.service.job;
+
+import dev.signalbox.api.v1.ApplyJobsResponse;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobCodec;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.text.FileDifference;
+import dev.signalbox.core.text.LineDifference;
+import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.core.validation.Variables;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.Roles;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What must change so that the kept jobs are as some documents say. */
+final class JobPlan {
+  /** All differences together; an answer has room for them. */
+  private static final int DIFFERENCES_CHARS_MAX = 1024 * 1024;
+
+  /** What nobody could read back from the log; some bytes tell how many changes there are. */
+  private static final int CHANGES_BYTES_MAX = JobCodec.CHANGES_BYTES_MAX - 16;
+
+  private static final int PROBLEMS_TOLD = 10;
+
+  /** So many documents are read side by side, and held before they are counted. */
+  private static final int AT_ONCE = 16;
+
+  private final Caller caller;
+  private final JobRegistry now;
+  private final Map<String, JobDefinition> wanted = new TreeMap<>();
+  private final Set<String> names = new HashSet<>();
+  private final List<JobChange> changes = new ArrayList<>();
+  private final ApplyJobsResponse.Builder answer = ApplyJobsResponse.newBuilder();
+  private int differencesChars;
+  private long changesBytes;
+
+  private JobPlan(Caller caller, JobRegistry now) {
+    this.caller = caller;
+    this.now = now;
+  }
+
+  /**
+   * The way from the jobs that are kept to the documents.
+   *
+   * @param prune whether what is in no document goes, of the namespace that they belong to
+   * @param role what the caller needs in the namespace of each document
+   * @throws ServiceException with what is wrong in the documents
+   */
+  static JobPlan of(
+      List<JobDocument> documents, boolean prune, JobRegistry now, Submitter from, Role role) {
+    JobPlan plan = new JobPlan(from.caller(), now);
+    plan.read(documents, from);
+    plan.authorize(role);
+    plan.wanted.values().forEach(job -> plan.refuseWrongParams(job.spec()));
+    plan.wanted.forEach(plan::change);
+    plan.wanted.values().stream()
+        .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
+        .limit(PROBLEMS_TOLD)
+        .forEach(plan.answer::addWarnings);
+    if (prune) {
+      String filter = plan.onlyNamespace() + "/";
+      now.all().stream()
+          .filter(job -> FullName.matches(filter, job.name()) && !plan.names.contains(job.name()))
+          .forEach(plan::delete);
+      plan.refuseTooMuch();
+    }
+    return plan;
+  }
+
+  /** A plan only reads the queues and jobs that the documents refer to; applying uses them. */
+  private void authorize(Role role) {
+    if (caller.grants().allowsEverywhere(role)) {
+      return;
+    }
+    names.forEach(name -> Roles.require(caller, role, name));
+    Role use = role == Role.VIEWER ? Role.VIEWER : Role.RUNNER;
+    wanted.forEach(
+        (name, job) -> {
+          Optional<RegisteredJob> before = now.get(name);
+          if (before.filter(old -> old.is(job)).isPresent()) {
+            return;
+          }
+          if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
+            Roles.requireQueue(caller, use, job.spec().queue());
+          }
+          Roles.requireSubJobs(caller, use, job.spec(), this::subJobsAfterwards);
+          for (String other : job.schedule().after().jobs()) {
+            Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
+          }
+        });
+  }
+
+  private List<String> subJobsAfterwards(String job) {
+    JobDefinition changed = wanted.get(job);
+    return changed == null ? now.subJobs(job) : changed.spec().subJobs();
+  }
+
+  /** One file too many, of another team perhaps, must not delete all that this team has. */
+  private String onlyNamespace() {
+    Set<String> all = new TreeSet<>();
+    names.forEach(name -> all.add(FullName.namespace(name)));
+    if (all.size() > 1) {
+      throw ApiErrors.badRequest(
+          "prune deletes jobs of one namespace, and these documents belong to "
+              + String.join(", ", all)
+              + "; apply each namespace separately, or without prune");
+    }
+    return all.iterator().next();
+  }
+
+  /**
+   * Says which secrets and variables the documents' tasks name that do not exist: they may be set
+   * later.
+   */
+  JobPlan warn(SharedValues values) {
+    Set<String> lacking = new TreeSet<>();
+    Set<String> variables = new TreeSet<>();
+    for (String job : names) {
+      afterwards(job).stream()
+          .flatMap(spec -> Variables.expected(spec).stream())
+          .map(name -> FullName.in(FullName.namespace(job), name))
+          .filter(name -> values.variable(name).isEmpty())
+          .forEach(variables::add);
+      afterwards(job).stream()
+          .flatMap(spec -> spec.tasks().stream())
+          .flatMap(task -> Parameters.secrets(task).stream())
+          .map(name -> FullName.in(FullName.namespace(job), name))
+          .filter(name -> values.get(SharedValue.Kind.SECRET, name).isEmpty())
+          .forEach(lacking::add);
+    }
+    lacking.stream()
+        .limit(PROBLEMS_TOLD)
+        .forEach(
+            name ->
+                answer.addWarnings(
+                    "there is no secret "
+                        + name
+                        + " yet, but tasks use it; set it with: signalbox secret set "
+                        + name));
+    variables.stream()
+        .limit(PROBLEMS_TOLD)
+        .forEach(name -> answer.addWarnings(Variables.missing(name)));
+    wanted.values().forEach(this::warnOfMove);
+    return this;
+  }
+
+  /** Throws if a namespace's policy forbids a task of the given jobs. */
+  JobPlan allowedBy(AuthState auth, DefaultEngines engines) {
+    wanted.values().forEach(job -> PolicyRules.require(auth, engines, job.spec()));
+    return this;
+  }
+
+  /** Who gives the files of a directory a namespace has their jobs twice from then on. */
+  private void warnOfMove(JobDefinition job) {
+    String name = job.spec().name();
+    String before = FullName.name(name);
+    if (before.equals(name) || !Roles.sees(caller, before) || now.get(name).isPresent()) {
+      return;
+    }
+    now.get(before)
+        .filter(old -> old.latest().directory().equals(job.directory()))
+        .ifPresent(
+            old ->
+                answer.addWarnings(
+                    "%1$s is new, and %2$s from the same directory is still registered; if it has moved: signalbox job delete default/%2$s"
+                        .formatted(name, before)));
+  }
+
+  /** To delete one job. */
+  static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
+    JobPlan plan = new JobPlan(caller, now);
+    plan.delete(job);
+    return plan;
+  }
+
+  List<JobChange> changes() {
+    return changes;
+  }
+
+  ApplyJobsResponse answer() {
+    return answer.build();
+  }
+
+  /** Refuses what the state would refuse: jobs that lack others, or wait for each other. */
+  void refuseDisorder() {
+    List<RegisteredJob> changed = new ArrayList<>();
+    List<String> gone = new ArrayList<>();
+    for (JobChange change : changes) {
+      JobDefinition definition = change.definition();
+      if (definition == null) {
+        gone.add(change.job());
+      } else {
+        changed.add(now.changed(definition, "", 0));
+      }
+    }
+    now.with(changed, gone)
+        .problem(FeatureLevel.CURRENT, job -> Roles.shown(caller, job))
+        .ifPresent(JobPlan::refuse);
+  }
+
+  /** Refuses a job whose tasks give others what those do not take: its runs would fail. */
+  private void refuseWrongParams(JobSpec job) {
+    int tasks = 0;
+    for (TaskSpec task : job.tasks()) {
+      if (task.action() instanceof Action.SubJob call) {
+        Optional<JobSpec> other = afterwards(call.name());
+        tasks += other.map(spec -> spec.tasks().size()).orElse(0);
+        if (tasks > Bounds.TASKS_MAX) {
+          // No run has room for the rest, which would take long to check.
+          return;
+        }
+        other
+            .flatMap(spec -> Parameters.problem(spec, call))
+            .map(why -> task.name() + " of " + job.name() + " runs " + call.name() + ": " + why)
+            .ifPresent(JobPlan::refuse);
+      }
+    }
+  }
+
+  private Optional<JobSpec> afterwards(String job) {
+    JobDefinition changed = wanted.get(job);
+    return changed == null ? now.get(job).map(RegisteredJob::spec) : Optional.of(changed.spec());
+  }
+
+  private static void refuse(String problem) {
+    throw ApiErrors.rejected(new Decision.Rejected(Decision.Reason.JOB_ORDER, problem));
+  }
+
+  /** What is there word for word already is not read again. */
+  private boolean isThere(JobDocument document) {
+    return now.get(name(document))
+        .filter(job -> Roles.sees(caller, job.name()))
+        .map(RegisteredJob::latest)
+        .filter(job -> job.text().equals(document.getText()))
+        .filter(job -> job.directory().equals(document.getDirectory()))
+        .filter(job -> Documents.hasAssets(job, document))
+        .isPresent();
+  }
+
+  /**
+   * What a document says.
+   *
+   * @param job its name
+   * @param changed null if it is kept already, or is no job
+   */
+  private record Reading(
+      String job, @Nullable JobDefinition changed, @Nullable ServiceException problem) {}
+
+  private void read(List<JobDocument> documents, Submitter from) {
+    List<ServiceException> problems = new ArrayList<>();
+    for (int i = 0; i < documents.size() && problems.size() < PROBLEMS_TOLD; i += AT_ONCE) {
+      // Most of the time of a large plan goes into reading YAML, which each processor can do.
+      List<JobDocument> some = documents.subList(i, Math.min(documents.size(), i + AT_ONCE));
+      some.parallelStream().map(document -> reading(document, from)).toList().stream()
+          .flatMap(reading -> take(reading).stream())
+          .forEach(problems::add);
+    }
+    if (!problems.isEmpty()) {
+      throw ApiErrors.badDocuments(problems.subList(0, Math.min(problems.size(), PROBLEMS_TOLD)));
+    }
+  }
+
+  private static String name(JobDocument document) {
+    return FullName.in(FullName.DEFAULT, document.getName());
+  }
+
+  private Reading reading(JobDocument document, Submitter from) {
+    if (document.getWorker().isEmpty() && isThere(document)) {
+      return new Reading(name(document), null, null);
+    }
+    try {
+      JobDefinition definition = Documents.definition(document, from);
+      return new Reading(definition.spec().name(), definition, null);
+    } catch (ServiceException e) {
+      if (e.status() == ErrorCode.Status.FORBIDDEN) {
+        throw e;
+      }
+      return new Reading(name(document), null, e);
+    }
+  }
+
+  /** Makes it a part of the plan; gives what is wrong with it. */
+  private Optional<ServiceException> take(Reading reading) {
+    if (reading.problem() != null) {
+      return Optional.of(reading.problem());
+    }
+    String name = reading.job();
+    JobDefinition changed = reading.changed();
+    if (changed == null) {
+      unchanged();
+    } else {
+      wanted.put(name, changed);
+      count(new JobChange(name, version(name), changed));
+      refuseTooMuch();
+    }
+    return names.add(name) ? Optional.empty() : Optional.of(ApiErrors.sameJob(name));
+  }
+
+  /** Tasks may have much in common that is written once, so that documents are no measure. */
+  private void count(JobChange change) {
+    changesBytes += JobCodec.bytes(change);
+  }
+
+  private void refuseTooMuch() {
+    if (changesBytes > CHANGES_BYTES_MAX) {
+      throw JobService.tooLarge(
+          "these changes take more than "
+              + CHANGES_BYTES_MAX
+              + " bytes before they are compressed");
+    }
+  }
+
+  private int version(String name) {
+    return now.get(name).map(job -> job.latest().number()).orElse(0);
+  }
+
+  private void unchanged() {
+    answer.setUnchanged(answer.getUnchanged() + 1);
+  }
+
+  private void change(String name, JobDefinition definition) {
+    Optional<RegisteredJob> before = now.get(name);
+    if (before.filter(job -> job.is(definition)).isPresent()) {
+      unchanged();
+      return;
+    }
+    int version = version(name);
+    changes.add(new JobChange(name, version, definition));
+    answer.addChanges(
+        dev.signalbox.api.v1.JobChange.newBuilder()
+            .setJob(name)
+            .setAction(before.isPresent() ? "UPDATE" : "CREATE")
+            .setVersion(version + 1)
+            .setDifference(before.map(job -> difference(job, definition)).orElse("")));
+  }
+
+  private void delete(RegisteredJob job) {
+    JobChange gone = new JobChange(job.name(), job.latest().number(), null);
+    changes.add(gone);
+    count(gone);
+    answer.addChanges(
+        dev.signalbox.api.v1.JobChange.newBuilder()
+            .setJob(job.name())
+            .setAction("DELETE")
+            .setVersion(job.latest().number()));
+  }
+
+  static String describe(Blob archive) {
+    return "(large assets: %d bytes, %.12s)".formatted(archive.bytes(), archive.sha256());
+  }
+
+  private String difference(RegisteredJob before, JobDefinition after) {
+    if (differencesChars > DIFFERENCES_CHARS_MAX) {
+      return "(not shown: there are too many)";
+    }
+    List<String> lines = new ArrayList<>(LineDifference.of(before.latest().text(), after.text()));
+    if (!before.latest().directory().equals(after.directory()) && lines.isEmpty()) {
+      lines.add("- (in " + before.latest().directory() + ")");
+      lines.add("+ (in " + after.directory() + ")");
+    }
+    lines.addAll(
+        FileDifference.of(before.latest().assets().files(), after.spec().assets().files()));
+    Optional<Blob> large = after.spec().assets().archive();
+    if (!before.latest().assets().archive().equals(large)) {
+      before.latest().assets().archive().ifPresent(old -> lines.add("- " + describe(old)));
+      large.ifPresent(archive -> lines.add("+ " + describe(archive)));
+    }
+    String difference = String.join("\n", lines);
+    differencesChars += difference.length();
+    return difference;
+  }
+}

@@ -1,0 +1,360 @@
+package dev.signalbox.server.service.job;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.signalbox.api.v1.ApplyJobsRequest;
+import dev.signalbox.api.v1.ApplyJobsResponse;
+import dev.signalbox.api.v1.DeleteJobRequest;
+import dev.signalbox.api.v1.GetJobRequest;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.api.v1.ListJobsRequest;
+import dev.signalbox.api.v1.ListJobsResponse;
+import dev.signalbox.api.v1.Parameter;
+import dev.signalbox.api.v1.PauseJobRequest;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobVersion;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.schedule.Delay;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.file.BlobPermits;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+
+/** What can be done with the jobs that the cluster keeps. All of it may wait for other members. */
+public record JobService(
+    ReplicatedState replica, Proposals proposals, SubmissionRules rules, BlobPermits permits) {
+  /** Of what a call has compressed. */
+  private static final int DOCUMENTS_BYTES_MAX = 32 * 1024 * 1024;
+
+  public void register(OperationTable table) {
+    table.deferred(JobServiceGrpc.getApplyMethod(), this::apply);
+    table.blocking(JobServiceGrpc.getPlanMethod(), this::plan);
+    table.blocking(JobServiceGrpc.getGetMethod(), this::get);
+    table.blocking(JobServiceGrpc.getListMethod(), this::list);
+    table.deferred(JobServiceGrpc.getPauseMethod(), this::pause);
+    table.deferred(JobServiceGrpc.getDeleteMethod(), this::delete);
+  }
+
+  // ---- changing ------------------------------------------------------------------------------
+
+  public ApplyJobsResponse plan(Caller caller, ApplyJobsRequest request) {
+    JobPlan plan = planned(caller, Role.VIEWER, request);
+    plan.refuseDisorder();
+    return plan.answer();
+  }
+
+  public CompletionStage<ApplyJobsResponse> apply(Caller caller, ApplyJobsRequest request) {
+    return carryOut(caller, planned(caller, Role.EDITOR, request), request.getAuthor());
+  }
+
+  public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
+    RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
+    return carryOut(caller, JobPlan.without(caller, job, replica.jobs()), "");
+  }
+
+  private JobPlan planned(Caller caller, Role role, ApplyJobsRequest request) {
+    List<JobDocument> documents = new ArrayList<>(request.getDocumentsList());
+    if (!request.getGzip().isEmpty()) {
+      documents.addAll(unpacked(request.getGzip()).getDocumentsList());
+    }
+    if (documents.isEmpty()) {
+      throw ApiErrors.badRequest(
+          "the request has no documents; to delete a job, delete it by name");
+    }
+    return JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role)
+        .allowedBy(replica.state().auth(), rules.pinning().engines())
+        .warn(replica.values());
+  }
+
+  public Submitter submitter(Caller caller) {
+    return new Submitter(caller, rules, permits, replica.alerts());
+  }
+
+  private static ApplyJobsRequest unpacked(ByteString gzip) {
+    try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(gzip.toByteArray()))) {
+      byte[] bytes = in.readNBytes(DOCUMENTS_BYTES_MAX + 1);
+      if (bytes.length > DOCUMENTS_BYTES_MAX) {
+        throw tooLarge("the documents have more than 32 MiB");
+      }
+      return ApplyJobsRequest.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw ApiErrors.badRequest("gzip does not contain an ApplyJobsRequest");
+    } catch (IOException e) {
+      throw ApiErrors.badRequest("gzip cannot be unpacked: " + e.getMessage());
+    }
+  }
+
+  private CompletionStage<ApplyJobsResponse> carryOut(Caller caller, JobPlan plan, String author) {
+    if (plan.changes().isEmpty()) {
+      return CompletableFuture.completedStage(plan.answer());
+    }
+    if (!Roles.seesAll(caller)) {
+      // The state's own message could name jobs that the caller may not see.
+      plan.refuseDisorder();
+    }
+    Command command =
+        new Command.ChangeJobs(
+            plan.changes().stream().map(this::storable).toList(), Roles.author(caller, author));
+    int bytes = Entry.encode(command).length;
+    if (bytes > Proposals.COMMAND_BYTES_MAX) {
+      throw tooLarge(
+          "these changes take " + bytes + " bytes when compressed, and the limit is 3 MiB");
+    }
+    return proposals
+        .propose(command)
+        .thenCompose(decision -> done(withoutNames(caller, decision), plan::answer));
+  }
+
+  private static Decision withoutNames(Caller caller, Decision decision) {
+    return !Roles.seesAll(caller)
+            && decision instanceof Decision.Rejected rejected
+            && rejected.reason() == Decision.Reason.JOB_ORDER
+        ? new Decision.Rejected(rejected.reason(), "a related job was changed concurrently")
+        : decision;
+  }
+
+  /** Earlier feature levels do not record a version's worker. Its tasks are pinned all the same. */
+  private JobChange storable(JobChange change) {
+    JobDefinition job = change.definition();
+    return job == null || replica.levels().latest().has(Feature.FILES)
+        ? change
+        : new JobChange(change.job(), change.version(), job.withWorker(""));
+  }
+
+  static ServiceException tooLarge(String what) {
+    return new ServiceException(
+        ErrorCode.JOB_APPLY_TOO_LARGE, what + "; apply them in several parts, without prune");
+  }
+
+  public CompletionStage<dev.signalbox.api.v1.KeptJob> pause(
+      Caller caller, PauseJobRequest request) {
+    RegisteredJob job = registered(caller, Role.EDITOR, request.getJob());
+    return proposals
+        .propose(new Command.PauseJob(job.name(), !request.getResume()))
+        .thenCompose(
+            decision -> done(decision, () -> brief(job).setPaused(!request.getResume()).build()));
+  }
+
+  private static <T> CompletionStage<T> done(Decision decision, Supplier<T> answer) {
+    return decision instanceof Decision.Rejected rejected
+        ? CompletableFuture.failedStage(ApiErrors.rejected(rejected))
+        : CompletableFuture.completedStage(answer.get());
+  }
+
+  // ---- reading -------------------------------------------------------------------------------
+
+  public dev.signalbox.api.v1.KeptJob get(Caller caller, GetJobRequest request) {
+    RegisteredJob job = registered(caller, Role.VIEWER, request.getJob());
+    JobVersion version = version(job, request.getVersion());
+    dev.signalbox.api.v1.KeptJob.Builder message = brief(job);
+    for (JobVersion each : job.versions().reversed()) {
+      message.addVersions(
+          dev.signalbox.api.v1.JobVersion.newBuilder()
+              .setNumber(each.number())
+              .setAuthor(each.author())
+              .setTime(RunMessages.time(each.timeMs())));
+    }
+    version
+        .assets()
+        .archive()
+        .map(archive -> permits.issue(caller, archive))
+        .ifPresent(message.getDocumentBuilder()::setAssetArchive);
+    return message
+        .addAllParameters(parameters(job.spec(), !job.schedule().isNone()))
+        .setVersion(version.number())
+        .setAuthor(version.author())
+        .setTime(RunMessages.time(version.timeMs()))
+        .mergeDocument(
+            JobDocument.newBuilder()
+                .setText(version.text())
+                .putAllAssets(Documents.assetsBeside(version))
+                .setName(job.name())
+                .setDirectory(version.directory())
+                .setWorker(version.worker())
+                .build())
+        .build();
+  }
+
+  /** Declared parameters come first. Those that a schedule supplies are not required. */
+  private static List<Parameter> parameters(JobSpec job, boolean scheduled) {
+    Map<String, Parameter.Builder> all = new LinkedHashMap<>();
+    for (var each : job.parameters()) {
+      all.put(
+          each.name(),
+          Parameter.newBuilder()
+              .setType(each.type().word())
+              .addAllChoices(each.choices())
+              .setHelp(each.help()));
+    }
+    job.params()
+        .forEach(
+            (name, value) ->
+                all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
+                    .setDefault(value));
+    Parameters.required(job)
+        .forEach(name -> all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text")));
+    if (scheduled) {
+      all.keySet()
+          .removeIf(
+              name -> Parameters.OF_SCHEDULE.contains(name) && !job.params().containsKey(name));
+    }
+    return all.entrySet().stream().map(e -> e.getValue().setName(e.getKey()).build()).toList();
+  }
+
+  /** The version with this number, or the latest for 0. */
+  static JobVersion version(RegisteredJob job, int number) {
+    return number == 0
+        ? job.latest()
+        : job.version(number).orElseThrow(() -> noVersion(job, number));
+  }
+
+  private static ServiceException noVersion(RegisteredJob job, int number) {
+    return new ServiceException(
+        ErrorCode.JOB_NOT_FOUND,
+        "job "
+            + Quoting.quote(job.name())
+            + " has no version "
+            + number
+            + "; it has "
+            + job.versions().getFirst().number()
+            + " to "
+            + job.latest().number());
+  }
+
+  public ListJobsResponse list(Caller caller, ListJobsRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+    String search = request.getSearch().toLowerCase(Locale.ROOT);
+    ListJobsResponse.Builder answer = ListJobsResponse.newBuilder();
+    JobRegistry all = replica.jobs();
+    Iterator<RegisteredJob> next = all.after("").iterator();
+    while (next.hasNext()) {
+      RegisteredJob job = next.next();
+      if (!listed.test(job.name())) {
+        if (job.name().contains("/")) {
+          // The jobs of a namespace are adjacent, so all of them can be skipped.
+          next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
+        }
+      } else if (job.name().toLowerCase(Locale.ROOT).contains(search)
+          && (!request.getWaiting() || waits(job))) {
+        answer.setTotal(answer.getTotal() + 1);
+        if (answer.getJobsCount() == size) {
+          answer.setNextPageToken(answer.getJobs(size - 1).getName());
+        } else if (job.name().compareTo(request.getPageToken()) > 0) {
+          answer.addJobs(brief(job));
+        }
+      }
+    }
+    return answer.build();
+  }
+
+  private boolean waits(RegisteredJob job) {
+    return !job.schedule().isNone() && !delay(job).waitsFor().isEmpty();
+  }
+
+  /** The state's clock stands at its last entry, and a run that has to wait causes no entry. */
+  private Delay delay(RegisteredJob job) {
+    long nowMs = System.currentTimeMillis();
+    return replica.read(state -> state.plans().delay(job.name(), Math.max(nowMs, state.clockMs())));
+  }
+
+  private dev.signalbox.api.v1.KeptJob.Builder brief(RegisteredJob job) {
+    dev.signalbox.api.v1.KeptJob.Builder message = facts(job);
+    message.setSchedule(job.schedule().toString());
+    if (!job.schedule().isNone()) {
+      Delay delay = delay(job);
+      message.setWaitsFor(delay.waitsFor());
+      if (delay.skippedMs() > 0) {
+        message.setSkippedTime(RunMessages.time(delay.skippedMs()));
+      }
+      new ScheduleTimes(job.schedule())
+          .after(System.currentTimeMillis(), 1).ticks().stream()
+              .findFirst()
+              .filter(tick -> !job.paused())
+              .ifPresent(tick -> message.setNextTime(RunMessages.time(tick.timeMs())));
+    }
+    return message;
+  }
+
+  private static dev.signalbox.api.v1.KeptJob.Builder facts(RegisteredJob job) {
+    return dev.signalbox.api.v1.KeptJob.newBuilder()
+        .setName(job.name())
+        .setVersion(job.latest().number())
+        .setPaused(job.paused())
+        .setQueue(job.spec().queue())
+        .setAuthor(job.latest().author())
+        .setTime(RunMessages.time(job.latest().timeMs()))
+        .setTasks(job.spec().tasks().size());
+  }
+
+  /** A run with its files, which it only refers to if its job has them. */
+  public Run withAssets(Run run) {
+    if (Assets.areWhole(run.spec())) {
+      return run;
+    }
+    Run whole = run.withAssets(replica.jobs().knownAssets(run.spec()));
+    if (!Assets.areWhole(whole.spec())) {
+      throw new ServiceException(
+          ErrorCode.ASSETS_DISCARDED,
+          "the files of run "
+              + run.id()
+              + " have expired with that version of its job; run the job as it is"
+              + " now");
+    }
+    return whole;
+  }
+
+  /** The job of this name as it is now, if the caller has the role in its namespace. */
+  public RegisteredJob registered(Caller caller, Role role, String name) {
+    Roles.require(caller, role, name);
+    JobRegistry jobs = replica.jobs();
+    return jobs.get(name).orElseThrow(() -> noSuchJob(caller, name, jobs));
+  }
+
+  private static ServiceException noSuchJob(Caller caller, String name, JobRegistry jobs) {
+    return ApiErrors.noSuchJob(
+        name,
+        Nearest.hint(
+            name,
+            jobs.all().stream()
+                .map(RegisteredJob::name)
+                .filter(each -> Roles.sees(caller, each))
+                .toList()));
+  }
+}

@@ -1,0 +1,32 @@
+package dev.signalbox.server.service.job;
+
+import dev.signalbox.core.auth.AuthState;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.server.rpc.ServiceException;
+import java.util.Optional;
+
+/** Rejects a job early if its namespace's policy forbids a task. Workers check again. */
+public final class PolicyRules {
+  private PolicyRules() {}
+
+  public static void require(AuthState auth, DefaultEngines engines, JobSpec job) {
+    NamespacePolicy policy = NamespacePolicy.effective(auth, FullName.namespace(job.name()));
+    if (policy.isUnrestricted()) {
+      return;
+    }
+    for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
+      // The tasks of a sub-job may belong to another namespace.
+      Optional<String> problem =
+          task.parent().isEmpty() ? PolicyCheck.problem(policy, task) : Optional.empty();
+      if (problem.isPresent()) {
+        throw ServiceException.of(ErrorCode.Status.FORBIDDEN, problem.get());
+      }
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package dev.signalbox.server.service.job;
+
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.service.alert.Receivers;
+import dev.signalbox.server.service.common.Suspensions;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.server.service.secret.NamespaceSecrets;
+import dev.signalbox.server.service.torun.RunChains;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a submission must keep to, besides what every job must, and what it can name. */
+public record SubmissionRules(
+    ServiceLimits limits,
+    DataSources dataSources,
+    NamespaceSecrets secrets,
+    Receivers alerts,
+    Suspensions suspensions,
+    BlobPort blobs,
+    Pinning pinning) {
+  /**
+   * The job with a chain of tasks for each program that has TO RUN.
+   *
+   * @throws ServiceException SB-SPEC-400 if a program cannot run that way
+   */
+  public JobSpec withChains(JobSpec job) {
+    List<SpecCheck.Problem> problems = new ArrayList<>();
+    JobSpec expanded = new RunChains(dataSources, pinning.engines()).expand(job, problems);
+    if (!problems.isEmpty()) {
+      throw ApiErrors.badSpec(problems);
+    }
+    return expanded;
+  }
+}

@@ -1,0 +1,211 @@
+package dev.signalbox.server.service.output;
+
+import dev.signalbox.api.v1.Notice;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.api.v1.Stream;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.Adoption;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.token.Cursor.Count;
+import dev.signalbox.core.token.Cursor.Delivered;
+import dev.signalbox.core.validation.Engines;
+import dev.signalbox.server.service.common.RunMessages;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Presents the attempts that share a pod as one attempt. The adopter's output starts again at the
+ * beginning of the pod's, so what the reader already has is skipped. The token counts that, because
+ * the first attempt's output may be lost with its server.
+ *
+ * <p>The change of attempts is hidden too. Clients that see a higher attempt number discard what
+ * they have, and the command line of earlier releases skips rows itself after a hand-over.
+ */
+final class AdoptedOutput {
+  private static final int FINGERPRINT_CHARS = 64;
+
+  private final Run run;
+  private final boolean enabled;
+  private final TreeMap<Integer, Delivered> tasks = new TreeMap<>();
+
+  /**
+   * @param enabled false for a reader whose token cannot hold the counts
+   */
+  AdoptedOutput(Run run, List<Delivered> delivered, boolean enabled) {
+    this.run = run;
+    this.enabled = enabled;
+    delivered.forEach(each -> tasks.put(each.task(), each));
+  }
+
+  List<Delivered> delivered() {
+    return List.copyOf(tasks.values());
+  }
+
+  int size() {
+    return tasks.size();
+  }
+
+  /** The number under which the reader sees an attempt. */
+  int number(int task, int attempt) {
+    return enabled
+        ? attempt - (int) before(task, attempt).stream().filter(Adoption::isHandedOver).count()
+        : attempt;
+  }
+
+  private List<Attempt> before(int task, int attempt) {
+    return run.task(task).attempts().subList(0, attempt - 1);
+  }
+
+  private Attempt attempt(int task, int number) {
+    return run.task(task).attempts().get(number - 1);
+  }
+
+  /** Whether reading the attempt's output adds an entry to the token. */
+  boolean needsEntry(int task, int number) {
+    Attempt attempt = attempt(task, number);
+    return enabled
+        && !tasks.containsKey(task)
+        && Engines.isInPod(run.taskSpec(task))
+        && (attempt.state().terminal() ? Adoption.isHandedOver(attempt) : !run.state().terminal());
+  }
+
+  boolean isHandOver(Change change) {
+    return enabled
+        && change.ofAttempt()
+        && change.state() == AttemptState.LOST.ordinal()
+        && Adoption.isHandedOver(attempt(change.task(), change.attempt()));
+  }
+
+  /** What the reader sees of a change. */
+  Optional<Response> response(Change change) {
+    Response response = RunMessages.change(run, change);
+    if (!enabled || !change.ofAttempt()) {
+      return Optional.of(response);
+    }
+    List<Attempt> adopted =
+        before(change.task(), change.attempt()).reversed().stream()
+            .takeWhile(Adoption::isHandedOver)
+            .toList();
+    boolean repeated =
+        change.state() == AttemptState.ASSIGNED.ordinal()
+            ? !adopted.isEmpty()
+            : change.state() == AttemptState.RUNNING.ordinal()
+                && adopted.stream().anyMatch(each -> each.startedMs() > 0);
+    Response.Builder shown =
+        response.toBuilder().setAttempt(number(change.task(), change.attempt()));
+    if (isHandOver(change)) {
+      shown.setNotice(Notice.newBuilder().setText(response.getStatus().getMessage()));
+    }
+    return repeated ? Optional.empty() : Optional.of(shown.build());
+  }
+
+  /** The reader has passed a change. */
+  void passed(Change change) {
+    if (isHandOver(change)) {
+      tasks.computeIfPresent(
+          change.task(),
+          (task, had) -> had.with(had.results().repeatAll(), had.lines().repeatAll()));
+    } else if (change.ofAttempt()
+        ? AttemptState.values()[change.state()].terminal()
+        : !change.ofRun() && TaskState.values()[change.state()].terminal()) {
+      tasks.remove(change.task());
+    }
+  }
+
+  /** The reader has got a response of an attempt's output. */
+  void count(int task, int attempt, Response response) {
+    boolean isLine = isLine(response);
+    int results = isLine || !enabled ? 0 : results(response);
+    if ((isLine || results > 0) && (tasks.containsKey(task) || needsEntry(task, attempt))) {
+      Delivered had = tasks.getOrDefault(task, Delivered.nothing(task));
+      int firstLine = isLine && had.lines().total() == 0 ? fingerprint(response) : had.firstLine();
+      tasks.put(
+          task,
+          new Delivered(
+              task, had.results().plus(results), had.lines().plus(isLine ? 1 : 0), firstLine));
+    }
+  }
+
+  private static boolean isLine(Response response) {
+    return response.getLog().getStream() == Stream.STDOUT
+        && response.hasLog()
+        && !response.getLog().getPartial()
+        && !response.getLog().getUnterminated();
+  }
+
+  private static int results(Response response) {
+    if (response.hasPackedRows()) {
+      // The count is a varint of at most five bytes.
+      var data = response.getPackedRows().getData();
+      return rows(data.substring(0, Math.min(data.size(), 5)).toByteArray());
+    }
+    return response.hasHead() || response.hasRow() || response.hasStatementEnd() ? 1 : 0;
+  }
+
+  private static int rows(byte[] packed) {
+    return new ByteReader(packed).count(Integer.MAX_VALUE);
+  }
+
+  private static int fingerprint(Response line) {
+    String text = line.getLog().getText();
+    int hash = text.substring(Math.max(0, text.length() - FINGERPRINT_CHARS)).hashCode();
+    return (hash ^ (hash >>> 16)) & 0xffff;
+  }
+
+  /** Whether results of the task are still to be skipped. */
+  boolean isBehind(int task) {
+    return tasks.getOrDefault(task, Delivered.nothing(task)).results().repeated() > 0;
+  }
+
+  /**
+   * Skips what the reader already has of a frame that it has not begun.
+   *
+   * @return how many of the frame's responses; {@link Integer#MAX_VALUE} for all
+   */
+  int skip(int task, Frame frame) {
+    Delivered had = tasks.get(task);
+    if (had == null) {
+      return 0;
+    }
+    if (frame instanceof Frame.Log log) {
+      return log.stream() == StreamKind.STDOUT && had.lines().repeated() > 0
+          ? skipLines(had, log)
+          : 0;
+    }
+    int count =
+        switch (frame) {
+          case Frame.Head _, Frame.StatementEnd _ -> 1;
+          case Frame.Rows rows -> rows(rows.packed());
+          case Frame.RowPiece piece -> piece.first() ? 1 : 0;
+          case Frame.Log _, Frame.Notice _ -> 0;
+        };
+    int skipped = (int) Math.min(count, had.results().repeated());
+    tasks.put(task, had.with(had.results().skip(skipped), had.lines()));
+    return skipped > 0 && skipped == count ? Integer.MAX_VALUE : skipped;
+  }
+
+  private int skipLines(Delivered had, Frame.Log log) {
+    List<Response> lines =
+        Responses.all(log, new Responses.Source("", 0)).stream()
+            .filter(AdoptedOutput::isLine)
+            .toList();
+    Count count = had.lines();
+    if (count.repeated() == count.total()
+        && !lines.isEmpty()
+        && fingerprint(lines.getFirst()) != had.firstLine()) {
+      // The log was rotated, so line numbers mean nothing. A repeated line beats a missing one.
+      tasks.put(had.task(), had.with(had.results(), Count.ZERO));
+      return 0;
+    }
+    int skipped = (int) Math.min(lines.size(), count.repeated());
+    tasks.put(had.task(), had.with(had.results(), count.skip(skipped)));
+    return skipped < count.repeated() ? Integer.MAX_VALUE : skipped;
+  }
+}

@@ -1,0 +1,449 @@
+package dev.signalbox.server.service.output;
+
+import dev.signalbox.api.v1.LogLine;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.api.v1.Stream;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.token.Cursor;
+import dev.signalbox.core.token.Cursor.Position;
+import dev.signalbox.server.rpc.Sizing;
+import dev.signalbox.server.store.output.OutputSource;
+import dev.signalbox.server.store.output.OutputSource.Located;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Fills one page of a fetch: from a cursor, what is new in a run as it is now. Lives for one page.
+ *
+ * <p>Changes go out in their order. Between its ASSIGNED and its end an attempt is open: its output
+ * goes out as it comes. The end of an attempt goes out only when its output has been drained, so
+ * nothing of an attempt comes after its end. The run must have been read before the output: then an
+ * attempt that has ended in it has all its output written.
+ */
+final class FetchPage {
+  /** How much is read from one output before the next one has its turn. */
+  private static final int SLICE_BYTES = 128 * 1024;
+
+  private final Run run;
+  private final OutputSource output;
+  private final Room room;
+  private final AdoptedOutput adopted;
+
+  private final List<Response> responses = new ArrayList<>();
+  private final TreeMap<Integer, Reading> open = new TreeMap<>();
+  private int bytes;
+  private boolean full;
+  private int longRowBytes;
+  private int changes;
+  private int turn;
+
+  private FetchPage(Run run, Cursor cursor, OutputSource output, Room room, boolean merged) {
+    this.adopted = new AdoptedOutput(run, cursor.delivered(), merged);
+    this.run = run;
+    this.output = output;
+    this.room = room;
+    this.changes = cursor.changes();
+    this.turn = cursor.turn();
+  }
+
+  /**
+   * How much goes into a page.
+   *
+   * @param bytesMax of the responses together, unless the first one alone has more
+   * @param sizing what each takes
+   * @param packed rows may come many in one response
+   * @param rule ends the page before
+   * @param repeatHeads begin with the heads of results that the reader stands within
+   * @param longRowBytes a row that is longer than a frame may have so many
+   */
+  record Room(
+      int bytesMax,
+      Sizing sizing,
+      boolean packed,
+      PageRule rule,
+      boolean repeatHeads,
+      int longRowBytes) {}
+
+  /**
+   * A page.
+   *
+   * @param responses in order
+   * @param cursor after them
+   * @param end whether nothing can follow
+   * @param longRowBytes of the row before which the page ends, for it has more than the room
+   *     allows; 0 if there is none
+   */
+  record Filled(List<Response> responses, Cursor cursor, boolean end, int longRowBytes) {}
+
+  /**
+   * Fills a page.
+   *
+   * @param merged whether attempts that share a pod appear as one
+   */
+  static Filled fill(Run run, Cursor cursor, OutputSource output, Room room, boolean merged) {
+    if (cursor.changes() > run.changes().size()) {
+      // Another node knew more when it made the token; this one will too.
+      return new Filled(List.of(), cursor, false, 0);
+    }
+    FetchPage page = new FetchPage(run, cursor, output, room, merged);
+    page.open(cursor);
+    if (room.repeatHeads()) {
+      page.repeatHeads();
+    }
+    page.passChanges();
+    if (!page.full) {
+      page.readOpen();
+    }
+    return page.filled();
+  }
+
+  private Filled filled() {
+    List<Position> positions = new ArrayList<>();
+    for (Reading reading : open.values()) {
+      if (!reading.position.atStart()) {
+        positions.add(reading.position);
+      }
+    }
+    boolean end = !full && run.state().terminal() && changes == run.changes().size();
+    return new Filled(
+        responses, new Cursor(changes, turn, positions, adopted.delivered()), end, longRowBytes);
+  }
+
+  // ---- changes -------------------------------------------------------------------------------
+
+  /**
+   * Finds the attempts that are open in the reader's view: how many there are follows from those
+   * that are live now, and which ones is in the last changes that the reader has seen.
+   */
+  private void open(Cursor cursor) {
+    int missing = run.tasks().running();
+    for (Change change : run.changes().subList(cursor.changes(), run.changes().size())) {
+      missing += terminal(change) ? 1 : begins(change) ? -1 : 0;
+    }
+    Set<Integer> ended = new HashSet<>();
+    for (int i = cursor.changes() - 1; missing > 0; i--) {
+      Change change = run.changes().get(i);
+      if (terminal(change)) {
+        ended.add(ordinal(change));
+      } else if (begins(change) && !ended.remove(ordinal(change))) {
+        track(change);
+        missing--;
+      }
+    }
+    for (Position position : cursor.positions()) {
+      Reading reading = open.get(position.ordinal());
+      if (reading != null) {
+        reading.position = position;
+      }
+    }
+  }
+
+  private void repeatHeads() {
+    for (Reading reading : open.values()) {
+      if (!reading.position.atStart() && !adopted.isBehind(reading.task)) {
+        head(reading).ifPresent(responses::add);
+      }
+    }
+    responses.forEach(head -> bytes += room.sizing().bytes(head));
+  }
+
+  private Optional<Response> head(Reading reading) {
+    return output
+        .head(run.id(), reading.task, reading.attempt, reading.position.offset())
+        .map(head -> Responses.all(head, source(reading)).getFirst());
+  }
+
+  private Responses.Source source(Reading reading) {
+    return new Responses.Source(
+        run.taskSpec(reading.task).name(), adopted.number(reading.task, reading.attempt));
+  }
+
+  private void track(Change change) {
+    if (change.ofAttempt()) {
+      int ordinal = ordinal(change);
+      if (terminal(change)) {
+        open.remove(ordinal);
+      } else {
+        open.computeIfAbsent(
+            ordinal, o -> new Reading(change.task(), change.attempt(), Position.start(o)));
+      }
+    } else if (change.ofRun() && RunState.values()[change.state()].terminal()) {
+      open.clear();
+    }
+  }
+
+  private void passChanges() {
+    while (!full && changes < run.changes().size()) {
+      Change change = run.changes().get(changes);
+      if (drainedBefore(change) && adopted.response(change).map(this::give).orElse(true)) {
+        adopted.passed(change);
+        track(change);
+        changes++;
+      }
+    }
+  }
+
+  /** Hands out what must come before the change; false if the page is full before that. */
+  private boolean drainedBefore(Change change) {
+    if (change.ofRun()) {
+      return !RunState.values()[change.state()].terminal()
+          || open.values().stream().allMatch(this::drained);
+    }
+    if (terminal(change)) {
+      Reading reading = open.get(ordinal(change));
+      // Without room to count its output, the reader gets all of it from the adopter.
+      return reading == null
+          || (adopted.isHandOver(change)
+              && adopted.needsEntry(reading.task, reading.attempt)
+              && !mayRead(reading))
+          || drained(reading);
+    }
+    return true;
+  }
+
+  private int ordinal(Change ofAttempt) {
+    return run.task(ofAttempt.task()).attempts().get(ofAttempt.attempt() - 1).ordinal();
+  }
+
+  /** Whether an attempt begins with it. */
+  private static boolean begins(Change change) {
+    return change.ofAttempt() && change.state() == AttemptState.ASSIGNED.ordinal();
+  }
+
+  /** Whether an attempt ends with it. */
+  private static boolean terminal(Change change) {
+    return change.ofAttempt() && AttemptState.values()[change.state()].terminal();
+  }
+
+  // ---- output --------------------------------------------------------------------------------
+
+  /** Reads an output that does not grow any more to its end; false if the page is full before. */
+  private boolean drained(Reading reading) {
+    reading.ended = true;
+    while (read(reading)) {
+      if (full) {
+        return false;
+      }
+    }
+    for (StreamKind stream : StreamKind.values()) {
+      if (reading.lineOpen(stream)) {
+        Response end = unterminated(source(reading), stream);
+        if (!give(end)) {
+          return false;
+        }
+        reading.follow(end);
+      }
+    }
+    return true;
+  }
+
+  /** Reads the open outputs by turns until there is nothing new in any of them. */
+  private void readOpen() {
+    boolean news = true;
+    while (news && !full) {
+      news = false;
+      List<Reading> round = new ArrayList<>(open.tailMap(turn).values());
+      round.addAll(open.headMap(turn).values());
+      for (Reading reading : round) {
+        if (!full && mayRead(reading)) {
+          news |= read(reading);
+          turn = reading.position.ordinal() + 1;
+        }
+      }
+    }
+  }
+
+  /** A token has room for so many positions only, one of which is for an output being drained. */
+  private boolean mayRead(Reading reading) {
+    int needed =
+        (reading.position.atStart() ? 1 : 0)
+            + (adopted.needsEntry(reading.task, reading.attempt) ? 1 : 0);
+    return needed == 0
+        || open.values().stream().filter(r -> !r.position.atStart()).count()
+                + adopted.size()
+                + needed
+            < Cursor.POSITIONS_MAX;
+  }
+
+  /** Hands out a slice of an output; false if there was nothing. */
+  private boolean read(Reading reading) {
+    Position before = reading.position;
+    int want = Math.min(SLICE_BYTES, room.bytesMax());
+    long offset = reading.position.offset();
+    List<Located> frames =
+        new MissingOutput(output)
+            .told(
+                run,
+                reading.task,
+                reading.attempt,
+                offset,
+                output.read(run.id(), reading.task, reading.attempt, offset, want));
+    for (Located frame : frames) {
+      if (!give(reading, frame)) {
+        break;
+      }
+    }
+    return full || !reading.position.equals(before);
+  }
+
+  /** Hands out what comes of a frame; false if that was not all. */
+  private boolean give(Reading reading, Located frame) {
+    if (skipped(reading, frame)) {
+      return true;
+    }
+    if (reading.lacksHead && !giveHead(reading, frame.frame())) {
+      return false;
+    }
+    if (frame.frame() instanceof Frame.RowPiece piece && piece.first()) {
+      return giveLongRow(reading, piece.total(), frame.next());
+    }
+    return giveFrame(reading, frame);
+  }
+
+  /** Passes what the reader has from an attempt that had the same pod; true if that was all. */
+  private boolean skipped(Reading reading, Located frame) {
+    boolean behind = adopted.isBehind(reading.task);
+    int count = reading.position.given() == 0 ? adopted.skip(reading.task, frame.frame()) : 0;
+    reading.lacksHead |= behind && (room.repeatHeads() || room.rule().needsHeads());
+    if (count == Integer.MAX_VALUE) {
+      reading.passed(frame.next());
+    } else if (count > 0) {
+      reading.given(count);
+    }
+    return count == Integer.MAX_VALUE;
+  }
+
+  /** Repeats the head before the first rows that follow skipped ones. */
+  private boolean giveHead(Reading reading, Frame next) {
+    boolean rows =
+        next instanceof Frame.Rows || (next instanceof Frame.RowPiece piece && piece.first());
+    reading.lacksHead = !rows && !(next instanceof Frame.Head);
+    return !rows || head(reading).map(this::give).orElse(true);
+  }
+
+  private boolean giveLongRow(Reading reading, int total, long afterPiece) {
+    boolean fits = responses.isEmpty() || (long) bytes + total <= room.bytesMax();
+    if (!fits || total > room.longRowBytes()) {
+      longRowBytes = total;
+      full = true;
+      return false;
+    }
+    Optional<Located> row =
+        output.joinedRow(run.id(), reading.task, reading.attempt, reading.position.offset());
+    if (row.isPresent()) {
+      return giveFrame(reading, row.get());
+    }
+    if (reading.ended) {
+      // Who wrote it was ended in the middle of it.
+      reading.passed(afterPiece);
+    }
+    return reading.ended;
+  }
+
+  private boolean giveFrame(Reading reading, Located frame) {
+    int given = reading.position.given();
+    Responses.Part part =
+        Responses.part(
+            frame.frame(),
+            source(reading),
+            given,
+            Math.max(0, room.bytesMax() - bytes),
+            room.packed());
+    for (Response response : part.responses()) {
+      if (!give(response)) {
+        return false;
+      }
+      reading.given(++given);
+      adopted.count(reading.task, reading.attempt, response);
+      reading.follow(response);
+    }
+    // A part that does not reach the end of its frame was cut because the page is full.
+    full |= !part.end();
+    if (part.end()) {
+      reading.passed(frame.next());
+    }
+    return part.end();
+  }
+
+  /** Says that the last line of a stream, handed out as a part, has ended without a line feed. */
+  private static Response unterminated(Responses.Source source, StreamKind stream) {
+    LogLine.Builder line =
+        LogLine.newBuilder()
+            .setStream(stream == StreamKind.STDOUT ? Stream.STDOUT : Stream.STDERR)
+            .setUnterminated(true);
+    return Response.newBuilder()
+        .setTask(source.task())
+        .setAttempt(source.attempt())
+        .setLog(line)
+        .build();
+  }
+
+  private boolean give(Response response) {
+    int size = room.sizing().bytes(response);
+    boolean fits = responses.isEmpty() || bytes + size <= room.bytesMax();
+    if (!fits || !room.rule().takes(response)) {
+      full = true;
+      return false;
+    }
+    responses.add(response);
+    bytes += size;
+    return true;
+  }
+
+  /** Where the reader stands in one open attempt's output. */
+  private static final class Reading {
+    private final int task;
+    private final int attempt;
+    private Position position;
+
+    /** Its output does not grow any more. */
+    private boolean ended;
+
+    /** Results were skipped in this page, and the reader wants to know whose rows follow. */
+    private boolean lacksHead;
+
+    Reading(int task, int attempt, Position position) {
+      this.task = task;
+      this.attempt = attempt;
+      this.position = position;
+    }
+
+    boolean lineOpen(StreamKind stream) {
+      return stream == StreamKind.STDOUT ? position.stdoutOpen() : position.stderrOpen();
+    }
+
+    void given(int count) {
+      move(position.offset(), count, position.stdoutOpen(), position.stderrOpen());
+    }
+
+    void passed(long next) {
+      move(next, 0, position.stdoutOpen(), position.stderrOpen());
+    }
+
+    /** Remembers whether the response leaves a line open. */
+    void follow(Response response) {
+      if (response.hasLog()) {
+        LogLine log = response.getLog();
+        boolean stdout = log.getStream() == Stream.STDOUT;
+        move(
+            position.offset(),
+            position.given(),
+            stdout ? log.getPartial() : position.stdoutOpen(),
+            stdout ? position.stderrOpen() : log.getPartial());
+      }
+    }
+
+    private void move(long offset, int given, boolean stdoutOpen, boolean stderrOpen) {
+      position = new Position(position.ordinal(), offset, given, stdoutOpen, stderrOpen);
+    }
+  }
+}

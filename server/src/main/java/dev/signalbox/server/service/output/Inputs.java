@@ -1,0 +1,106 @@
+package dev.signalbox.server.service.output;
+
+import dev.signalbox.api.v1.InputRequest;
+import dev.signalbox.api.v1.InputResponse;
+import dev.signalbox.core.run.InputPart;
+import dev.signalbox.core.run.InputTaken;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.cluster.TaskInput;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.raft.replica.Wakeups;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Presence;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Hands on what clients send to the tasks that read it. Nothing of it is kept here: what has not
+ * been taken when the call ends is sent again by its client.
+ */
+final class Inputs {
+  private static final Duration WAIT_MAX = Duration.ofSeconds(5);
+
+  /**
+   * How soon a worker is asked again that could not take a part, e.g. because it has just begun.
+   */
+  private static final Duration AGAIN = Duration.ofMillis(50);
+
+  /** With the most that each may hold, 64 MiB. */
+  private static final int WAITING_MAX = 1_000;
+
+  private final ReplicatedState replica;
+  private final TaskInput tasks;
+  private final Semaphore waiting = new Semaphore(WAITING_MAX);
+
+  Inputs(ReplicatedState replica, TaskInput tasks) {
+    this.tasks = tasks;
+    this.replica = replica;
+  }
+
+  /** Waits a few seconds for the task to begin, or to have room. */
+  InputResponse send(Run run, InputRequest request, Presence client) throws InterruptedException {
+    if (!run.taskSpec(0).input()) {
+      throw ApiErrors.noInput(run.id());
+    }
+    if (request.getOffset() < 0 || request.getData().size() > InputPart.BYTES_MAX) {
+      throw ApiErrors.badRequest(
+          "an input chunk needs an offset of 0 or more, and at most "
+              + InputPart.BYTES_MAX
+              + " bytes of data; send the rest in further chunks");
+    }
+    InputPart part =
+        new InputPart(request.getOffset(), request.getData().toByteArray(), request.getEnd());
+    if (!waiting.tryAcquire()) {
+      throw ApiErrors.tooMuchUnderWay();
+    }
+    try {
+      InputTaken taken = send(run.id(), part, client);
+      return InputResponse.newBuilder().setOffset(taken.offset()).setClosed(taken.closed()).build();
+    } finally {
+      waiting.release();
+    }
+  }
+
+  private InputTaken send(RunId id, InputPart part, Presence client) throws InterruptedException {
+    long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    try (Wakeups.Waiter news = replica.wakeups().listen(id)) {
+      client.waitsAt(news);
+      while (true) {
+        Optional<Run> live = replica.live(id);
+        if (live.isEmpty()) {
+          return part.refused();
+        }
+        replica.fetched(id);
+        InputTaken taken = sendOnce(live.get(), part, deadline - System.nanoTime());
+        boolean over = System.nanoTime() >= deadline || client.left() || replica.wakeups().closed();
+        if (taken.closed() || !taken.equals(part.notTaken()) || over) {
+          return taken;
+        }
+        news.await(AGAIN);
+      }
+    }
+  }
+
+  private InputTaken sendOnce(Run run, InputPart part, long waitNs) throws InterruptedException {
+    // An attempt that is only assigned may not be there yet.
+    var attempt = run.task(0).live().filter(live -> live.startedMs() > 0);
+    if (attempt.isEmpty()) {
+      return part.notTaken();
+    }
+    try {
+      return tasks
+          .input(run.key(0, attempt.get()), part)
+          .toCompletableFuture()
+          .get(waitNs, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      return part.notTaken();
+    } catch (ExecutionException e) {
+      throw ApiErrors.from(e.getCause() == null ? e : e.getCause());
+    }
+  }
+}

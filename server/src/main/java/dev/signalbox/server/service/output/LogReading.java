@@ -1,0 +1,262 @@
+package dev.signalbox.server.service.output;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.LogChunk;
+import dev.signalbox.api.v1.LogsRequest;
+import dev.signalbox.api.v1.Notice;
+import dev.signalbox.api.v1.Stream;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.OutputUnavailableException;
+import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.store.output.OutputSource;
+import dev.signalbox.server.store.output.OutputSource.Located;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Reads the log bytes of a run's attempts, in the order they were assigned. Used by one thread. */
+public final class LogReading {
+  private static final int SLICE_BYTES = 256 * 1024;
+  private static final Duration WAIT_MAX = Duration.ofSeconds(15);
+
+  private final LogsRequest request;
+  private final RunFinder runs;
+  private final OutputSource output;
+  private final PageShare pages;
+
+  /** The attempts that may have output that was not read, by their ordinals. */
+  private final NavigableMap<Integer, Place> open = new TreeMap<>();
+
+  /** By task: how many of its attempts were added to {@link #open}. */
+  private final Map<Integer, Integer> added = new HashMap<>();
+
+  private final long openedNs = System.nanoTime();
+  private Run run;
+  private boolean ended;
+
+  /** The ordinal at which the current pass over {@link #open} continues. */
+  private int position;
+
+  private LogReading(
+      Run run, LogsRequest request, RunFinder runs, OutputSource output, PageShare pages) {
+    this.run = run;
+    this.request = request;
+    this.runs = runs;
+    this.output = output;
+    this.pages = pages;
+    IntStream.range(0, run.tasks().size()).forEach(this::addAttempts);
+  }
+
+  public static LogReading of(
+      Run run, LogsRequest request, RunFinder runs, OutputSource output, PageShare pages) {
+    if (!request.getTask().isEmpty()) {
+      var _ = taskIndex(run, request.getTask());
+    }
+    if (request.getAttempt() < 0) {
+      throw ApiErrors.badRequest("attempt " + request.getAttempt() + " is negative");
+    }
+    return new LogReading(run, request, runs, output, pages);
+  }
+
+  /** Throws if the run has no such task. */
+  public static int taskIndex(Run run, String task) {
+    List<String> names = run.spec().tasks().stream().map(TaskSpec::name).toList();
+    if (!names.contains(task)) {
+      throw new ServiceException(
+          ErrorCode.TASK_NOT_FOUND,
+          "run "
+              + run.id()
+              + " has no task "
+              + Quoting.quote(task)
+              + "."
+              + Nearest.hint(task, names));
+    }
+    return names.indexOf(task);
+  }
+
+  /**
+   * What comes next; an empty list says only that there was nothing for a while. Waits for more if
+   * asked to follow.
+   *
+   * @return empty at the end
+   */
+  public Optional<List<LogChunk>> next(Presence client) throws InterruptedException {
+    List<LogChunk> chunks = read();
+    if (!chunks.isEmpty()) {
+      return Optional.of(chunks);
+    }
+    if (!request.getFollow()) {
+      return end();
+    }
+    long heartbeatS = request.getHeartbeatSeconds();
+    long deadlineNs =
+        System.nanoTime() + (heartbeatS > 0 ? Duration.ofSeconds(heartbeatS) : WAIT_MAX).toNanos();
+    try (RunWatch watch = new RunWatch(runs.replica(), run.id(), client, null)) {
+      do {
+        // The run is read before its output, so an attempt that has ended has all of its output.
+        beginPass();
+        chunks = read();
+        if (chunks.isEmpty()) {
+          if (run.state().terminal() || client.left()) {
+            return Optional.empty();
+          }
+          failIfNothingCanArrive();
+        }
+      } while (chunks.isEmpty() && watch.awaitUntil(deadlineNs));
+      return Optional.of(chunks);
+    }
+  }
+
+  /** Ending normally would tell the client that it has the whole log. */
+  private void failIfNothingCanArrive() {
+    if (runs.replica().wakeups().closed()) {
+      throw new ServiceException(
+          ErrorCode.SERVER_UNAVAILABLE, "this server is stopping; the log is incomplete");
+    }
+    // Not at once: if no server has a leader, a client would read the log again and again.
+    if (runs.replica().barrier().cutOff() && System.nanoTime() - openedNs > WAIT_MAX.toNanos()) {
+      throw ApiErrors.cutOff();
+    }
+  }
+
+  /** After the last chunk, adds one notice for each output whose server is unreachable. */
+  private Optional<List<LogChunk>> end() {
+    if (ended) {
+      return Optional.empty();
+    }
+    ended = true;
+    return Optional.of(
+        IntStream.range(0, run.tasks().size())
+            .boxed()
+            .flatMap(task -> places(task, 0))
+            .sorted(Comparator.comparingInt(Place::ordinal))
+            .filter(place -> output.isAway(run.id(), place.task(), place.attempt()))
+            .flatMap(
+                place ->
+                    chunk(new Frame.Notice(OutputUnavailableException.MORE_ELSEWHERE, 0), place)
+                        .stream())
+            .toList());
+  }
+
+  /** Reads the run again, and starts from its first open attempt. */
+  private void beginPass() {
+    position = 0;
+    if (run.state().terminal()) {
+      return;
+    }
+    int known = run.changes().size();
+    run = runs.refresh(run);
+    for (int i = known; i < run.changes().size(); i++) {
+      Change change = run.changes().get(i);
+      if (change.ofAttempt()) {
+        addAttempts(change.task());
+      }
+    }
+  }
+
+  private void addAttempts(int task) {
+    places(task, added.getOrDefault(task, 0)).forEach(place -> open.put(place.ordinal(), place));
+    added.put(task, run.task(task).attempts().size());
+  }
+
+  /** One slice of the next attempt that has something new; empty at the end of a pass. */
+  private List<LogChunk> read() {
+    for (var next = open.ceilingEntry(position); next != null; next = open.ceilingEntry(position)) {
+      Place place = next.getValue();
+      List<Located> frames = frames(place);
+      if (frames.isEmpty()) {
+        position = place.ordinal() + 1;
+        if (isComplete(place)) {
+          open.remove(place.ordinal());
+        }
+        continue;
+      }
+      open.put(place.ordinal(), place.at(frames.getLast().next()));
+      // Frames of other kinds are passed over, however many there are.
+      List<LogChunk> chunks =
+          frames.stream().flatMap(frame -> chunk(frame.frame(), place).stream()).toList();
+      if (!chunks.isEmpty()) {
+        return chunks;
+      }
+    }
+    return List.of();
+  }
+
+  private List<Located> frames(Place place) {
+    int bytesMax = pages.bytesMax(SLICE_BYTES);
+    List<Located> frames =
+        output.read(run.id(), place.task(), place.attempt(), place.offset(), bytesMax);
+    return new MissingOutput(output)
+        .told(run, place.task(), place.attempt(), place.offset(), frames);
+  }
+
+  /** More of a lost attempt may arrive when its server is back. */
+  private boolean isComplete(Place place) {
+    AttemptState state = run.task(place.task()).attempts().get(place.attempt() - 1).state();
+    return state.terminal() && state != AttemptState.LOST;
+  }
+
+  private Optional<LogChunk> chunk(Frame frame, Place place) {
+    LogChunk.Builder chunk =
+        LogChunk.newBuilder()
+            .setTask(run.taskSpec(place.task()).name())
+            .setAttempt(place.attempt());
+    return switch (frame) {
+      case Frame.Log log -> {
+        Stream stream = log.stream() == StreamKind.STDOUT ? Stream.STDOUT : Stream.STDERR;
+        boolean wanted =
+            request.getStream() == Stream.STREAM_UNSPECIFIED || request.getStream() == stream;
+        yield wanted
+            ? Optional.of(chunk.setStream(stream).setData(ByteString.copyFrom(log.bytes())).build())
+            : Optional.empty();
+      }
+      case Frame.Notice notice ->
+          Optional.of(
+              chunk
+                  .setNotice(
+                      Notice.newBuilder()
+                          .setText(notice.text())
+                          .setDroppedBytes(notice.droppedBytes()))
+                  .build());
+      case Frame.Head h -> Optional.empty();
+      case Frame.Rows r -> Optional.empty();
+      case Frame.RowPiece p -> Optional.empty();
+      case Frame.StatementEnd e -> Optional.empty();
+    };
+  }
+
+  /** The requested attempts of a task, without the first so many. */
+  private java.util.stream.Stream<Place> places(int task, int skipped) {
+    boolean wanted =
+        request.getTask().isEmpty() || run.taskSpec(task).name().equals(request.getTask());
+    return run.task(task).attempts().stream()
+        .skip(skipped)
+        .filter(
+            each -> wanted && (request.getAttempt() == 0 || request.getAttempt() == each.number()))
+        .map(each -> new Place(each.ordinal(), task, each.number(), 0));
+  }
+
+  /** An attempt, and how far its output was read. */
+  private record Place(int ordinal, int task, int attempt, long offset) {
+    Place at(long next) {
+      return new Place(ordinal, task, attempt, next);
+    }
+  }
+}

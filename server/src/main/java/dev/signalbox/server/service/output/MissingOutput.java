@@ -1,0 +1,45 @@
+package dev.signalbox.server.service.output;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.server.store.output.OutputSource;
+import dev.signalbox.server.store.output.OutputSource.Located;
+import java.util.List;
+
+/** Output that was there once, and is not in its file any more: that is told, like any damage. */
+public record MissingOutput(OutputSource output) {
+
+  /**
+   * What is read of an attempt.
+   *
+   * @param frames that are there after an offset
+   */
+  List<Located> told(Run run, int task, int attempt, long offset, List<Located> frames) {
+    String text = offset > 0 || !frames.isEmpty() ? "" : notice(run, task, attempt);
+    return text.isEmpty() ? frames : List.of(new Located(new Frame.Notice(text, 0), 1));
+  }
+
+  /** The notice for an attempt whose file has no frames; empty if it may have written none. */
+  public String notice(Run run, int task, int attempt) {
+    if (!wrote(run, task, attempt) || !output.recordsSilence(run.id())) {
+      return "";
+    }
+    return ErrorCode.OUTPUT_LOST.message(
+        "the output of attempt "
+            + attempt
+            + " is lost, because its file is missing or truncated. Possible causes: a lost server,"
+            + " a backup without --outputs, or a data directory that was copied during the attempt");
+  }
+
+  /** Whether its process has ended by itself, and is known to have written something. */
+  private static boolean wrote(Run run, int task, int number) {
+    List<Attempt> attempts = run.task(task).attempts();
+    if (number < 1 || number > attempts.size()) {
+      return false;
+    }
+    Attempt attempt = attempts.get(number - 1);
+    return attempt.state().terminal() && attempt.exitCode() >= 0 && !attempt.silent();
+  }
+}

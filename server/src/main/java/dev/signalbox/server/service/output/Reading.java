@@ -1,0 +1,109 @@
+package dev.signalbox.server.service.output;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.token.Cursor;
+import dev.signalbox.core.token.Token;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.store.output.OutputSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads one run from a token on, and renews its fetch lease. Used by one thread. */
+public final class Reading implements AutoCloseable {
+  /** Its callers send messages of at most 4 MiB, gRPC's default limit. */
+  private static final int LONG_ROW_BYTES_MAX = 4 * 1024 * 1024;
+
+  private final RunFinder runs;
+  private final OutputSource output;
+  private final RunWatch watch;
+  private Token token;
+  private boolean keepsCount;
+  private Optional<Run> run = Optional.empty();
+
+  Reading(RunFinder runs, OutputSource output, Token token, RunWatch watch) {
+    this.runs = runs;
+    this.output = output;
+    this.token = token;
+    this.watch = watch;
+  }
+
+  public RunId id() {
+    return token.run();
+  }
+
+  /** The token after what has been read so far. */
+  public String token() {
+    return runs.tokens().encode(token);
+  }
+
+  /**
+   * Restores the count of {@link #results}, which tokens of earlier releases lack. For runs with
+   * one task.
+   */
+  public void resume(Cursor.Count results) {
+    keepsCount = true;
+    if (token.cursor().delivered().isEmpty()) {
+      Cursor.Delivered first = Cursor.Delivered.nothing(0).with(results, Cursor.Count.ZERO);
+      token = token.at(token.cursor().with(List.of(first)));
+    }
+  }
+
+  /** How many heads, rows and ends of statements of the first task have been read. */
+  public Cursor.Count results() {
+    return token.cursor().delivered().stream()
+        .map(Cursor.Delivered::results)
+        .findFirst()
+        .orElse(Cursor.Count.ZERO);
+  }
+
+  /** The run at the last read; empty if it no longer exists. */
+  public Optional<Run> run() {
+    return run;
+  }
+
+  /**
+   * Passes new responses to the rule, rows one by one, until it refuses one. May read a disk, or
+   * wait for this server to catch up.
+   *
+   * @return whether nothing can follow
+   */
+  public boolean read(PageRule taker) {
+    run = runs.find(token);
+    if (run.isEmpty()) {
+      return true;
+    }
+    if (!run.get().state().terminal()) {
+      runs.replica().fetched(token.run());
+    }
+    FetchPage.Filled page =
+        FetchPage.fill(
+            run.get(),
+            token.cursor(),
+            output,
+            new FetchPage.Room(
+                Integer.MAX_VALUE, response -> 0, false, taker, false, LONG_ROW_BYTES_MAX),
+            keepsCount || token.holdsDelivered());
+    if (page.longRowBytes() > 0) {
+      taker.refuse(page.longRowBytes());
+    }
+    token = token.at(page.cursor());
+    return page.end();
+  }
+
+  /** Whether the client has left, or the server is stopping. */
+  public boolean over() {
+    return watch.isOver();
+  }
+
+  /** See {@link RunWatch#await}. */
+  public void await(Duration timeout) throws InterruptedException {
+    watch.await(timeout);
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

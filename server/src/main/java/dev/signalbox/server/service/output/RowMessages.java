@@ -1,0 +1,104 @@
+package dev.signalbox.server.service.output;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.v1.Row;
+import dev.signalbox.api.v1.Value;
+import dev.signalbox.core.output.RowVisitor;
+import dev.signalbox.core.output.Value.Array;
+import dev.signalbox.core.output.Value.Kind;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the API's rows of packed ones. Texts and bytes stay where they lie: they may be long. */
+final class RowMessages implements RowVisitor {
+  private final Taker taker;
+  private Row.@Nullable Builder row;
+
+  RowMessages(Taker taker) {
+    this.taker = taker;
+  }
+
+  /** Where the rows go. */
+  interface Taker {
+    /** Whether the next row is to be made at all. */
+    boolean wants();
+
+    void take(Row.Builder row);
+  }
+
+  @Override
+  public void row() {
+    row = taker.wants() ? Row.newBuilder() : null;
+  }
+
+  @Override
+  public void rowEnd() {
+    if (row != null) {
+      taker.take(row);
+    }
+  }
+
+  @Override
+  public void nothing() {
+    add(Value.newBuilder().setNull(true));
+  }
+
+  @Override
+  public void bool(boolean value) {
+    add(Value.newBuilder().setBool(value));
+  }
+
+  @Override
+  public void number(long value) {
+    add(Value.newBuilder().setInt(value));
+  }
+
+  @Override
+  public void real(double value) {
+    add(Value.newBuilder().setDouble(value));
+  }
+
+  @Override
+  public void bytes(byte[] from, int offset, int count) {
+    add(Value.newBuilder().setBytes(UnsafeByteOperations.unsafeWrap(from, offset, count)));
+  }
+
+  @Override
+  public void text(Kind kind, byte[] utf8, int offset, int count) {
+    if (row != null) {
+      ByteString text = UnsafeByteOperations.unsafeWrap(utf8, offset, count);
+      Value.Builder value = Value.newBuilder();
+      // Of a damaged file it may be anything.
+      text(kind, text.isValidUtf8() ? text : ByteString.copyFromUtf8(text.toStringUtf8()), value);
+      row.addValues(value);
+    }
+  }
+
+  @Override
+  public void array(Array value) {
+    if (row != null) {
+      row.addValues(Responses.value(value));
+    }
+  }
+
+  private void add(Value.Builder value) {
+    if (row != null) {
+      row.addValues(value);
+    }
+  }
+
+  /** Sets the field that a text of this kind has. */
+  static void text(Kind kind, ByteString text, Value.Builder out) {
+    switch (kind) {
+      case STRING -> out.setStringBytes(text);
+      case DECIMAL -> out.setDecimalBytes(text);
+      case DATE -> out.setDateBytes(text);
+      case TIME -> out.setTimeBytes(text);
+      case TIMESTAMP -> out.setTimestampBytes(text);
+      case TIMESTAMP_TZ -> out.setTimestampTzBytes(text);
+      case INTERVAL -> out.setIntervalBytes(text);
+      case UUID -> out.setUuidBytes(text);
+      case JSON -> out.setJsonBytes(text);
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.schedule.Delay;
+import dev.signalbox.core.state.Reason;
+import dev.signalbox.core.state.Reasons;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.common.RunReference;
+import dev.signalbox.server.service.common.Suspensions;
+import java.time.Instant;
+import java.util.List;
+
+/** Says what a run waits for. */
+record Explanations(RunFinder runs, Suspensions suspensions) {
+  WhyResponse why(Caller caller, GetRequest request) {
+    ReplicatedState replica = runs.replica();
+    Delay delay =
+        RunReference.isJob(request.getRun()) && Roles.sees(caller, request.getRun())
+            ? replica.read(state -> state.delay(request.getRun()))
+            : Delay.NONE;
+    if (!delay.waitsFor().isEmpty()) {
+      String text = "its next run is due, and is waiting for " + delay.waitsFor();
+      return WhyResponse.newBuilder()
+          .addReasons(WhyResponse.Reason.newBuilder().setText(text))
+          .setStatus(RunMessages.status(JobStatus.Code.PENDING, ""))
+          .build();
+    }
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    WhyResponse.Builder answer = WhyResponse.newBuilder().setStatus(RunMessages.status(run));
+    if (delay.skippedMs() > 0) {
+      String text =
+          "its run for "
+              + Instant.ofEpochMilli(delay.skippedMs())
+              + " was skipped: it was missed, or the previous run was still active";
+      answer.addReasonsBuilder().setText(text);
+    }
+    if (suspensions.suspended().test(run.id())) {
+      answer.addReasonsBuilder().setText("its workflow is suspended: signalbox resume " + run.id());
+    }
+    for (Reason reason : replica.read(state -> reasons(caller, state, run.id()))) {
+      WhyResponse.Reason.Builder told =
+          answer.addReasonsBuilder().setTask(reason.task()).setText(reason.text());
+      if (reason.untilMs() > 0) {
+        told.setUntil(RunMessages.time(reason.untilMs()));
+      }
+    }
+    return answer.build();
+  }
+
+  private static List<Reason> reasons(Caller caller, State state, RunId id) {
+    return state
+        .run(id)
+        .map(run -> Reasons.of(state, run, job -> Roles.sees(caller, job)))
+        .orElse(List.of());
+  }
+}

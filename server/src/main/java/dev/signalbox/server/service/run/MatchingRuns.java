@@ -1,0 +1,108 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.service.common.ListQueries;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the runs that match a filter one by one, newest first. May read a disk. */
+final class MatchingRuns {
+  /** Bounds the work of one call on a server that has to ask other servers for its runs. */
+  private static final int REJECTED_MAX = 2_000;
+
+  private final ListedRuns runs;
+  private final RunHistory history;
+  private final RunFilter filter;
+  private final int batchSize;
+  private final Deque<RunId> candidates = new ArrayDeque<>();
+  private long position;
+  private boolean lastBatch;
+  private int rejected;
+
+  /** Reads one more id than the expected runs, to know whether there is another page. */
+  MatchingRuns(ListedRuns runs, RunFilter filter, long beforeId, int expected) {
+    this.runs = runs;
+    this.history = runs.history();
+    this.filter = filter;
+    this.position = beforeId;
+    this.batchSize = Math.min(expected + 1, ListQueries.PAGE_MAX);
+  }
+
+  /** The ids of a page, for a request that filters only by name and state. Includes sessions. */
+  static List<RunId> ids(RunHistory history, Caller caller, ListRequest request) {
+    RunFilter filter = ListQueries.filter(caller, request.toBuilder().setSessions(true).build());
+    long beforeId = ListQueries.before(request.getPageToken());
+    return new MatchingRuns(new ListedRuns(history), filter, beforeId, request.getPageSize() - 1)
+        .batch();
+  }
+
+  /** Empty at the end, or after too many candidates that did not match. */
+  Optional<ListedRuns.Listed> next() {
+    while (rejected < REJECTED_MAX && hasCandidates()) {
+      RunId id = candidates.remove();
+      position = id.value();
+      // The run may have changed or expired since it was listed.
+      Optional<ListedRuns.Listed> run = runs.find(id).filter(found -> filter.matches(found.row()));
+      if (run.isPresent()) {
+        return run;
+      }
+      rejected++;
+    }
+    return Optional.empty();
+  }
+
+  /** Continues after the last run that was read. Empty if nothing follows it. */
+  String pageToken() {
+    return hasCandidates() ? new RunId(position).toString() : "";
+  }
+
+  private boolean hasCandidates() {
+    if (candidates.isEmpty() && !lastBatch) {
+      candidates.addAll(batch());
+      lastBatch = candidates.size() < batchSize;
+    }
+    return !candidates.isEmpty();
+  }
+
+  private List<RunId> batch() {
+    return history.isComplete() ? fromIndex() : fromOtherServers();
+  }
+
+  private List<RunId> fromIndex() {
+    return history.search().list(filter, position, batchSize).stream()
+        .map(row -> new RunId(row.id()))
+        .toList();
+  }
+
+  /** Uses only the filters that servers of every release understand. */
+  private List<RunId> fromOtherServers() {
+    RunQuery query =
+        new RunQuery(
+            filter.late() ? Set.of(RunState.QUEUED, RunState.RUNNING) : filter.states(),
+            filter.names().exact(),
+            filter.queue(),
+            Math.max(0, filter.created().fromMs()),
+            filter.created().beforeMs(),
+            position,
+            batchSize);
+    Set<String> namespaces = filter.names().namespaces();
+    if (namespaces == null || !query.name().isEmpty()) {
+      return history.list(query);
+    }
+    return namespaces.stream()
+        .flatMap(namespace -> history.list(query.in(namespace)).stream())
+        .sorted(Comparator.reverseOrder())
+        .limit(batchSize)
+        .toList();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.ListTasksRequest;
+import dev.signalbox.api.v1.ListTasksResponse;
+import dev.signalbox.api.v1.PlanRetryRequest;
+import dev.signalbox.api.v1.RetryPlan;
+import dev.signalbox.api.v1.RunDetailsGrpc;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.RunSummary;
+import dev.signalbox.api.v1.Task;
+import dev.signalbox.api.v1.TaskGraph;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskOutcomes;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.job.TaskGraphs;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+
+/** Reads runs in parts. All calls may read a disk. */
+public record RunDetailService(RunFinder runs) {
+  private static final int SUMMARY_TASKS_MAX = 5;
+  private static final int SUMMARY_ATTEMPTS_MAX = 10;
+  private static final int SUMMARY_NEEDS_MAX = 100;
+  private static final int PAGE_DEFAULT = 100;
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+
+  public void register(OperationTable table) {
+    table.blocking(RunDetailsGrpc.getGetSummaryMethod(), this::summary);
+    table.blocking(RunDetailsGrpc.getListTasksMethod(), this::listTasks);
+    table.blocking(RunDetailsGrpc.getGetGraphMethod(), this::graph);
+    table.blocking(RunDetailsGrpc.getPlanRetryMethod(), this::planRetry);
+    table.blocking(
+        RunDetailsGrpc.getCompareMethod(),
+        (caller, request) -> new RunComparisons(runs, caller).compare(request));
+    table.blocking(
+        RunDetailsGrpc.getGetGridMethod(),
+        (caller, request) -> TaskGrids.of(runs.history(), caller, request));
+  }
+
+  RunSummary summary(Caller caller, GetRequest request) {
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    RunSummary.Builder summary = RunSummary.newBuilder().setHasAssets(Assets.areIn(run.spec()));
+    var head = RunMessages.brief(run).toBuilder();
+    run.submission().params().keySet().stream()
+        .filter(Parameters::isOfTask)
+        .forEach(head::removeParams);
+    for (var task : run.tasks()) {
+      String state = task.state().name();
+      summary.putTaskCounts(state, summary.getTaskCountsOrDefault(state, 0) + 1);
+      if (task.last().filter(attempt -> attempt.artifacts() != null).isPresent()) {
+        summary.setHasArtifacts(true);
+      }
+    }
+    TaskOutcomes.failures(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addFailures(brief(run, i)));
+    TaskOutcomes.results(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addResults(brief(run, i)));
+    return summary.setRun(head).build();
+  }
+
+  private static Task.Builder brief(Run run, int task) {
+    List<String> needs = run.taskSpec(task).needs();
+    return RunMessages.task(run, task, SUMMARY_ATTEMPTS_MAX)
+        .clearNeeds()
+        .addAllNeeds(needs.subList(0, Math.min(needs.size(), SUMMARY_NEEDS_MAX)));
+  }
+
+  RetryPlan planRetry(Caller caller, PlanRetryRequest request) {
+    var retry =
+        RunRequest.newBuilder().setRetry(request.getRun()).setUnfinished(request.getUnfinished());
+    retry
+        .getRetryOptionsBuilder()
+        .addAllTasks(request.getTasksList())
+        .setDownstream(request.getDownstream());
+    return new Retries(retry.build(), run -> runs.found(caller, Role.VIEWER, run)).plan();
+  }
+
+  TaskGraph graph(Caller caller, GetRequest request) {
+    return TaskGraphs.of(runs.found(caller, Role.VIEWER, request.getRun()));
+  }
+
+  ListTasksResponse listTasks(Caller caller, ListTasksRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), PAGE_DEFAULT);
+    int first = first(request.getPageToken());
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    int[] matching = matching(run, request);
+    BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
+    ListTasksResponse.Builder page = ListTasksResponse.newBuilder().setTotal(matching.length);
+    int bytes = 0;
+    for (int index : Arrays.stream(matching).filter(each -> each >= first).toArray()) {
+      if (page.getTasksCount() == size || bytes > PAGE_BYTES_MAX) {
+        page.setNextPageToken(Integer.toString(index));
+        break;
+      }
+      Task task =
+          RunMessages.task(run, index, Integer.MAX_VALUE)
+              .setUpstreamFailed(upstreamFailed.get(index))
+              .build();
+      bytes += task.getSerializedSize();
+      page.addTasks(task);
+    }
+    if (!request.getName().isEmpty() && page.getTasksCount() > 0) {
+      page.setDefinition(definition(run, request.getName()));
+    }
+    return page.build();
+  }
+
+  /** A token is a task's index, which stays valid because a run only appends tasks. */
+  private static int first(String pageToken) {
+    if (!pageToken.matches("[0-9]{0,5}")) {
+      throw ApiErrors.badRequest("page_token is not a token from a previous page");
+    }
+    return pageToken.isEmpty() ? 0 : Integer.parseInt(pageToken);
+  }
+
+  private static int[] matching(Run run, ListTasksRequest request) {
+    List<TaskState> states = request.getStatesList().stream().map(RunDetailService::state).toList();
+    String search = request.getSearch().toLowerCase(Locale.ROOT);
+    IntStream named =
+        request.getName().isEmpty()
+            ? IntStream.range(0, run.tasks().size())
+            : IntStream.of(run.spec().indexOf(request.getName())).filter(index -> index >= 0);
+    return named
+        .filter(task -> states.isEmpty() || states.contains(run.task(task).state()))
+        .filter(task -> run.taskSpec(task).name().toLowerCase(Locale.ROOT).contains(search))
+        .toArray();
+  }
+
+  private static TaskState state(String text) {
+    List<String> states = Arrays.stream(TaskState.values()).map(TaskState::name).toList();
+    String word = text.toUpperCase(Locale.ROOT);
+    if (!states.contains(word)) {
+      throw ApiErrors.badRequest(
+          "state %s is not one of %s.%s"
+              .formatted(
+                  Quoting.quote(text), String.join(", ", states), Nearest.hint(word, states)));
+    }
+    return TaskState.valueOf(word);
+  }
+
+  /** As submitted if possible, because expanding a task drops its loop and condition. */
+  private static String definition(Run run, String name) {
+    JobSpec submitted = run.submission().spec();
+    JobSpec job = submitted.indexOf(name) < 0 ? run.spec() : submitted;
+    TaskSpec task = RunMessages.redacted(job.tasks().get(job.indexOf(name)));
+    return JobWriter.yaml(task, job.name());
+  }
+}

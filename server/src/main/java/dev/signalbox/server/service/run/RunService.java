@@ -1,0 +1,117 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.ListResponse;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.api.v1.WhyResponse;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.Handler;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.Sizing;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.common.RunReference;
+import dev.signalbox.server.service.job.SubmissionRules;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+
+/** Reads runs, live or from history. */
+public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns listed) {
+  public RunService(RunFinder runs, SubmissionRules rules) {
+    this(runs, rules, new ListedRuns(runs.history()));
+  }
+
+  public void register(OperationTable table) {
+    table.nonBlocking(SignalboxGrpc.getStatusMethod(), fromMemory(this::statusNow, this::status));
+    table.nonBlocking(SignalboxGrpc.getGetMethod(), fromMemory(this::getNow, this::get));
+    table.blocking(SignalboxGrpc.getWhyMethod(), this::why);
+    table.nonBlocking(
+        SignalboxGrpc.getListMethod(),
+        (call, request) -> call.offload(() -> list(call.caller(), request, call.sizing())));
+    new StatisticsService(runs.history()).register(table);
+  }
+
+  /** Responds on the event loop if the run is in memory. */
+  private static <B> Handler.Unary<GetRequest, B> fromMemory(
+      BiFunction<Caller, GetRequest, Optional<B>> now, BiFunction<Caller, GetRequest, B> later) {
+    return (call, request) -> {
+      Optional<B> found = now.apply(call.caller(), request);
+      return found.isPresent()
+          ? CompletableFuture.completedFuture(found.get())
+          : call.offload(() -> later.apply(call.caller(), request));
+    };
+  }
+
+  /** The status of a live run, from memory: never blocks. Empty if the run is not live. */
+  public Optional<JobStatus> statusNow(Caller caller, GetRequest request) {
+    return !RunReference.isJob(request.getRun())
+        ? runs.live(caller, runs.reference(caller, request.getRun())).map(RunMessages::status)
+        : Optional.empty();
+  }
+
+  /** May read a disk or wait. */
+  public JobStatus status(Caller caller, GetRequest request) {
+    RunReference reference = runs.reference(caller, request.getRun());
+    Optional<Run> run = runs.find(caller, reference);
+    if (run.isEmpty() && !Roles.seesAll(caller)) {
+      throw RunFinder.noSuchRun(caller, reference.run());
+    }
+    if (run.isEmpty() && !reference.byToken()) {
+      throw ApiErrors.noSuchRun(request.getRun());
+    }
+    return run.map(RunMessages::status).orElseGet(RunMessages::gone);
+  }
+
+  /** What a run waits for. May read a disk or wait. */
+  public WhyResponse why(Caller caller, GetRequest request) {
+    return new Explanations(runs, rules.suspensions()).why(caller, request);
+  }
+
+  /** A live run, from memory: never blocks. Empty if the run is not live, or is large. */
+  public Optional<dev.signalbox.api.v1.Run> getNow(Caller caller, GetRequest request) {
+    return !RunReference.isJob(request.getRun())
+        ? runs.live(caller, runs.reference(caller, request.getRun()))
+            .filter(RunMessages::isSmall)
+            .map(RunMessages::full)
+        : Optional.empty();
+  }
+
+  /** May read a disk or wait. */
+  public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
+    return RunMessages.full(runs.found(caller, Role.VIEWER, request.getRun()));
+  }
+
+  /** May read a disk. */
+  public ListResponse list(Caller caller, ListRequest request, Sizing sizing) {
+    RunFilter filter = ListQueries.filter(caller, request);
+    long beforeId = ListQueries.before(request.getPageToken());
+    int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
+    MatchingRuns matching = new MatchingRuns(listed, filter, beforeId, pageSize);
+    ListResponse.Builder response = ListResponse.newBuilder();
+    int bytes = 0;
+    while (response.getRunsCount() < pageSize) {
+      Optional<ListedRuns.Listed> found = matching.next();
+      if (found.isEmpty()) {
+        break;
+      }
+      dev.signalbox.api.v1.Run brief = found.get().message();
+      bytes += sizing.bytes(brief);
+      if (bytes > rules.limits().pageBytesMax() && response.getRunsCount() > 0) {
+        return response
+            .setNextPageToken(response.getRuns(response.getRunsCount() - 1).getId())
+            .build();
+      }
+      response.addRuns(brief);
+    }
+    return response.setNextPageToken(matching.pageToken()).build();
+  }
+}

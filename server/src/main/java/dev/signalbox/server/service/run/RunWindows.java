@@ -1,0 +1,67 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceException;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Gives a manual run of a scheduled job the parameters that a scheduled run has. */
+record RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
+  /** The window of the time in {@code tick}, or else of the latest scheduled time. */
+  Submission addTo(Submission asked, Schedule schedule) {
+    if (schedule.isNone()) {
+      return asked;
+    }
+    if (asked.params().containsKey("tick")) {
+      return asked.withParams(ofNamedTick(asked.params(), schedule));
+    }
+    if (!level.get().has(Feature.MANUAL_RUN_WINDOWS)) {
+      return asked;
+    }
+    Submission implied =
+        asked.withWindowOf(new ScheduleTimes(schedule).latest(clock.millis()).params());
+    return implied.params().containsKey("tick")
+        ? implied.withOrigin(asked.origin().withImpliedWindow(true))
+        : asked;
+  }
+
+  /**
+   * The parameters with the window of their {@code tick}.
+   *
+   * @throws ServiceException SB-SPEC-400 if that is not a time, and no window is given either
+   */
+  static Map<String, String> ofNamedTick(Map<String, String> given, Schedule schedule) {
+    String tick = given.get("tick");
+    if (tick == null || schedule.isNone()) {
+      return given;
+    }
+    Optional<Tick> named = new ScheduleTimes(schedule).named(tick);
+    if (named.isEmpty()) {
+      if (given.keySet().stream().noneMatch(name -> name.startsWith("window_"))) {
+        String why =
+            Quoting.quote(tick) + " is not a time; write 2026-01-31 or 2026-01-31T03:00:00Z";
+        throw ApiErrors.badSpec(List.of(new SpecCheck.Problem("params.tick", why)));
+      }
+      return given;
+    }
+    Map<String, String> all = named.get().params();
+    all.putAll(given);
+    if (Times.isDay(tick) || Times.parse(tick, ZoneOffset.UTC).isEmpty()) {
+      all.put("tick", named.get().text());
+    }
+    return all;
+  }
+}

@@ -1,0 +1,257 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.api.v1.Error;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.RunManyRequest;
+import dev.signalbox.api.v1.RunManyResponse;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.RequestLookup;
+import dev.signalbox.core.token.Token;
+import dev.signalbox.core.token.TokenCodec;
+import dev.signalbox.server.raft.replica.ReadBarrier;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.job.JobService;
+import dev.signalbox.server.service.job.PolicyRules;
+import dev.signalbox.server.service.job.SubmissionRules;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Submits runs. A response is sent when the submission is durable. */
+public final class SubmitService {
+  private final ReplicatedState replica;
+  private final TokenCodec tokens;
+  private final RunFinder runs;
+  private final JobService jobs;
+  private final SubmissionRules rules;
+  private final ServiceLimits limits;
+  private final RunWindows windows;
+  private final Executor blocking;
+
+  public SubmitService(RunFinder runs, JobService jobs, SubmissionRules rules, Executor blocking) {
+    this.replica = runs.replica();
+    this.tokens = runs.tokens();
+    this.runs = runs;
+    this.jobs = jobs;
+    this.rules = rules;
+    this.limits = rules.limits();
+    this.windows = new RunWindows(InstantSource.system(), () -> replica.levels().latest());
+    this.blocking = blocking;
+  }
+
+  public void register(OperationTable table) {
+    table.nonBlocking(
+        SignalboxGrpc.getRunMethod(),
+        (call, request) ->
+            request.hasSpec() && !readsState(request)
+                ? run(call.caller(), request)
+                : call.offload(() -> run(call.caller(), request)).thenCompose(job -> job));
+    table.deferred(SignalboxGrpc.getRunManyMethod(), this::runMany);
+  }
+
+  /** May block unless the request has only a spec. */
+  public CompletionStage<Job> run(Caller caller, RunRequest request) {
+    awaitState(List.of(request));
+    Submission submission = submission(caller, request);
+    refuseIfRefusing();
+    return jobs.proposals().submit(submission).thenCompose(decision -> job(submission, decision));
+  }
+
+  /** Each item succeeds or fails for itself; the call fails only as a whole batch. */
+  public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) {
+    int count = request.getRequestsCount();
+    if (count == 0 || count > limits.batchMax()) {
+      throw ApiErrors.badRequest(
+          "a batch must have 1 to "
+              + limits.batchMax()
+              + " submissions, but this one has "
+              + count);
+    }
+    refuseIfRefusing();
+    awaitState(request.getRequestsList());
+    List<Submission> sound = new ArrayList<>(count);
+    List<CompletableFuture<RunManyResponse.Item>> items = new ArrayList<>(count);
+    List<Integer> places = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      try {
+        sound.add(submission(caller, request.getRequests(i)));
+        places.add(i);
+        items.add(new CompletableFuture<>());
+      } catch (ServiceException e) {
+        items.add(CompletableFuture.completedFuture(item(e)));
+      }
+    }
+    List<CompletionStage<Decision>> decisions = jobs.proposals().submitAll(sound);
+    for (int i = 0; i < decisions.size(); i++) {
+      CompletableFuture<RunManyResponse.Item> item = items.get(places.get(i));
+      Submission submission = sound.get(i);
+      decisions
+          .get(i)
+          .thenCompose(decision -> job(submission, decision))
+          .whenComplete((job, e) -> complete(item, job, e));
+    }
+    return CompletableFuture.allOf(items.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done ->
+                RunManyResponse.newBuilder()
+                    .addAllItems(items.stream().map(CompletableFuture::join).toList())
+                    .build());
+  }
+
+  /** The dispatcher skips the barrier for submissions, because most carry their whole job. */
+  private void awaitState(List<RunRequest> requests) {
+    if (requests.stream().anyMatch(SubmitService::readsState)
+        && !replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
+      throw ApiErrors.noLeader();
+    }
+  }
+
+  private static boolean readsState(RunRequest request) {
+    return !request.getJob().isEmpty() || !request.getRetry().isEmpty();
+  }
+
+  private Submission submission(Caller caller, RunRequest request) {
+    if (!request.getRetry().isEmpty()) {
+      Retries retry =
+          new Retries(request, run -> jobs.withAssets(runs.found(caller, Role.RUNNER, run)));
+      return authorized(caller, retry.submission(caller, replica.jobs(), rules), retry.queue());
+    }
+    if (request.getJob().isEmpty()) {
+      return authorized(
+          caller, SpecConversion.submission(request, jobs.submitter(caller), windows), "");
+    }
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
+    return authorized(
+        caller, SpecConversion.submission(request, job, rules, windows), job.spec().queue());
+  }
+
+  /**
+   * Checks the submission after all overrides, and records its caller.
+   *
+   * @param approvedQueue needs no role, because whoever chose it for the job had one
+   */
+  private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
+    JobSpec job = submission.spec();
+    Roles.require(caller, Role.RUNNER, job.name());
+    if (!job.queue().equals(approvedQueue)) {
+      Roles.requireQueue(caller, Role.RUNNER, job.queue());
+    }
+    Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
+    PolicyRules.require(replica.state().auth(), rules.pinning().engines(), job);
+    return submission.withStartedBy(Roles.author(caller, ""));
+  }
+
+  private static void complete(
+      CompletableFuture<RunManyResponse.Item> item,
+      @Nullable Job job,
+      @Nullable Throwable failure) {
+    if (job != null) {
+      item.complete(RunManyResponse.Item.newBuilder().setJob(job).build());
+    } else {
+      item.complete(
+          item(ApiErrors.from(failure == null ? new CompletionException(null) : failure)));
+    }
+  }
+
+  private static RunManyResponse.Item item(ServiceException e) {
+    return RunManyResponse.Item.newBuilder()
+        .setError(Error.newBuilder().setCode(e.code().id()).setMessage(e.text()))
+        .build();
+  }
+
+  private void refuseIfRefusing() {
+    Optional<String> refusal = jobs.proposals().refusal();
+    if (refusal.isPresent()) {
+      throw ServiceException.of(refusal.get());
+    }
+  }
+
+  private CompletionStage<Job> job(Submission submission, Decision decision) {
+    return switch (decision) {
+      case Decision.Accepted accepted when accepted.run() != null ->
+          CompletableFuture.completedStage(job(accepted.run(), false));
+      case Decision.Accepted accepted ->
+          CompletableFuture.failedStage(new IllegalStateException("accepted without a run"));
+      case Decision.Existing existing ->
+          existing(existing.run(), !submission.requestId().isEmpty());
+      case Decision.Rejected rejected when rejected.reason() == Decision.Reason.REQUEST_CONFLICT ->
+          CompletableFuture.supplyAsync(
+              () -> {
+                throw conflict(submission, rejected);
+              },
+              blocking);
+      case Decision.Rejected rejected ->
+          CompletableFuture.failedStage(ApiErrors.rejected(rejected));
+    };
+  }
+
+  /** Names the run that has the request id, so that a client that lost the response can find it. */
+  private ServiceException conflict(Submission submission, Decision.Rejected rejected) {
+    boolean current = replica.barrier().await();
+    ServiceException refusal = ApiErrors.rejected(rejected);
+    return replica
+        .read(state -> RequestLookup.run(state, submission))
+        .map(run -> refusal.text() + " (it started run " + run + ")")
+        .map(text -> new ServiceException(refusal.code(), refusal.status(), text))
+        .orElseGet(() -> current ? refusal : ApiErrors.notAppliedYet());
+  }
+
+  /**
+   * @param repeated false if only this server can have sent the submission twice
+   */
+  private CompletionStage<Job> existing(RunId id, boolean repeated) {
+    Optional<Run> live = replica.live(id);
+    if (live.isPresent()) {
+      return CompletableFuture.completedStage(job(live.get(), repeated));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          // It was found where the leader is, and may not be known here yet.
+          if (!repeated) {
+            OwnWrites.await(replica);
+          } else if (!replica.barrier().await() && runs.history().find(id).isEmpty()) {
+            throw ApiErrors.notAppliedYet();
+          }
+          // If it has ended its log index is in history. A run of which nothing is left has none.
+          return runs.history()
+              .find(id)
+              .map(run -> job(run, repeated))
+              .orElseGet(() -> job(Token.start(id, 0), repeated));
+        },
+        blocking);
+  }
+
+  private Job job(Run run, boolean existing) {
+    return job(runs.start(run), existing);
+  }
+
+  private Job job(Token start, boolean existing) {
+    return Job.newBuilder()
+        .setToken(tokens.encode(start))
+        .setId(start.run().toString())
+        .setExisting(existing)
+        .build();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.signalbox.server.service.secret;
+
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.token.SecretSeal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Seals the secrets of namespaces before anything else sees them, and opens those that a task names
+ * when it starts. All servers of a cluster have the same key.
+ */
+public final class NamespaceSecrets {
+  private static final Logger LOG = LoggerFactory.getLogger(NamespaceSecrets.class);
+
+  private final SecretSeal seal;
+
+  public NamespaceSecrets(byte[] clusterKey) {
+    this(new SecretSeal(clusterKey));
+  }
+
+  public NamespaceSecrets(SecretSeal ofCluster) {
+    seal = ofCluster.forUse("signalbox secrets of namespaces");
+  }
+
+  /** The same secret under the newest key. One that cannot be decrypted stays as it is. */
+  public String reencrypt(String sealed) {
+    String fullName = SecretSeal.label(sealed);
+    Optional<String> value = seal.open(sealed);
+    if (value.isEmpty()) {
+      LOG.error("event=secret-not-opened secret={}", fullName);
+    }
+    return value.map(opened -> seal.seal(fullName, opened)).orElse(sealed);
+  }
+
+  /** What the state may have of a secret. It opens under this name only. */
+  public String seal(String fullName, String value) {
+    return seal.seal(fullName, value);
+  }
+
+  /** The same with the values themselves. One that cannot be opened is left out. */
+  public TaskSecrets open(TaskSecrets sealed) {
+    if (sealed.values().isEmpty()) {
+      return sealed;
+    }
+    Map<String, String> values = new TreeMap<>();
+    sealed
+        .values()
+        .forEach(
+            (name, text) -> {
+              String fullName = sealed.fullName(name);
+              Optional<String> value =
+                  SecretSeal.label(text).equals(fullName) ? seal.open(text) : Optional.empty();
+              value.ifPresentOrElse(
+                  opened -> values.put(name, opened),
+                  () -> LOG.error("event=secret-not-opened secret={}", fullName));
+            });
+    return new TaskSecrets(sealed.namespace(), values);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.signalbox.server.service.torun;
+
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.worker.session.ImageSources;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Writes a data source as one URL, in the form that SQLFlow's images parse. */
+public record ImageUrls(DataSources sources) implements ImageSources {
+  /** Groups: user, password, host and port, path, settings. A password may contain any of @ / ?. */
+  private static final Pattern GO_FORM =
+      Pattern.compile("[^:]+://(?:([^:]*)(?::(.*))?@)?tcp\\(([^)]*)\\)([^?]*)(?:\\?(.*))?");
+
+  private static final Pattern STANDARD_FORM =
+      Pattern.compile("[^:]+://(?:([^:?]*)(?::([^?]*))?@)?([^/?]*)([^?]*)(?:\\?(.*))?");
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile("(?i)(?:pass|pwd|secret|token|credential|key)[a-z0-9_.-]*=([^&;]+)");
+
+  @Override
+  public Login login(String datasource) throws IOException {
+    Map<String, String> connection = sources.connection(datasource);
+    return login(
+        Datasource.withoutJdbc(connection.getOrDefault(DataSources.URL, "")),
+        connection.getOrDefault(DataSources.USER, ""),
+        connection.getOrDefault(DataSources.PASSWORD, ""));
+  }
+
+  /** The configured user and password win over those of the URL. */
+  static Login login(String url, String configuredUser, String configuredPassword) {
+    Set<String> secrets = new TreeSet<>(List.of(configuredPassword));
+    SECRET_SETTING.matcher(url).results().forEach(setting -> secrets.add(setting.group(1)));
+    boolean goForm = GO_FORM.matcher(url).matches();
+    Matcher parts = (goForm ? GO_FORM : STANDARD_FORM).matcher(url);
+    if (!parts.matches()) {
+      return masking(url, secrets, Datasource.mayHoldPassword(url));
+    }
+    UnaryOperator<String> plain = goForm ? UnaryOperator.identity() : ImageUrls::decode;
+    List<String> settings = new ArrayList<>(List.of(group(parts, 5).split("&", -1)));
+    String user = first(configuredUser, take(settings, "user"), plain.apply(group(parts, 1)));
+    String password =
+        first(configuredPassword, take(settings, "password"), plain.apply(group(parts, 2)));
+    secrets.addAll(List.of(password, encode(password)));
+    settings.remove("");
+    String query = settings.isEmpty() ? "" : "?" + String.join("&", settings);
+    String kind = Datasource.kind(url);
+    String written;
+    if (kind.equals("mysql") || kind.equals("mariadb")) {
+      String host =
+          group(parts, 3).matches(".*:[0-9]+") ? group(parts, 3) : group(parts, 3) + ":3306";
+      written =
+          "mysql://%s:%s@tcp(%s)%s".formatted(user, password, host, first(group(parts, 4), "/"));
+    } else {
+      String who = encode(user) + (password.isEmpty() ? "" : ":" + encode(password));
+      written =
+          (kind.equals("postgres") ? "postgresql" : kind)
+              + ("://" + (who.isEmpty() ? "" : who + "@") + group(parts, 3) + group(parts, 4));
+    }
+    return masking(written + query, secrets, false);
+  }
+
+  private static Login masking(String url, Set<String> secrets, boolean mayHaveOthers) {
+    secrets.remove("");
+    if (mayHaveOthers || !secrets.isEmpty()) {
+      secrets.add(url);
+    }
+    return new Login(url, List.copyOf(secrets));
+  }
+
+  private static String group(Matcher parts, int number) {
+    return Objects.requireNonNullElse(parts.group(number), "");
+  }
+
+  private static String first(String... texts) {
+    return Stream.of(texts).filter(text -> !text.isEmpty()).findFirst().orElse("");
+  }
+
+  /** Removes a setting, and returns its value. */
+  private static String take(List<String> settings, String name) {
+    Optional<String> found = settings.stream().filter(s -> s.startsWith(name + "=")).findFirst();
+    found.ifPresent(settings::remove);
+    return found.map(setting -> decode(setting.substring(name.length() + 1))).orElse("");
+  }
+
+  private static String encode(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private static String decode(String text) {
+    try {
+      return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      return text; // A literal percent sign.
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package dev.signalbox.server.service.torun;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FileSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.sql.RunStage.Kind;
+import dev.signalbox.sql.extended.ExtendedStatement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Builds the tasks of one program. The first has the task's trigger, and the last has its name, so
+ * that other tasks wait for the whole chain.
+ */
+final class RunChain {
+  /** For the suffixes of tasks and files. */
+  private static final int NAME_CHARS_MAX = Bounds.NAME_CHARS_MAX - 16;
+
+  private final TaskSpec task;
+  private final RunProgram program;
+  private final ImageTasks images;
+  private final List<TaskSpec> chain = new ArrayList<>();
+
+  RunChain(TaskSpec task, RunProgram program, ImageTasks images) {
+    this.task = task;
+    this.program = program;
+    this.images = images;
+  }
+
+  List<TaskSpec> tasks() {
+    Optional<String> obstacle = obstacle();
+    if (obstacle.isPresent()) {
+      throw RunProgram.rejected(obstacle.get(), program.runs().getFirst().image().offset());
+    }
+    int count = program.runs().size();
+    for (int i = 0; i < count; i++) {
+      // An export runs elsewhere, so this stage puts upstream artifacts in the working directory.
+      boolean receives =
+          i == 0 && images.usesFiles() && !task.needs().isEmpty() && !task.workdir().isEmpty();
+      if (receives || !program.gaps().get(i).isEmpty()) {
+        add("sql", stage(Kind.SQL, i).withFiles(task.files().withArtifacts(List.of())));
+      }
+      if (images.usesFiles()) {
+        addWithFiles(i);
+      } else {
+        add("run", images.connecting(program.runs().get(i), program.dialect()));
+      }
+    }
+    // Without files, the last task also holds the data source for the containers.
+    if (!images.usesFiles()
+        || !program.gaps().getLast().isEmpty()
+        || !task.files().artifacts().isEmpty()) {
+      add("sql", stage(Kind.SQL, count));
+    }
+    finish();
+    return chain;
+  }
+
+  private Optional<String> obstacle() {
+    if (!task.fanOut().isNone()) {
+      return Optional.of("TO RUN cannot be used with for-each. Loop over a nested job instead");
+    }
+    if (task.name().length() > NAME_CHARS_MAX) {
+      return Optional.of("the task's name must have at most " + NAME_CHARS_MAX + " characters");
+    }
+    if (task.when().rule() == TriggerRule.ALWAYS) {
+      return Optional.of("TO RUN cannot be used with when: always. Use all-done");
+    }
+    if (task.when().rule() != TriggerRule.ALL_SUCCEEDED && readsTaskOutputs()) {
+      return Optional.of("a task with TO RUN can read task outputs only with when: all-succeeded");
+    }
+    return images.obstacle();
+  }
+
+  private boolean readsTaskOutputs() {
+    String setup = ((Action.Sql) task.action()).setup();
+    return Stream.concat(Stream.of(program.text(), setup), task.env().values().stream())
+        .anyMatch(
+            text -> task.needs().stream().anyMatch(need -> text.contains("tasks." + need + ".")));
+  }
+
+  private void addWithFiles(int index) {
+    ExtendedStatement.Run run = program.runs().get(index);
+    String export = nextName("export");
+    String stem = task.name() + "." + (index + 1);
+    String input = stem + "-input.csv";
+    List<String> outputs =
+        IntStream.rangeClosed(1, run.tables().size())
+            .mapToObj(number -> stem + "-output-" + number + ".csv")
+            .toList();
+    Map<String, String> env = new TreeMap<>();
+    env.put(RunStage.INPUT_VARIABLE, input);
+    env.put(RunStage.OUTPUT_VARIABLE, String.join(",", outputs));
+    if (!task.workdir().isEmpty()) {
+      env.put(RunStage.WORKDIR_VARIABLE, task.workdir());
+    }
+    // A private directory: concurrent runs share the task's own, and it may be read-only.
+    String workspace = task.files().workspace();
+    List<String> upstream = task.workdir().isEmpty() ? task.files().sources() : List.of();
+    add(
+        "export",
+        with(stage(Kind.EXPORT, index), env)
+            .withWorkdir("")
+            .withFiles(new FileSpec(workspace, List.of(input), upstream, "", List.of())));
+    List<String> both = List.of(export, nextName("run"));
+    add("run", images.exchanging(run, export, input, outputs));
+    add(
+        "import",
+        with(stage(Kind.IMPORT, index), env)
+            .withWorkdir("")
+            .withFiles(new FileSpec(workspace, List.of(), both, "", List.of())));
+  }
+
+  private TaskSpec stage(Kind kind, int runs) {
+    return with(task, Map.of(RunStage.VARIABLE, new RunStage(kind, runs).text()));
+  }
+
+  static TaskSpec with(TaskSpec task, Map<String, String> variables) {
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.putAll(variables);
+    return task.withEnv(env);
+  }
+
+  private String nextName(String word) {
+    return task.name() + "." + (chain.size() + 1) + "-" + word;
+  }
+
+  private void add(String word, TaskSpec stage) {
+    List<String> needs = new ArrayList<>();
+    // A task sees the outputs of its direct dependencies only.
+    if (chain.isEmpty() || task.when().rule() == TriggerRule.ALL_SUCCEEDED) {
+      needs.addAll(task.needs());
+    }
+    chain.forEach(earlier -> needs.add(earlier.name()));
+    chain.add(
+        stage
+            .withName(nextName(word))
+            .withNeeds(needs.toArray(String[]::new))
+            .withWhen(chain.isEmpty() ? task.when() : Trigger.SUCCESS));
+  }
+
+  private void finish() {
+    TaskSpec last = chain.removeLast();
+    String earlier = chain.stream().map(TaskSpec::name).collect(Collectors.joining(","));
+    chain.add(with(last, Map.of(RunStage.EARLIER_VARIABLE, earlier)).withName(task.name()));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.signalbox.server.service.torun;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.validation.DefaultEngines;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.core.validation.SpecCheck.Problem;
+import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.TextPosition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Replaces each SQL task that has TO RUN with its chain of tasks. */
+public record RunChains(DataSources sources, DefaultEngines engines) {
+  /** Spares nearly all other programs the splitter. */
+  private static final Pattern MAY_HAVE_RUN = Pattern.compile("(?i)[\\s/]run\\b");
+
+  /** Returns the expanded job, unless it adds problems. A job is expanded only once. */
+  public JobSpec expand(JobSpec job, List<Problem> problems) {
+    if (job.tasks().stream().noneMatch(RunChains::mayHaveRun)) {
+      return job;
+    }
+    List<TaskSpec> tasks = new ArrayList<>();
+    for (TaskSpec task : job.tasks()) {
+      tasks.addAll(mayHaveRun(task) ? expand(task, job.queue(), problems) : List.of(task));
+    }
+    if (tasks.size() == job.tasks().size()) {
+      return job;
+    }
+    if (tasks.size() > Bounds.TASKS_MAX) {
+      problems.add(new Problem("tasks", "TO RUN makes more than " + Bounds.TASKS_MAX + " tasks"));
+      return job;
+    }
+    JobSpec expanded = job.withTasks(tasks);
+    problems.addAll(SpecCheck.check(expanded));
+    return expanded;
+  }
+
+  private static boolean mayHaveRun(TaskSpec task) {
+    return task.action() instanceof Action.Sql sql
+        && !task.input()
+        && !RunStage.isInChain(task)
+        && MAY_HAVE_RUN.matcher(sql.text()).find();
+  }
+
+  private List<TaskSpec> expand(TaskSpec task, String queue, List<Problem> problems) {
+    Action.Sql sql = (Action.Sql) task.action();
+    Dialect dialect = Dialect.named(sources.kind(sql.datasource())).orElse(Dialect.GENERIC);
+    try {
+      Optional<RunProgram> program = RunProgram.of(sql.text(), dialect);
+      if (program.isEmpty()) {
+        return List.of(task);
+      }
+      String engine = engines.queues().getOrDefault(queue, engines.cluster());
+      ImageTasks images = new ImageTasks(task, sources.url(sql.datasource()), engine);
+      return new RunChain(task, program.get(), images).tasks();
+    } catch (ExtendedException e) {
+      TextPosition at = TextPosition.of(sql.text(), Math.max(0, e.offset()));
+      String where = "line " + at.line() + ", column " + at.column() + ": ";
+      problems.add(new Problem("tasks." + task.name() + ".sql", where + e.getMessage()));
+      return List.of(task);
+    }
+  }
+}

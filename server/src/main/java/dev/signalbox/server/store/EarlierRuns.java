@@ -1,0 +1,122 @@
+package dev.signalbox.server.store;
+
+import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.rpc.OutputUnavailableException;
+import dev.signalbox.server.store.blob.BlobUpkeep;
+import dev.signalbox.server.store.history.ClusterHistory;
+import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.output.ClusterOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the finished runs that this server lacks, with their outputs: it is new, or was away until
+ * the log was purged. It copies the newest first, so that the loss of the next machine loses no
+ * run.
+ */
+public final class EarlierRuns {
+  private static final Logger LOG = LoggerFactory.getLogger(EarlierRuns.class);
+
+  /** In memory at the same time, and each may be large. */
+  private static final int PAGE = 50;
+
+  /** Each run takes several round trips and syncs. */
+  private static final int AT_ONCE = 8;
+
+  private static final long ROUND_MS = 2_000;
+  private static final long ROUND_MS_MAX = 600_000;
+
+  private final Replica replica;
+  private final ClusterHistory history;
+  private final ClusterOutput outputs;
+  private final HistoryArchive archive;
+  private final BlobUpkeep blobs;
+  private final Backoff backoff = new Backoff(2 * ROUND_MS, ROUND_MS_MAX, Math::random);
+
+  public EarlierRuns(
+      Replica replica,
+      ClusterHistory history,
+      ClusterOutput outputs,
+      HistoryArchive archive,
+      BlobUpkeep blobs) {
+    this.blobs = blobs;
+    this.replica = replica;
+    this.history = history;
+    this.outputs = outputs;
+    this.archive = archive;
+  }
+
+  /**
+   * Fetches what is missing, which may take long; mostly there is nothing to do.
+   *
+   * @return milliseconds until the next call
+   */
+  public long fetch() throws IOException {
+    int gaps = archive.gaps();
+    if (replica.history().isComplete() || !replica.barrier().await()) {
+      return ROUND_MS;
+    }
+    if (fetchedAll()) {
+      archive.restored(gaps);
+      backoff.reset();
+      LOG.info("event=earlier-runs-fetched");
+      return ROUND_MS;
+    }
+    return backoff.nextMs();
+  }
+
+  private boolean fetchedAll() throws IOException {
+    boolean all = true;
+    long before = Long.MAX_VALUE;
+    while (before > 0) {
+      Optional<List<RunId>> page = history.listElsewhere(RunQuery.newest(PAGE).before(before));
+      if (page.isEmpty()) {
+        LOG.info("event=earlier-runs-missing reason=\"no server that has them all answers\"");
+        return false;
+      }
+      // The page may name runs that were submitted a moment ago.
+      all &= replica.barrier().await() && fetched(page.get());
+      before = page.get().isEmpty() ? 0 : page.get().getLast().value();
+    }
+    return all;
+  }
+
+  private boolean fetched(List<RunId> page) throws IOException {
+    List<Run> runs = new ArrayList<>();
+    List<RunId> unknown = new ArrayList<>();
+    for (RunId id : page) {
+      replica.history().find(id).ifPresentOrElse(runs::add, () -> unknown.add(id));
+    }
+    List<Run> missing =
+        unknown.stream()
+            .gather(Gatherers.mapConcurrent(AT_ONCE, history::findElsewhere))
+            .flatMap(Optional::stream)
+            .filter(run -> run.state().terminal())
+            .toList();
+    // Before their outputs, which retention deletes with them.
+    archive.restore(missing);
+    runs.addAll(missing);
+    List<Boolean> complete =
+        runs.stream().gather(Gatherers.mapConcurrent(AT_ONCE, this::hasOutputs)).toList();
+    return runs.size() == page.size() && !complete.contains(false);
+  }
+
+  private boolean hasOutputs(Run run) {
+    try {
+      outputs.fetchEnded(run);
+      return blobs.fetchFor(run);
+    } catch (OutputUnavailableException e) {
+      LOG.info("event=earlier-output-missing reason=\"{}\"", e.getMessage());
+      return false;
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package dev.signalbox.server.store;
+
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.raft.replica.RetentionClock;
+import dev.signalbox.server.raft.replica.RetentionClock.Seen;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+
+/**
+ * Deletes what is old, on a thread of its own: many files take longer than a timeout may wait. A
+ * small file tells the next server whether the clock was in doubt.
+ */
+public final class Retention implements AutoCloseable {
+  private static final long ROUND_MS_MAX = 20_000;
+
+  /** Drops some of what ended before a time; true if there is more. */
+  public interface Expiry {
+    boolean expire(long endedBeforeMs) throws IOException, InterruptedException;
+  }
+
+  /** Deletes the blobs that were last used before a time. */
+  public interface BlobExpiry {
+    void expire(long usedBeforeMs) throws IOException;
+  }
+
+  private final Ticker ticker = new Ticker("signalbox-retention");
+  private final Path file;
+  private final long keptMs;
+  private final Expiry expiry;
+  private final BlobExpiry blobs;
+  private final RetentionClock clock;
+
+  public Retention(Path file, Duration kept, Expiry expiry, BlobExpiry blobs) throws IOException {
+    this.blobs = blobs;
+    this.file = file;
+    this.keptMs = kept.toMillis();
+    this.expiry = expiry;
+    this.clock = new RetentionClock(InstantSource.system(), Retention::upNs, kept, read(file));
+  }
+
+  /** Since the machine has started, with the time that it slept. */
+  private static long upNs() {
+    try {
+      String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
+      return (long) (Double.parseDouble(seconds) * 1e9);
+    } catch (IOException e) {
+      return System.nanoTime();
+    }
+  }
+
+  public void begin() {
+    // At once: a clock that is wrong only while this server lives must be noticed, too.
+    ticker.nowAndEvery(Math.min(ROUND_MS_MAX, keptMs / 2), this::round);
+  }
+
+  private void round() throws IOException, InterruptedException {
+    OptionalLong now = clock.millis();
+    boolean more = now.isPresent();
+    while (more) {
+      more = expiry.expire(now.getAsLong() - keptMs);
+    }
+    if (now.isPresent()) {
+      blobs.expire(now.getAsLong() - keptMs);
+    }
+    Seen seen = clock.seen();
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Files.writeString(fresh, seen.doubtedUntilMs() + " " + seen.lastMs() + "\n");
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  private static Seen read(Path file) throws IOException {
+    long nowMs = System.currentTimeMillis();
+    try {
+      String text = Files.readString(file);
+      if (text.matches("-?[0-9]{1,18} -?[0-9]{1,18}\n")) {
+        String[] words = text.strip().split(" ", 2);
+        return new Seen(Long.parseLong(words[0]), Long.parseLong(words[1]));
+      }
+      // Cut by a power loss.
+      return Seen.lost(nowMs);
+    } catch (NoSuchFileException e) {
+      return Seen.first(nowMs);
+    }
+  }
+
+  @Override
+  public void close() {
+    ticker.close();
+  }
+}

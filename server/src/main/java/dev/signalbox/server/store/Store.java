@@ -1,0 +1,106 @@
+package dev.signalbox.server.store;
+
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.platform.ServerContext;
+import dev.signalbox.server.platform.runtime.Ticker;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.raft.replica.RunHistory;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.store.blob.BlobStore;
+import dev.signalbox.server.store.blob.BlobUpkeep;
+import dev.signalbox.server.store.blob.ClusterBlobs;
+import dev.signalbox.server.store.blob.MemberBlobCalls;
+import dev.signalbox.server.store.history.ClusterHistory;
+import dev.signalbox.server.store.history.History;
+import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.output.ClusterOutput;
+import dev.signalbox.server.store.output.OutputStore;
+import java.io.IOException;
+
+/** Builds the storage layer: finished runs, outputs and blobs, with their copies and retention. */
+public final class Store {
+  private static final long OUTPUT_ROUND_MS = 150;
+
+  private final ServerContext context;
+  private final Replica replica;
+  private final HistoryArchive archive;
+  private final ClusterHistory history;
+  private final OutputStore ownOutputs;
+  private final ClusterOutput outputs;
+  private final ClusterBlobs blobs;
+  private final BlobUpkeep blobUpkeep;
+
+  /** The archive and this server's own outputs are opened earlier, because the log needs them. */
+  public Store(
+      ServerContext context, Cluster cluster, HistoryArchive archive, OutputStore ownOutputs)
+      throws IOException {
+    DataDir dataDir = context.dataDir();
+    this.context = context;
+    this.archive = archive;
+    this.ownOutputs = ownOutputs;
+    replica = cluster.replica();
+    history = new ClusterHistory(replica.history(), cluster.others());
+    outputs =
+        new ClusterOutput(
+            replica,
+            cluster.others(),
+            history,
+            ownOutputs,
+            new OutputStore(dataDir.dir("output-copies")));
+    var blobStore =
+        new BlobStore(
+            dataDir.root().resolve(DataDir.BLOBS), context.config().diskFreeMin().value());
+    blobs = new ClusterBlobs(cluster.others(), blobStore);
+    blobUpkeep = new BlobUpkeep(replica, blobs, blobStore);
+    archive.onEnded(blobUpkeep::ended);
+  }
+
+  public RunHistory history() {
+    return history;
+  }
+
+  public ClusterOutput outputs() {
+    return outputs;
+  }
+
+  /** The outputs that are on this server. */
+  public OutputStore ownOutputs() {
+    return ownOutputs;
+  }
+
+  public BlobPort blobs() {
+    return blobs;
+  }
+
+  /** Adds the handlers for the calls of other servers. */
+  public void register(OperationTable table) {
+    history.register(table);
+    outputs.register(table);
+    new MemberBlobCalls(blobs).register(table);
+  }
+
+  /** Starts retention, indexing and copying. The log must have been replayed. */
+  public void start() throws IOException {
+    context
+        .ticker()
+        .again(
+            () -> outputs.lookAgain() ? OUTPUT_ROUND_MS : Ticker.aligned(ServerContext.IDLE_MS),
+            OUTPUT_ROUND_MS);
+    History.Dropping dropping = runs -> outputs.delete(runs, replica.oldestLive());
+    var retention =
+        new Retention(
+            context.dataDir().root().resolve("clock"),
+            context.config().retention(),
+            before -> archive.expire(before, dropping),
+            blobUpkeep::expire);
+    context.closing().add("retention", retention);
+    retention.begin();
+    long roundMs = ServerContext.ROUND_MS;
+    context.newTicker("history-index").again(() -> archive.indexNext() ? 0 : roundMs, roundMs);
+    var earlier = new EarlierRuns(replica, history, outputs, archive, blobUpkeep);
+    context.newTicker("earlier-runs").again(earlier::fetch, roundMs);
+    context.newTicker("blobs").again(blobUpkeep::fetchForJobs, roundMs);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.signalbox.server.store.blob;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.run.Artifacts;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.server.raft.replica.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which blobs this server has. It fetches those of all registered jobs, so that any one
+ * server can recover them. It deletes a blob that no job or live run refers to, once the retention
+ * of the last run that used it is over.
+ */
+public final class BlobUpkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(BlobUpkeep.class);
+  private static final long ROUND_MS = 2_000;
+  private static final long RETRY_MS_MAX = 60_000;
+
+  private final Replica replica;
+  private final ClusterBlobs blobs;
+  private final BlobStore store;
+
+  /** Of runs that have ended since the last round. */
+  private final Set<Blob> released = ConcurrentHashMap.newKeySet();
+
+  private JobRegistry fetchedFor = JobRegistry.NONE;
+  private final Backoff backoff = new Backoff(2 * ROUND_MS, RETRY_MS_MAX, Math::random);
+
+  public BlobUpkeep(Replica replica, ClusterBlobs blobs, BlobStore store) {
+    this.replica = replica;
+    this.blobs = blobs;
+    this.store = store;
+  }
+
+  /** Called while the log is applied, so it touches no disk. */
+  public void ended(Run run) {
+    Artifacts.forEachBlob(run, released::add);
+  }
+
+  /** Returns the milliseconds until the next call. */
+  @SuppressWarnings("ReferenceEquality") // Every change makes a new one.
+  public long fetchForJobs() {
+    JobRegistry jobs = replica.jobs();
+    if (jobs == fetchedFor || replica.alone()) {
+      return ROUND_MS;
+    }
+    Set<Blob> wanted = new HashSet<>();
+    jobs.forEachBlob(wanted::add);
+    boolean all = true;
+    for (Blob blob : wanted) {
+      all &= fetch(blob);
+    }
+    fetchedFor = all ? jobs : JobRegistry.NONE;
+    if (all) {
+      backoff.reset();
+    }
+    return all ? ROUND_MS : backoff.nextMs();
+  }
+
+  /** Returns false if a blob of the run may still be fetched later. */
+  public boolean fetchFor(Run run) {
+    Set<Blob> wanted = new HashSet<>();
+    Artifacts.forEachBlob(run, wanted::add);
+    return wanted.stream().filter(blob -> !fetch(blob)).toList().isEmpty();
+  }
+
+  private boolean fetch(Blob blob) {
+    try {
+      blobs.fetch(blob);
+      return true;
+    } catch (IOException e) {
+      LOG.warn("event=blob-not-fetched sha256={} reason=\"{}\"", blob.sha256(), e.getMessage());
+      return e instanceof FileProblem problem && problem.code() == ErrorCode.FILE_LOST;
+    }
+  }
+
+  /** Deletes what was last used before the time. */
+  public void expire(long beforeMs) throws IOException {
+    blobs.forgetFinished();
+    List<Path> candidates = store.unusedSince(beforeMs);
+    // An old state may lack the job that refers to a blob.
+    boolean deletes = !candidates.isEmpty() && replica.barrier().await();
+    Set<Blob> used = new HashSet<>();
+    if (deletes) {
+      replica.copyState().forEachBlob(used::add);
+    }
+    // After the state, so that a run that ends in between is in one of the two.
+    for (Blob blob : List.copyOf(released)) {
+      released.remove(blob);
+      used.add(blob);
+    }
+    for (Blob blob : used) {
+      store.touch(blob);
+    }
+    for (Path file : deletes ? candidates : List.<Path>of()) {
+      store.expire(file, beforeMs);
+    }
+  }
+}

@@ -1,0 +1,401 @@
+package dev.signalbox.server.store.history;
+
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.search.RunRow;
+import dev.signalbox.server.raft.search.RunSet;
+import dev.signalbox.server.store.history.Catalog.Sealed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The finished runs. One thread appends; any thread reads. What is appended is readable at once and
+ * committed soon after, with the log index it came from in the same transaction.
+ */
+public final class History implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(History.class);
+  private static final int EXPIRED_RUNS_MAX = 10_000;
+
+  private final Segments segments;
+  private final Readers readers;
+  private final HistoryWriter writer;
+  private final SealedIndexes indexes;
+  private final List<String> damages;
+  private final ReentrantLock expiring = new ReentrantLock();
+
+  private History(Segments segments, Readers readers, HistoryWriter writer, List<String> damages) {
+    this.segments = segments;
+    this.readers = readers;
+    this.writer = writer;
+    this.indexes = new SealedIndexes(segments, number -> rows(new Readers.Key(number, true)));
+    this.damages = new CopyOnWriteArrayList<>(damages);
+  }
+
+  /**
+   * Opens the history, or makes an empty one. A damaged file is moved aside with a warning: its
+   * runs are gone, but for those that the log can give again. SQLite's native library is kept
+   * beside the directory, in "lib".
+   *
+   * @throws IOException if the directory cannot be used, or holds a newer format
+   */
+  public static History open(Path dir, HistoryConfig config) throws IOException {
+    Files.createDirectories(dir);
+    SqliteLibrary.keepIn(dir.resolveSibling("lib"));
+    List<String> damages = new ArrayList<>();
+    Segments segments = Segments.load(dir, damages);
+    for (String damage : damages) {
+      LOG.warn("history is damaged problem={}", damage);
+    }
+    OpenSegment open = openSegment(segments);
+    segments.opened(open.segment());
+    Readers readers = new Readers(segments, config.readersMax());
+    HistoryWriter writer = new HistoryWriter(segments, readers, config, open);
+    writer.start();
+    return new History(segments, readers, writer, damages);
+  }
+
+  private static OpenSegment openSegment(Segments segments) throws IOException {
+    long number = segments.nextNumber();
+    Path file = segments.file(number);
+    try {
+      return OpenSegment.open(file, number, segments.sealedIndex());
+    } catch (SQLException e) {
+      if (!Sqlite.damaged(e)) {
+        throw Sqlite.io("cannot open " + file, e);
+      }
+      LOG.warn("history segment is damaged, moved aside file={}", file, e);
+      Segments.moveAside(file);
+    }
+    try {
+      return OpenSegment.open(file, number, segments.sealedIndex());
+    } catch (SQLException e) {
+      throw Sqlite.io("cannot create " + file, e);
+    }
+  }
+
+  /**
+   * Adds runs that ended at a log index; nothing if that index is not new, as in a replay. Blocks
+   * only while as much is pending as the config allows, which takes a disk that is full for long:
+   * nothing is dropped. Called by one thread, with growing indexes.
+   *
+   * @throws IllegalStateException if the history is closed
+   */
+  public void append(long index, List<FinishedRun> runs) {
+    // What ends now is not old, whatever its date says: the clock may have been set back.
+    long hiddenBeforeMs = segments.view().catalog().hiddenBeforeMs();
+    writer.append(index, runs.stream().map(run -> run.endedFrom(hiddenBeforeMs)).toList());
+  }
+
+  /** Adds runs that ended before the first of all that was appended, or that are lacking. */
+  public void restore(List<FinishedRun> runs) throws IOException, InterruptedException {
+    if (!runs.isEmpty()) {
+      await(
+          writer.call(
+              open -> {
+                open.write(runs, open.index());
+                writer.reindex(runs.stream().mapToLong(FinishedRun::id).toArray(), runs);
+                return true;
+              }));
+    }
+  }
+
+  /**
+   * The log index up to which everything is committed: it survives a kill of the process. A power
+   * loss may take it back, never before the last {@link #flush}.
+   */
+  public long durableIndex() {
+    return writer.durableIndex();
+  }
+
+  /**
+   * Waits until everything appended is on the disk, power loss included.
+   *
+   * @return false if that took too long, e.g. while the disk is full
+   */
+  public boolean flush(Duration timeout) throws InterruptedException {
+    if (!writer.awaitCommitted(timeout.toMillis())) {
+      return false;
+    }
+    try {
+      writer
+          .call(
+              open -> {
+                open.sync();
+                return true;
+              })
+          .get();
+      return true;
+    } catch (ExecutionException e) {
+      LOG.warn("history could not be synced", e.getCause());
+      return false;
+    }
+  }
+
+  /** What keeps the history from being written, or what of it cannot be read; empty if nothing. */
+  public Optional<String> problem() {
+    return writer.problem().or(() -> damages.stream().findFirst());
+  }
+
+  /** How many runs there are. Expired ones count until {@link #expire} has gone over them. */
+  public long count() {
+    long sealed = 0;
+    for (Sealed segment : segments.view().catalog().sealed()) {
+      sealed += segment.liveRuns();
+    }
+    return sealed + writer.runs();
+  }
+
+  /** The run with its body. */
+  public Optional<FinishedRun> find(long id) {
+    Catalog catalog = segments.view().catalog();
+    // Memory first, files then: a run leaves memory only after it is in a file.
+    FinishedRun pending = writer.pending().get(id);
+    if (pending != null) {
+      return Optional.of(pending).filter(run -> run.endedMs() >= catalog.hiddenBeforeMs());
+    }
+    for (Readers.Key key : holders(id)) {
+      Optional<FinishedRun> run =
+          read(
+              key,
+              Optional.empty(),
+              reader -> reader.find(id, catalog.hiddenBeforeMs(key.number())));
+      if (run.isPresent()) {
+        return run;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<Readers.Key> holders(long id) {
+    Segments.View view = segments.view();
+    List<Readers.Key> holders = new ArrayList<>();
+    List<Sealed> sealed = view.catalog().sealed();
+    if (view.open() >= 0) {
+      holders.add(new Readers.Key(view.open(), false));
+    }
+    for (int i = sealed.size() - 1; i >= 0; i--) {
+      if (sealed.get(i).info().mayHold(id)) {
+        holders.add(new Readers.Key(sealed.get(i).number(), true));
+      }
+    }
+    return holders;
+  }
+
+  /** Light rows that match, the newest id first; less than the limit means there are no more. */
+  public List<FinishedRun> list(RunQuery query) {
+    NavigableMap<Long, FinishedRun> found = new TreeMap<>(Comparator.reverseOrder());
+    Catalog catalog = segments.view().catalog();
+    long hiddenBeforeMs = catalog.hiddenBeforeMs();
+    for (FinishedRun run :
+        writer.pending().headMap(query.beforeId(), false).descendingMap().values()) {
+      if (run.endedMs() >= hiddenBeforeMs && run.matches(query)) {
+        found.put(run.id(), run.light());
+        if (found.size() >= query.limit()) {
+          break;
+        }
+      }
+    }
+    for (Candidate candidate : candidates(query, hiddenBeforeMs)) {
+      long aboveId = found.size() >= query.limit() ? found.lastKey() : Long.MIN_VALUE;
+      if (candidate.idBound <= aboveId) {
+        break;
+      }
+      long fromMs = catalog.hiddenBeforeMs(candidate.key.number());
+      List<FinishedRun> rows =
+          read(candidate.key, List.of(), reader -> reader.list(query, aboveId, fromMs));
+      rows.forEach(run -> found.put(run.id(), run));
+      while (found.size() > query.limit()) {
+        found.pollLastEntry();
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /** The runs as they are now, for any filter. Builds the indexes that a query needs. */
+  public RunSet snapshot() {
+    return writer.snapshot(number -> rows(new Readers.Key(number, false)), indexes);
+  }
+
+  /**
+   * Loads or builds the index of one sealed segment, so that no query has to.
+   *
+   * @return false if all were loaded already
+   */
+  public boolean indexNext() throws IOException {
+    Optional<Sealed> next = indexes.missing();
+    if (next.isPresent()) {
+      indexes.of(next.get());
+      if (isIndexed()) {
+        indexes.deleteUnused();
+        snapshot();
+      }
+    }
+    return next.isPresent();
+  }
+
+  /** Whether a query would find the indexes of all sealed segments loaded. */
+  boolean isIndexed() {
+    return indexes.missing().isEmpty();
+  }
+
+  private List<RunRow> rows(Readers.Key key) {
+    return read(key, List.of(), SegmentReader::rows);
+  }
+
+  /** A segment that may have matches; none of its ids in question is greater than the bound. */
+  private record Candidate(Readers.Key key, long idBound) {}
+
+  private List<Candidate> candidates(RunQuery query, long hiddenBeforeMs) {
+    Segments.View view = segments.view();
+    List<Candidate> candidates = new ArrayList<>();
+    if (view.open() >= 0) {
+      candidates.add(new Candidate(new Readers.Key(view.open(), false), Long.MAX_VALUE));
+    }
+    for (Sealed segment : view.catalog().sealed()) {
+      SegmentInfo info = segment.info();
+      long bound = info.idBoundBelow(query.beforeId());
+      boolean inTime =
+          info.created().max() >= query.createdAfterMs()
+              && info.created().min() < query.createdBeforeMs()
+              && info.ended().max() >= hiddenBeforeMs;
+      if (bound >= 0 && inTime) {
+        candidates.add(new Candidate(new Readers.Key(segment.number(), true), bound));
+      }
+    }
+    candidates.sort(Comparator.comparingLong(Candidate::idBound).reversed());
+    return candidates;
+  }
+
+  private <T> T read(Readers.Key key, T gone, Readers.Read<T> read) {
+    try {
+      return readers.read(key, gone, read);
+    } catch (SQLException | MalformedException e) {
+      Path file = segments.file(key.number());
+      if (e instanceof SQLException && !Sqlite.damaged(e) && Files.exists(file)) {
+        throw new HistoryException(
+            ErrorCode.HISTORY_UNREADABLE.message("the history cannot be read: " + e.getMessage()),
+            e);
+      }
+      // One bad file must not hide all others; the node's health shows it.
+      String damage = file + " is damaged or missing";
+      if (!damages.contains(damage)) {
+        damages.add(damage);
+        LOG.warn("history segment is damaged file={}", file, e);
+      }
+      return gone;
+    }
+  }
+
+  /** Is told which runs go, so that their output can go before. */
+  public interface Dropping {
+    /** These are expired. May be told twice of a run, after a crash. */
+    void expired(long[] runIds) throws IOException;
+  }
+
+  /**
+   * Expires runs: from now on no read shows those that ended before the given time. One call goes
+   * over a bounded number of them.
+   *
+   * @return true if there is more to do: call again
+   */
+  public boolean expire(long endedBeforeMs, Dropping dropping)
+      throws IOException, InterruptedException {
+    expiring.lockInterruptibly();
+    try {
+      segments.hide(endedBeforeMs);
+      long beforeMs = segments.view().catalog().hiddenBeforeMs();
+      return expireOpen(beforeMs, dropping) || expireSealed(beforeMs, dropping);
+    } finally {
+      expiring.unlock();
+    }
+  }
+
+  private boolean expireOpen(long beforeMs, Dropping dropping)
+      throws IOException, InterruptedException {
+    long open = segments.view().open();
+    if (open < 0) {
+      return false;
+    }
+    long[] ids =
+        read(
+            new Readers.Key(open, false),
+            new long[0],
+            reader -> reader.endedBetween(Long.MIN_VALUE, beforeMs, EXPIRED_RUNS_MAX));
+    if (ids.length == 0) {
+      return false;
+    }
+    dropping.expired(ids);
+    await(
+        writer.call(
+            segment -> {
+              segment.delete(ids);
+              writer.reindex(ids, List.of());
+              return true;
+            }));
+    return ids.length == EXPIRED_RUNS_MAX;
+  }
+
+  private boolean expireSealed(long beforeMs, Dropping dropping) throws IOException {
+    Segments.View view = segments.view();
+    List<Sealed> due =
+        view.catalog().sealed().stream()
+            .filter(each -> each.reportedBeforeMs() < beforeMs)
+            .filter(each -> each.info().ended().min() < beforeMs)
+            .toList();
+    if (due.isEmpty()) {
+      return false;
+    }
+    Sealed segment = due.getFirst();
+    long[] ids =
+        read(
+            new Readers.Key(segment.number(), true),
+            new long[0],
+            reader -> reader.endedBetween(segment.reportedBeforeMs(), beforeMs, Integer.MAX_VALUE));
+    if (ids.length > 0) {
+      dropping.expired(ids);
+    }
+    // The newest file stays while there is no open one: its number must not be used again.
+    if (segment.info().ended().max() < beforeMs && view.open() >= 0) {
+      segments.drop(segment.number());
+      readers.retire();
+      indexes.deleteUnused();
+    } else {
+      segments.reported(segment, beforeMs, ids.length);
+    }
+    return due.size() > 1;
+  }
+
+  private static <T> T await(java.util.concurrent.CompletableFuture<T> future)
+      throws IOException, InterruptedException {
+    try {
+      return future.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException io) {
+        throw io;
+      }
+      throw new IOException("history: " + e.getMessage(), e);
+    }
+  }
+
+  /** Writes what is pending, for a few seconds at most; the log still has what is left. */
+  @Override
+  public void close() {
+    writer.close();
+    readers.close();
+  }
+}

@@ -1,0 +1,175 @@
+package dev.signalbox.server.store.history;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.platform.DataDir;
+import dev.signalbox.server.raft.replica.Archive;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.search.RunSet;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps finished runs in the history's files. */
+public final class HistoryArchive implements Archive, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryArchive.class);
+  private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
+
+  private final History history;
+
+  /** Is there as long as runs may be missing that are young enough to be asked for. */
+  private final Path gap;
+
+  private volatile boolean lacksRuns;
+  private int gaps;
+  private volatile Consumer<Run> onEnded = _ -> {};
+
+  public HistoryArchive(Path dir, HistoryConfig config) throws IOException {
+    this.history = History.open(dir, config);
+    this.gap = dir.resolveSibling(DataDir.HISTORY_GAP);
+    this.lacksRuns = Files.exists(gap);
+  }
+
+  /** The listener is called while the log is applied, and must not wait. */
+  public void onEnded(Consumer<Run> listener) {
+    onEnded = listener;
+  }
+
+  @Override
+  public void append(long index, List<Run> ended) {
+    ended.forEach(onEnded);
+    history.append(index, ended.stream().map(HistoryArchive::row).toList());
+  }
+
+  @Override
+  public long durableIndex() {
+    return history.durableIndex();
+  }
+
+  @Override
+  public Optional<Run> find(RunId run) {
+    return history.find(run.value()).map(row -> RunCodec.decode(row.body()));
+  }
+
+  @Override
+  public List<RunId> list(RunQuery query) {
+    return history.list(query).stream().map(row -> new RunId(row.id())).toList();
+  }
+
+  @Override
+  public RunSet snapshot() {
+    return history.snapshot();
+  }
+
+  /** See {@link History#indexNext}. */
+  public boolean indexNext() throws IOException {
+    return history.indexNext();
+  }
+
+  @Override
+  public long count() {
+    return history.count();
+  }
+
+  @Override
+  public void flush() throws IOException {
+    try {
+      if (!history.flush(FLUSH_MAX)) {
+        throw new IOException(
+            "history could not be written in time: " + history.problem().orElse("slow"));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the writing of the history was interrupted");
+    }
+  }
+
+  @Override
+  public synchronized void logBegins(long index) {
+    if (history.durableIndex() < index) {
+      LOG.warn(
+          "event=history_lacks_runs after_entry={} to_entry={} cause=\"expected after"
+              + " joining a cluster; otherwise history files were lost\"",
+          history.durableIndex(),
+          index);
+      lacksRuns = true;
+      gaps++;
+      try {
+        Files.writeString(gap, "");
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Override
+  public boolean lacksRuns() {
+    return lacksRuns;
+  }
+
+  /** How often runs have come to be missing. */
+  public synchronized int gaps() {
+    return gaps;
+  }
+
+  /** Takes in runs that were missing. */
+  public void restore(List<Run> ended) throws IOException {
+    try {
+      history.restore(ended.stream().map(HistoryArchive::row).toList());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the writing of the history was interrupted");
+    }
+  }
+
+  /** Nothing is missing, unless there has been another gap since. */
+  public synchronized void restored(int gapsBefore) throws IOException {
+    if (gaps == gapsBefore) {
+      Files.deleteIfExists(gap);
+      lacksRuns = false;
+    }
+  }
+
+  /**
+   * Drops runs that ended before the time, and tells which.
+   *
+   * @return true if there is more to do
+   */
+  public boolean expire(long endedBeforeMs, History.Dropping dropping)
+      throws IOException, InterruptedException {
+    dropGap(endedBeforeMs);
+    return history.expire(endedBeforeMs, dropping);
+  }
+
+  private synchronized void dropGap(long endedBeforeMs) throws IOException {
+    if (lacksRuns && Files.getLastModifiedTime(gap).toMillis() < endedBeforeMs) {
+      restored(gaps);
+    }
+  }
+
+  private static FinishedRun row(Run run) {
+    return new FinishedRun(
+        run.id().value(),
+        run.spec().name(),
+        run.spec().queue(),
+        run.state().ordinal(),
+        run.createdMs(),
+        run.endedMs(),
+        RunSummaries.encode(run),
+        RunCodec.encode(run.brief()));
+  }
+
+  @Override
+  public void close() {
+    history.close();
+  }
+}

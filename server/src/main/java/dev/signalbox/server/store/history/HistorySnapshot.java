@@ -1,0 +1,52 @@
+package dev.signalbox.server.store.history;
+
+import dev.signalbox.server.raft.search.NewestRuns;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.RunSet;
+import dev.signalbox.server.raft.search.RunTally;
+import dev.signalbox.server.store.history.Catalog.Sealed;
+import java.util.List;
+
+/**
+ * The finished runs at one moment, without the expired ones. Each run is in exactly one part.
+ *
+ * @param unsealed the runs that are in the open segment or wait for it
+ */
+record HistorySnapshot(List<RunSet> unsealed, Catalog catalog, SealedIndexes indexes)
+    implements RunSet {
+  @Override
+  public void count(RunFilter filter, RunTally into) {
+    RunFilter visible = filter.notEndedBefore(catalog.hiddenBeforeMs());
+    unsealed.forEach(part -> part.count(visible, into));
+    for (Sealed segment : catalog.sealed()) {
+      if (mayMatch(visible, segment)) {
+        indexes.of(segment).count(within(visible, segment), into);
+      }
+    }
+  }
+
+  @Override
+  public void collect(RunFilter filter, NewestRuns into) {
+    RunFilter visible = filter.notEndedBefore(catalog.hiddenBeforeMs());
+    unsealed.forEach(part -> part.collect(visible, into));
+    for (Sealed segment : catalog.sealed().reversed()) {
+      if (segment.info().idBoundBelow(into.beforeId()) > into.aboveId()
+          && mayMatch(visible, segment)) {
+        indexes.of(segment).collect(within(visible, segment), into);
+      }
+    }
+  }
+
+  private static boolean mayMatch(RunFilter filter, Sealed segment) {
+    SegmentInfo info = segment.info();
+    return filter.created().overlaps(info.created().min(), info.created().max())
+        && filter.ended().overlaps(info.ended().min(), info.ended().max());
+  }
+
+  /** Runs whose output retention has deleted stay hidden, even if the clock is set back. */
+  private static RunFilter within(RunFilter filter, Sealed segment) {
+    return segment.reportedBeforeMs() > filter.ended().fromMs()
+        ? filter.notEndedBefore(segment.reportedBeforeMs())
+        : filter;
+  }
+}

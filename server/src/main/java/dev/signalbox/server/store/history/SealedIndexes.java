@@ -1,0 +1,144 @@
+package dev.signalbox.server.store.history;
+
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.server.platform.disk.Disk;
+import dev.signalbox.server.raft.search.RunRow;
+import dev.signalbox.server.store.history.Catalog.Sealed;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The indexes of sealed segments. Each is a memory-mapped file beside its segment, and is rebuilt
+ * if it is missing, damaged, or describes other data. Earlier releases ignore these files.
+ */
+final class SealedIndexes {
+  private static final Logger LOG = LoggerFactory.getLogger(SealedIndexes.class);
+  private static final String SUFFIX = ".index";
+  private static final int FORMAT = 1;
+
+  private final Segments segments;
+  private final LongFunction<List<RunRow>> rowsOfSegment;
+  private final Map<Long, RunIndex> loaded = new ConcurrentHashMap<>();
+
+  /** Only one segment's rows are on the heap at a time. Fair, so that queries get their turn. */
+  private final ReentrantLock loading = new ReentrantLock(true);
+
+  SealedIndexes(Segments segments, LongFunction<List<RunRow>> rowsOfSegment) {
+    this.segments = segments;
+    this.rowsOfSegment = rowsOfSegment;
+  }
+
+  /** Loads or builds the index on first use. */
+  RunIndex of(Sealed segment) {
+    RunIndex index = loaded.get(segment.number());
+    if (index != null) {
+      return index;
+    }
+    loading.lock();
+    try {
+      index = loaded.get(segment.number());
+      if (index == null) {
+        index = map(segment).orElseGet(() -> build(segment));
+        loaded.put(segment.number(), index);
+      }
+      return index;
+    } finally {
+      loading.unlock();
+    }
+  }
+
+  /** The newest segment whose index is not loaded. */
+  Optional<Sealed> missing() {
+    return segments.view().catalog().sealed().reversed().stream()
+        .filter(segment -> !loaded.containsKey(segment.number()))
+        .findFirst();
+  }
+
+  /** Deletes the indexes of dropped segments, and what an interrupted build has left. */
+  void deleteUnused() throws IOException {
+    loading.lock();
+    try {
+      List<Sealed> sealed = segments.view().catalog().sealed();
+      loaded.keySet().retainAll(sealed.stream().map(Sealed::number).collect(Collectors.toSet()));
+      Set<Path> used = sealed.stream().map(this::file).collect(Collectors.toSet());
+      for (Path path : Disk.list(segments.dir())) {
+        if (path.getFileName().toString().contains(SUFFIX) && !used.contains(path)) {
+          Files.deleteIfExists(path);
+        }
+      }
+    } finally {
+      loading.unlock();
+    }
+  }
+
+  private Optional<RunIndex> map(Sealed segment) {
+    byte[] header = header(segment);
+    try (FileChannel channel = FileChannel.open(file(segment))) {
+      // Checked through a copy, so that pages which no query needs are never mapped in.
+      byte[] bytes = Disk.read(channel, 0, (int) Math.min(channel.size(), 1 << 30));
+      int end = bytes.length - Integer.BYTES;
+      if (end < header.length
+          || !Arrays.equals(bytes, 0, header.length, header, 0, header.length)
+          || ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)
+          || Files.size(segments.file(segment.number())) != segment.bytes()) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new RunIndex(
+              channel.map(FileChannel.MapMode.READ_ONLY, header.length, end - header.length)));
+    } catch (IOException e) {
+      LOG.debug("event=history-index-not-read file={} reason=\"{}\"", file(segment), e.toString());
+      return Optional.empty();
+    }
+  }
+
+  private RunIndex build(Sealed segment) {
+    List<RunRow> rows = rowsOfSegment.apply(segment.number());
+    byte[] index = RunIndexEncoder.encode(rows);
+    // A damaged segment yields fewer rows. It may be repaired, so that result is not stored.
+    if (rows.size() == segment.info().runs()) {
+      byte[] header = header(segment);
+      ByteBuffer out = ByteBuffer.allocate(header.length + index.length + Integer.BYTES);
+      out.put(header).put(index).putInt(crc(out.array(), out.position()));
+      try {
+        Disk.replace(segments.dir(), file(segment).getFileName().toString(), out.array());
+      } catch (IOException e) {
+        LOG.warn("event=history-index-not-written file={} reason=\"{}\"", file(segment), e + "");
+      }
+    }
+    return map(segment).orElseGet(() -> new RunIndex(ByteBuffer.wrap(index)));
+  }
+
+  /** Identifies the segment's content: a restored directory can reuse a segment's number. */
+  private static byte[] header(Sealed segment) {
+    ByteWriter out = new ByteWriter(256).varint(FORMAT).varint(segment.bytes());
+    segment.info().write(out);
+    return out.toByteArray();
+  }
+
+  private Path file(Sealed segment) {
+    Path data = segments.file(segment.number());
+    return data.resolveSibling(data.getFileName() + SUFFIX);
+  }
+
+  private static int crc(byte[] bytes, int count) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes, 0, count);
+    return (int) crc.getValue();
+  }
+}

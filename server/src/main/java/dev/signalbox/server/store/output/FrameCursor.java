@@ -1,0 +1,152 @@
+package dev.signalbox.server.store.output;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.FrameCodec;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** Walks forwards over frames, and reads a frame's body only on request. Used by one thread. */
+public final class FrameCursor {
+  /** The bytes of an output. */
+  @FunctionalInterface
+  public interface Source {
+    /** Fills the buffer, unless the output ends first. */
+    void fill(long offset, ByteBuffer into) throws IOException;
+  }
+
+  private static final int LENGTH_BYTES = 4;
+
+  /** Enough for the row count of a rows frame, or the place of a row piece. */
+  private static final int PEEK_BYTES = 10;
+
+  /** After a skipped body, the next one is probably skipped too. */
+  private static final int SHORT_READ_AHEAD_BYTES = 64;
+
+  private final Source source;
+  private final long size;
+  private final int readAheadBytes;
+  private byte[] buffer = {};
+  private long bufferOffset;
+  private int buffered;
+  private long offset;
+  private long end;
+  private int kind;
+  private String damage = "";
+
+  /**
+   * @param start the offset of a frame
+   * @param size frames that end after it are not read
+   */
+  public FrameCursor(Source source, long start, long size, int readAheadBytes) {
+    this.source = source;
+    this.size = size;
+    this.readAheadBytes = readAheadBytes;
+    this.offset = start;
+    this.end = start;
+  }
+
+  /** Moves to the next frame. Returns false after the last whole frame, and at damage. */
+  public boolean next() throws IOException {
+    offset = end;
+    if (size - offset < FrameCodec.HEADER_BYTES) {
+      return false;
+    }
+    int at = load(offset, FrameCodec.HEADER_BYTES);
+    ByteReader header = new ByteReader(buffer, at, FrameCodec.HEADER_BYTES);
+    int length = header.i32();
+    kind = header.u8();
+    if (length < 1 || length > FrameCodec.FRAME_BYTES_MAX - LENGTH_BYTES) {
+      return damaged("a frame of " + length + " bytes");
+    }
+    if (kind < FrameCodec.KIND_STDOUT || kind > FrameCodec.KIND_ROW_PIECE) {
+      return damaged("a frame of kind " + kind);
+    }
+    if (offset + LENGTH_BYTES + length > size) {
+      return false;
+    }
+    end = offset + LENGTH_BYTES + length;
+    return true;
+  }
+
+  /** Stops the cursor before the current frame. Always returns false. */
+  public boolean damaged(String reason) {
+    end = offset;
+    damage = OutputStore.damage(offset, reason);
+    return false;
+  }
+
+  /** The error message if the cursor has stopped at damage; otherwise empty. */
+  public String damage() {
+    return damage;
+  }
+
+  /** Where the current frame starts. */
+  public long offset() {
+    return offset;
+  }
+
+  /** Where the current frame ends. */
+  public long end() {
+    return end;
+  }
+
+  public int kind() {
+    return kind;
+  }
+
+  /**
+   * Decodes the current frame.
+   *
+   * @throws MalformedException if it is damaged
+   */
+  public Frame frame() throws IOException {
+    int length = (int) (end - offset);
+    int at = load(offset, length);
+    return FrameCodec.read(new ByteReader(buffer, at + LENGTH_BYTES, length - LENGTH_BYTES));
+  }
+
+  /** The body of the current frame, valid until the cursor is used again. */
+  Slice body() throws IOException {
+    int length = (int) (end - offset);
+    int at = load(offset, length);
+    return new Slice(buffer, at + FrameCodec.HEADER_BYTES, at + length);
+  }
+
+  /** The number that the body of the current frame starts with. */
+  long firstNumber() throws IOException {
+    int count = (int) Math.min(end - offset - FrameCodec.HEADER_BYTES, PEEK_BYTES);
+    int at = load(offset, FrameCodec.HEADER_BYTES + count);
+    return new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, count).varint();
+  }
+
+  /** The last byte of the current frame. */
+  byte lastByte() throws IOException {
+    int at = load(end - 1, 1);
+    return buffer[at];
+  }
+
+  /** Buffers a range of the output, and returns its index. */
+  private int load(long from, int count) throws IOException {
+    long available = from < bufferOffset ? 0 : bufferOffset + buffered - from;
+    if (available >= count) {
+      return (int) (from - bufferOffset);
+    }
+    int reused = (int) Math.max(0, available);
+    int ahead = available < 0 ? SHORT_READ_AHEAD_BYTES : readAheadBytes;
+    int wanted = (int) Math.min((long) count + ahead, size - from);
+    byte[] target = buffer.length < wanted ? new byte[wanted] : buffer;
+    System.arraycopy(buffer, buffered - reused, target, 0, reused);
+    ByteBuffer into = ByteBuffer.wrap(target, reused, wanted - reused);
+    source.fill(from + reused, into);
+    buffer = target;
+    bufferOffset = from;
+    buffered = into.position();
+    if (buffered < count) {
+      throw new EOFException("an output of " + size + " bytes ends at " + (from + buffered));
+    }
+    return 0;
+  }
+}

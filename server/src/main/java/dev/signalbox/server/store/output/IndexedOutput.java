@@ -1,0 +1,152 @@
+package dev.signalbox.server.store.output;
+
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.server.platform.disk.Disk;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * An output as it was at one moment, with an index that covers all of it. Reading can start at any
+ * position. Used by one thread.
+ */
+final class IndexedOutput {
+  /** A checkpoint follows the first frame that ends this far after the last checkpoint. */
+  static final int STRIDE_BYTES = 128 * 1024;
+
+  private static final int READ_AHEAD_BYTES = 16 * 1024;
+
+  private final FrameCursor.Source source;
+  private final Checkpoints checkpoints;
+  private final long size;
+  private final long unindexedBytes;
+
+  /** The state after the last whole frame. */
+  private final LineSplitter end;
+
+  private String finalNotice;
+  private boolean finished;
+
+  /**
+   * Adds the checkpoints that are missing.
+   *
+   * @param countedBytesMax if more than this is not indexed, its lines get no numbers
+   */
+  IndexedOutput(FileChannel frames, Checkpoints checkpoints, long countedBytesMax)
+      throws IOException {
+    this.source = (offset, into) -> Disk.fill(frames, offset, into);
+    this.checkpoints = checkpoints;
+    this.end = checkpoints.resume(checkpoints.count() - 1);
+    this.size = frames.size();
+    FrameCursor cursor = cursor(end);
+    long checkpoint = end.offset();
+    this.unindexedBytes = size - checkpoint;
+    boolean skim = unindexedBytes > countedBytesMax;
+    while (cursor.next() && (skim ? end.skim(cursor) : end.apply(cursor, LineSplitter.Sink.NONE))) {
+      if (end.offset() - checkpoint >= STRIDE_BYTES) {
+        checkpoints.add(end);
+        checkpoint = end.offset();
+        if (checkpoints.count() % (skim ? 4096 : 64) == 0) {
+          letOthersRun();
+        }
+      }
+    }
+    finalNotice = cursor.damage();
+    if (!finalNotice.isEmpty()) {
+      finish(finalNotice);
+    }
+  }
+
+  @SuppressWarnings("ThreadPriorityCheck") // A virtual thread that reads files is never unmounted.
+  static void letOthersRun() {
+    Thread.yield();
+  }
+
+  /** Declares that no frame will follow, which completes the open lines. */
+  void finish(String notice) {
+    if (!finished) {
+      finished = true;
+      finalNotice = notice;
+      end.finish(notice, LineSplitter.Sink.NONE);
+    }
+  }
+
+  /** Why the output ends early; otherwise empty. */
+  String finalNotice() {
+    return finalNotice;
+  }
+
+  long size() {
+    return size;
+  }
+
+  /** How much of the output came after the last saved checkpoint. */
+  long unindexedBytes() {
+    return unindexedBytes;
+  }
+
+  /** The counters and the open lines at the end. */
+  LineSplitter end() {
+    return end;
+  }
+
+  /** All positions are less than this. */
+  long limit() {
+    return end.offset() + (finished ? FrameCodec.HEADER_BYTES : 0);
+  }
+
+  /** Gives the sink the lines from its start on, at least up to the position. */
+  void scan(LineSplitter.Sink sink, long until) throws IOException {
+    LineSplitter state = resumeBefore(sink.start());
+    FrameCursor cursor = cursor(state);
+    while (state.offset() < Math.min(until, end.offset()) && cursor.next()) {
+      if (!state.apply(cursor, sink)) {
+        return;
+      }
+    }
+    if (finished && until > end.offset()) {
+      state.finish(finalNotice, sink);
+    }
+  }
+
+  /** The state at the last checkpoint that is not after the position. */
+  LineSplitter resumeBefore(long position) throws IOException {
+    return checkpoints.resume(first(state -> state.offset() > position) - 1);
+  }
+
+  FrameCursor cursor(LineSplitter state) {
+    return new FrameCursor(source, state.offset(), size, READ_AHEAD_BYTES);
+  }
+
+  /** Moves a position forwards over parts that have nothing on the tracks. */
+  long skipForwards(long position, Set<Track> tracks) throws IOException {
+    if (end.last(tracks) < position) {
+      return Math.max(position, limit());
+    }
+    int number = first(state -> state.last(tracks) >= position);
+    return Math.max(position, checkpoints.counters(number - 1).offset());
+  }
+
+  /** Moves an exclusive end backwards over parts that have nothing on the tracks. */
+  long skipBackwards(long position, Set<Track> tracks) throws IOException {
+    int number = first(state -> state.offset() >= position);
+    LineSplitter after = number < checkpoints.count() ? checkpoints.counters(number) : end;
+    return Math.min(position, after.last(tracks) + 1);
+  }
+
+  /** The first checkpoint after number 0 that passes a monotonic test, or else their count. */
+  private int first(Predicate<LineSplitter> test) throws IOException {
+    int low = 1;
+    int high = checkpoints.count();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (test.test(checkpoints.counters(middle))) {
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return low;
+  }
+}

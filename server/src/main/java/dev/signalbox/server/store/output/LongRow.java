@@ -1,0 +1,81 @@
+package dev.signalbox.server.store.output;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.server.platform.disk.Disk;
+import dev.signalbox.server.store.output.OutputSource.Located;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/** Joins the pieces of a row that is longer than a frame, straight from the file. */
+final class LongRow {
+  /** A frame's header, and a piece's two numbers. */
+  private static final int BEGINNING_BYTES = FrameCodec.HEADER_BYTES + 2 * 5;
+
+  private final FileChannel channel;
+  private final long size;
+  private byte[] packed = {};
+  private int got;
+
+  private LongRow(FileChannel channel) throws IOException {
+    this.channel = channel;
+    this.size = channel.size();
+  }
+
+  /**
+   * @param offset of the first piece
+   * @return the row; empty as long as it is not all there
+   * @throws MalformedException if the pieces make no row
+   */
+  static Optional<Located> read(Path file, long offset) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      return new LongRow(channel).join(offset);
+    }
+  }
+
+  private Optional<Located> join(long offset) throws IOException {
+    long at = offset;
+    long next = offset;
+    do {
+      ByteReader beginning = new ByteReader(Disk.read(channel, at, BEGINNING_BYTES));
+      long end =
+          beginning.remaining() < FrameCodec.HEADER_BYTES ? size + 1 : at + 4 + beginning.i32();
+      if (end > size) {
+        return Optional.empty();
+      }
+      boolean isPiece = beginning.u8() == FrameCodec.KIND_ROW_PIECE;
+      if (isPiece && !take(beginning, at, end)) {
+        return Optional.empty();
+      }
+      // What lies between the pieces is still to be read by itself.
+      next = isPiece && next == at ? end : next;
+      at = end;
+    } while (got < packed.length);
+    return Optional.of(new Located(FrameCodec.rows(packed), next));
+  }
+
+  /** Whether the row may be all there: most that are not are found out with their first piece. */
+  private boolean take(ByteReader beginning, long at, long end) throws IOException {
+    int place = beginning.count(FrameCodec.ROW_BYTES_MAX);
+    int total = beginning.count(FrameCodec.ROW_BYTES_MAX);
+    if (place == 0 && got == 0) {
+      if (size - at < total) {
+        return false;
+      }
+      packed = new byte[total];
+    }
+    int count = (int) (end - at - beginning.position());
+    if (place != got || total != packed.length || count < 1 || count > total - got) {
+      throw new MalformedException("a piece of another row");
+    }
+    ByteBuffer into = ByteBuffer.wrap(packed, got, count);
+    Disk.fill(channel, at + beginning.position(), into);
+    got += count;
+    return !into.hasRemaining();
+  }
+}

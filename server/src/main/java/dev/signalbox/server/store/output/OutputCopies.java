@@ -1,0 +1,127 @@
+package dev.signalbox.server.store.output;
+
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.platform.disk.Disk;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.IntStream;
+
+/**
+ * Outputs that were not written here: those of other members, as far as somebody here wanted to
+ * read them, and what workers send that are connected here. Each part is the beginning of the same
+ * whole. A copy that is whole moves to this member's own outputs, so what is found there is never a
+ * part.
+ */
+final class OutputCopies {
+  private static final int PIECE_BYTES = 1024 * 1024;
+  private static final int LOCKS = 64;
+
+  private final OutputStore own;
+  private final OutputStore parts;
+  private final LocalOutputs indexes;
+  private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(i -> new Object()).toArray();
+
+  OutputCopies(OutputStore own, OutputStore parts, LocalOutputs indexes) {
+    this.indexes = indexes;
+    this.own = own;
+    this.parts = parts;
+  }
+
+  /** The output of one attempt. */
+  record Output(RunId run, int task, int attempt) {}
+
+  /**
+   * A piece of an output as another member has it.
+   *
+   * @param whole whether nothing follows it
+   */
+  record Piece(byte[] data, boolean whole) {}
+
+  /** Reads from another member. */
+  @FunctionalInterface
+  interface Source {
+    Piece read(long offset, int bytesMax) throws IOException;
+  }
+
+  /**
+   * Makes sure that as much of an output is here as there is elsewhere, up to an offset.
+   *
+   * @return where to read it
+   */
+  OutputStore fetch(Output output, long until, Source source) throws IOException {
+    synchronized (lock(output)) {
+      // Somebody else may have fetched the rest of it in the meantime.
+      long size = own.size(output.run(), output.task(), output.attempt());
+      if (size >= 0) {
+        return own;
+      }
+      Path file = parts.file(output.run(), output.task(), output.attempt());
+      try (FileChannel out =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        Piece piece;
+        do {
+          piece = source.read(out.size(), PIECE_BYTES);
+          grown(output, Disk.append(out, piece.data(), 0));
+        } while (piece.data().length > 0 && !piece.whole() && out.size() < until);
+        if (!piece.whole()) {
+          return parts;
+        }
+        out.force(false);
+      }
+      complete(output, file);
+      return own;
+    }
+  }
+
+  /**
+   * Adds what the worker itself has sent, if it goes on where the copy ends.
+   *
+   * @param last whether nothing follows it
+   * @return how much is here now
+   */
+  long append(Output output, long offset, byte[] data, boolean last) throws IOException {
+    synchronized (lock(output)) {
+      long whole = own.size(output.run(), output.task(), output.attempt());
+      if (whole >= 0) {
+        return whole;
+      }
+      Path file = parts.file(output.run(), output.task(), output.attempt());
+      long size;
+      try (FileChannel out =
+          FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        size = out.size();
+        if (size < offset || size > offset + data.length) {
+          return size;
+        }
+        // What is here already is the same.
+        size = Disk.append(out, data, (int) (size - offset));
+        grown(output, size);
+        if (!last) {
+          return size;
+        }
+        out.force(false);
+      }
+      complete(output, file);
+      return size;
+    }
+  }
+
+  private void grown(Output output, long size) {
+    indexes.grown(output.run(), output.task(), output.attempt(), size);
+  }
+
+  private Object lock(Output output) {
+    return locks[Math.floorMod(output.hashCode(), LOCKS)];
+  }
+
+  private void complete(Output output, Path file) throws IOException {
+    Files.move(
+        file,
+        own.file(output.run(), output.task(), output.attempt()),
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,271 @@
+package dev.signalbox.server.store.output;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.platform.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * The files that attempts write their frames to, a thousand runs a directory. Safe from any thread;
+ * a file may grow while it is read.
+ */
+public final class OutputStore implements OutputSource {
+  private static final int RUNS_PER_DIRECTORY = 1_000;
+  private static final int DIRECTORIES_REMEMBERED_MAX = 1_000;
+  private static final int PAGE_BYTES_MAX = 4 * 1024 * 1024;
+  private static final int LENGTH_BYTES = 4;
+  private static final String FRAMES_SUFFIX = ".frames";
+  private static final List<String> SUFFIXES =
+      List.of(FRAMES_SUFFIX, Checkpoints.INDEX_SUFFIX, Checkpoints.TEXT_SUFFIX);
+
+  private final Path dir;
+  private final Set<Long> made = ConcurrentHashMap.newKeySet();
+  private final ResultHeads heads = new ResultHeads();
+  private volatile boolean used;
+
+  /** Outputs lie below the directory, which is made when it is needed. */
+  public OutputStore(Path dir) {
+    this.dir = dir;
+    String[] there = dir.toFile().list();
+    this.used = there != null && there.length > 0;
+  }
+
+  /** Whether there was never any output here, as far as it is known. Cheap. */
+  public boolean isEmpty() {
+    return !used;
+  }
+
+  /**
+   * The file for an attempt's frames; its directory exists then.
+   *
+   * @param task the task's index
+   */
+  public Path file(RunId run, int task, int attempt) throws IOException {
+    long group = group(run.value());
+    used = true;
+    if (!made.contains(group)) {
+      Files.createDirectories(directory(group));
+      if (made.size() >= DIRECTORIES_REMEMBERED_MAX) {
+        made.clear();
+      }
+      made.add(group);
+    }
+    return path(run, task, attempt);
+  }
+
+  /** How much of an output is here; -1 if nothing ever was. */
+  public long size(RunId run, int task, int attempt) {
+    try {
+      return Files.size(path(run, task, attempt));
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
+  /** The bytes of an output as they lie in its file, for a copy elsewhere. */
+  public byte[] bytes(RunId run, int task, int attempt, long offset, int bytesMax)
+      throws IOException {
+    try (FileChannel channel =
+        FileChannel.open(path(run, task, attempt), StandardOpenOption.READ)) {
+      return Disk.read(channel, offset, Math.clamp(channel.size() - offset, 0, bytesMax));
+    } catch (NoSuchFileException e) {
+      return new byte[0];
+    }
+  }
+
+  Path path(RunId run, int task, int attempt) {
+    return Path.of(base(run, task, attempt) + FRAMES_SUFFIX);
+  }
+
+  /** The path of an attempt's files without their suffixes. */
+  Path base(RunId run, int task, int attempt) {
+    return directory(group(run.value())).resolve(run.value() + "-" + task + "-" + attempt);
+  }
+
+  private Path directory(long group) {
+    return dir.resolve(Long.toString(group));
+  }
+
+  private static long group(long runId) {
+    return runId / RUNS_PER_DIRECTORY;
+  }
+
+  @Override
+  public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
+    try {
+      return page(path(run, task, attempt), offset, bytesMax);
+    } catch (IOException e) {
+      throw unreadable(run, e);
+    }
+  }
+
+  @Override
+  public Optional<Located> joinedRow(RunId run, int task, int attempt, long offset) {
+    try {
+      return LongRow.read(path(run, task, attempt), offset);
+    } catch (MalformedException e) {
+      // Its other pieces give nothing, and what comes after them is read as ever.
+      long next = read(run, task, attempt, offset, 1).getFirst().next();
+      String damage = ErrorCode.OUTPUT_LOST.message("a row is damaged and lost: " + e.getMessage());
+      return Optional.of(new Located(new Frame.Notice(damage, next - offset), next));
+    } catch (IOException e) {
+      throw unreadable(run, e);
+    }
+  }
+
+  @Override
+  public Optional<Frame.Head> head(RunId run, int task, int attempt, long offset) {
+    Path file = path(run, task, attempt);
+    try {
+      OptionalLong at = heads.before(file, offset);
+      if (at.isPresent()
+          && page(file, at.getAsLong(), 1).getFirst().frame() instanceof Frame.Head head) {
+        return Optional.of(head);
+      }
+      return Optional.empty();
+    } catch (IOException e) {
+      throw unreadable(run, e);
+    }
+  }
+
+  private static UncheckedIOException unreadable(RunId run, IOException e) {
+    return new UncheckedIOException(
+        ErrorCode.OUTPUT_UNREADABLE.message("the output of " + run + " cannot be read"), e);
+  }
+
+  /**
+   * The whole frames of a file from an offset on. A missing file is empty. Damage ends the list
+   * with a notice.
+   *
+   * @param offset 0 or where a frame began or ended
+   * @param bytesMax stop after so many bytes, but not before one frame; 4 MiB at most
+   */
+  static List<Located> page(Path file, long offset, int bytesMax) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+      long size = channel.size();
+      int wanted = Math.clamp(bytesMax, FrameCodec.HEADER_BYTES, PAGE_BYTES_MAX);
+      byte[] bytes = Disk.read(channel, offset, Math.clamp(size - offset, 0, wanted));
+      if (bytes.length >= LENGTH_BYTES) {
+        long first = LENGTH_BYTES + (long) new ByteReader(bytes).i32();
+        boolean longer = first > bytes.length && first <= FrameCodec.FRAME_BYTES_MAX;
+        if (longer && size - offset >= first) {
+          bytes = Disk.read(channel, offset, (int) first);
+        }
+      }
+      return parse(bytes, offset, size);
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+
+  private static List<Located> parse(byte[] bytes, long offset, long size) {
+    List<Located> frames = new ArrayList<>();
+    int at = 0;
+    while (bytes.length - at >= LENGTH_BYTES) {
+      int length = new ByteReader(bytes, at, LENGTH_BYTES).i32();
+      if (length < 1 || length > FrameCodec.FRAME_BYTES_MAX - LENGTH_BYTES) {
+        return damaged(frames, offset + at, size, "a frame of " + length + " bytes");
+      }
+      int end = at + LENGTH_BYTES + length;
+      if (end > bytes.length) {
+        // Cut by the page, or by a writer that has not finished: it is not there yet.
+        break;
+      }
+      try {
+        Frame frame = FrameCodec.read(new ByteReader(bytes, at + LENGTH_BYTES, length));
+        frames.add(new Located(frame, offset + end));
+      } catch (MalformedException e) {
+        return damaged(frames, offset + at, size, String.valueOf(e.getMessage()));
+      }
+      at = end;
+    }
+    return frames;
+  }
+
+  static String damage(long at, String what) {
+    return ErrorCode.OUTPUT_LOST.message(
+        "the output is damaged at byte " + at + " (" + what + "); the rest is lost.");
+  }
+
+  private static List<Located> damaged(List<Located> frames, long at, long size, String what) {
+    frames.add(
+        new Located(
+            new Frame.Notice(damage(at, what), Math.max(0, size - at)), Math.max(size, at + 1)));
+    return frames;
+  }
+
+  /**
+   * Deletes all output of the runs, with its indexes. What is not there is not missed.
+   *
+   * @param oldestLiveId a directory whose runs are all older goes when it is empty; others stay,
+   *     since a live attempt may be about to make its file there
+   */
+  public void delete(long[] runIds, long oldestLiveId) throws IOException {
+    Map<Long, Set<Long>> byGroup =
+        Arrays.stream(runIds)
+            .boxed()
+            .collect(Collectors.groupingBy(OutputStore::group, Collectors.toSet()));
+    for (Map.Entry<Long, Set<Long>> each : byGroup.entrySet()) {
+      long group = each.getKey();
+      boolean old = (group + 1) * RUNS_PER_DIRECTORY <= oldestLiveId;
+      delete(group, each.getValue(), old);
+    }
+  }
+
+  private void delete(long group, Set<Long> runs, boolean directoryToo) throws IOException {
+    Path directory = directory(group);
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        if (runs.contains(runOf(file))) {
+          Files.deleteIfExists(file);
+        }
+      }
+    } catch (NoSuchFileException e) {
+      return;
+    }
+    if (directoryToo) {
+      try {
+        made.remove(group);
+        Files.deleteIfExists(directory);
+      } catch (DirectoryNotEmptyException e) {
+        // Runs that end later take it with them.
+        return;
+      }
+    }
+  }
+
+  /** The run's number in a file's name; -1 for a file that is none of ours. */
+  private static long runOf(Path file) {
+    String name = file.getFileName().toString();
+    int dash = name.indexOf('-');
+    if (dash < 1 || dash > 18 || SUFFIXES.stream().noneMatch(name::endsWith)) {
+      return -1;
+    }
+    try {
+      return Long.parseLong(name.substring(0, dash));
+    } catch (NumberFormatException e) {
+      return -1;
+    }
+  }
+}

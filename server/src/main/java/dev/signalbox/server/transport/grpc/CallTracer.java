@@ -1,0 +1,58 @@
+package dev.signalbox.server.transport.grpc;
+
+import dev.signalbox.server.rpc.InboundBytes;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.output.PageShare;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+
+/**
+ * Counts a call until its answer is sent, and what comes in of its message, which gRPC keeps until
+ * it is whole.
+ */
+final class CallTracer extends ServerStreamTracer {
+  private final InboundBytes inbound;
+  private volatile InboundBytes.Request request;
+  private final PageShare.Call call;
+
+  private CallTracer(InboundBytes inbound, PageShare.Call call) {
+    this.inbound = inbound;
+    this.request = inbound.begin();
+    this.call = call;
+  }
+
+  static ServerStreamTracer.Factory factory(InboundBytes inbound, PageShare pages) {
+    return new ServerStreamTracer.Factory() {
+      @Override
+      public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+        return new CallTracer(inbound, pages.open());
+      }
+    };
+  }
+
+  /** In a stream, only the message that is arriving counts. */
+  @Override
+  public void inboundMessage(int number) {
+    if (number > 0) {
+      request.close();
+      request = inbound.begin();
+    }
+  }
+
+  /** What it throws ends the call, as a message that is larger than allowed does. */
+  @Override
+  public void inboundWireSize(long bytes) {
+    try {
+      request.received(bytes);
+    } catch (ServiceException e) {
+      throw Statuses.of(e).asRuntimeException();
+    }
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    request.close();
+    call.close();
+  }
+}

@@ -1,0 +1,102 @@
+package dev.signalbox.server.transport.http;
+
+import com.google.protobuf.MessageOrBuilder;
+import dev.signalbox.api.v1.Error;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.rpc.ServiceException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/** How answers and errors look in HTTP. */
+final class Answers {
+  static final String JSON = "application/json";
+
+  /** The message in one line of JSON. */
+  String json(MessageOrBuilder message) {
+    return JsonForm.print(message);
+  }
+
+  void send(Exchange response, MessageOrBuilder message) {
+    send(response, json(message).getBytes(StandardCharsets.UTF_8));
+  }
+
+  void send(Exchange response, byte[] json) {
+    guard(response);
+    response.setHeader("Content-Type", JSON);
+    response.send(json);
+  }
+
+  void refuse(Exchange response, ServiceException e) {
+    response.setStatus(e.status().http());
+    if (e.status() == ErrorCode.Status.UNAUTHENTICATED
+        || e.status() == ErrorCode.Status.FORBIDDEN
+        || e.retryAfterMs() > 0) {
+      // These are decided before the body is read.
+      response.skipBody();
+    }
+    if (e.status() == ErrorCode.Status.UNAUTHENTICATED) {
+      response.setHeader("WWW-Authenticate", "Bearer realm=\"signalbox\"");
+      BrowserLogins.clearRejected(response, e);
+    }
+    if (e.retryAfterMs() > 0) {
+      response.setHeader("Retry-After", e.retryAfterSeconds());
+    }
+    send(response, Error.newBuilder().setCode(e.code().id()).setMessage(e.text()).build());
+  }
+
+  /** Sends status 204. */
+  void sendNothing(Exchange response) {
+    response.setStatus(204);
+    response.send(new byte[0]);
+  }
+
+  /** The bytes of the answer to a request that takes too long to come in. */
+  byte[] tooSlow(Duration requestMax) {
+    String text = "the request did not arrive within " + requestMax.toSeconds() + " s";
+    String body = json(Error.newBuilder().setCode(ErrorCode.HTTP_TIMEOUT.id()).setMessage(text));
+    return """
+    HTTP/1.1 408 Request Timeout\r
+    Connection: close\r
+    Cache-Control: no-store\r
+    Content-Type: application/json\r
+    Content-Length: %d\r
+    \r
+    %s\
+    """
+        .formatted(body.length(), body)
+        .getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Headers that every answer has: it is not kept, not guessed about, not framed. */
+  void guard(Exchange response) {
+    response.setHeader("Cache-Control", "no-store");
+    response.setHeader("X-Content-Type-Options", "nosniff");
+    response.setHeader("X-Frame-Options", "DENY");
+    response.setHeader("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'");
+    response.setHeader("Cross-Origin-Resource-Policy", "same-origin");
+    response.setHeader("Referrer-Policy", "no-referrer");
+  }
+
+  /** Responds to a request that never reached a route. Jetty's own text may reveal too much. */
+  boolean rejectedByJetty(Request request, Response response, Callback callback) {
+    Error.Builder error = Error.newBuilder();
+    int status = response.getStatus();
+    if (status == 503) {
+      error.setCode(ErrorCode.SERVER_UNAVAILABLE.id()).setMessage("this server is stopping");
+    } else if (status == 500) {
+      error.setCode(ErrorCode.INTERNAL.id()).setMessage("internal server error");
+    } else {
+      error
+          .setCode(ErrorCode.HTTP_INVALID.id())
+          .setMessage("this is not a valid HTTP/1.1 or HTTP/1.0 request");
+      response.setStatus(status == 414 || status == 431 ? status : 400);
+    }
+    response.getHeaders().put("Content-Type", JSON).put("Cache-Control", "no-store");
+    Content.Sink.write(response, true, json(error), callback);
+    return true;
+  }
+}

@@ -1,0 +1,203 @@
+package dev.signalbox.server.transport.http;
+
+import com.google.protobuf.Descriptors;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.server.rpc.Gate;
+import dev.signalbox.server.rpc.InboundBytes;
+import dev.signalbox.server.rpc.ServiceException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the JSON of requests, strictly and within bounds. */
+final class Bodies {
+  private static final Pattern UNKNOWN_FIELD =
+      Pattern.compile("Cannot find field: (\\S{1,64}) in message signalbox\\.v1\\.(\\w+)");
+
+  /** What a message takes while it is read can be fifty times the bytes of its body. */
+  private static final int LARGE_AT_ONCE = 2;
+
+  private static final int LARGE_BYTES = 64 * 1024;
+
+  private final int bytesMax;
+  private final InboundBytes inbound;
+  private final Semaphore large = new Semaphore(LARGE_AT_ONCE);
+  private final StrictJson strict;
+
+  Bodies(Gate gate) {
+    this.bytesMax = gate.limits().requestBytesMax();
+    this.inbound = gate.inbound();
+    this.strict = new StrictJson(bytesMax);
+  }
+
+  /** Reads the body into the builder. */
+  <B extends Message.Builder> B read(Exchange request, B into) throws IOException {
+    String type = request.header("Content-Type").orElse("");
+    if (!isJson(type)) {
+      throw new ServiceException(
+          ErrorCode.HTTP_WRONG_CONTENT_TYPE,
+          "send JSON, with the header Content-Type: application/json");
+    }
+    return body(
+        request,
+        bytes -> {
+          parseWithPermit(bytes, into);
+          return into;
+        });
+  }
+
+  /** The body as text: a job's document. */
+  String document(Exchange request) throws IOException {
+    String type = request.header("Content-Type").orElse("");
+    if (!isJson(type) && !type.toLowerCase(Locale.ROOT).startsWith("application/yaml")) {
+      throw new ServiceException(
+          ErrorCode.HTTP_WRONG_CONTENT_TYPE,
+          "send the job's document, with the header Content-Type: application/yaml, or"
+              + " application/json");
+    }
+    return body(request, Bodies::text);
+  }
+
+  /** What is made of it is made while it still counts as coming in. */
+  private <T> T body(Exchange request, Function<byte[], T> made) throws IOException {
+    if (request.contentLength() > bytesMax) {
+      throw tooLarge();
+    }
+    try (InboundBytes.Request coming = inbound.begin()) {
+      byte[] bytes = request.hasBody() ? bytes(request, coming) : new byte[0];
+      if (bytes.length > bytesMax) {
+        throw tooLarge();
+      }
+      request.received();
+      return made.apply(bytes);
+    }
+  }
+
+  private void parseWithPermit(byte[] bytes, Message.Builder into) {
+    if (bytes.length <= LARGE_BYTES) {
+      parse(text(bytes), into);
+      return;
+    }
+    large.acquireUninterruptibly();
+    try {
+      parse(text(bytes), into);
+    } finally {
+      large.release();
+    }
+  }
+
+  /** Leaves the stream open: to close it means to read on, past what was malformed. */
+  private byte[] bytes(Exchange request, InboundBytes.Request coming) {
+    try {
+      return new Counted(request.body(), coming).readNBytes(bytesMax + 1);
+    } catch (ServiceException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw request.unreadable(e);
+    }
+  }
+
+  /** A body as it comes in. */
+  private static final class Counted extends FilterInputStream {
+    private final InboundBytes.Request coming;
+
+    Counted(InputStream body, InboundBytes.Request coming) {
+      super(body);
+      this.coming = coming;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      int count = super.read(into, offset, length);
+      coming.received(Math.max(0, count));
+      return count;
+    }
+  }
+
+  private static boolean isJson(String contentType) {
+    String[] parts = contentType.toLowerCase(Locale.ROOT).split(";", 2);
+    return parts[0].trim().equals("application/json")
+        && (parts.length == 1 || parts[1].trim().replace("\"", "").equals("charset=utf-8"));
+  }
+
+  private static String text(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException e) {
+      throw bad("the body is not UTF-8");
+    }
+  }
+
+  private void parse(String json, Message.Builder into) {
+    Descriptor message = into.getDescriptorForType();
+    Optional<String> problem = strict.problem(json, message);
+    if (problem.isPresent()) {
+      throw bad("the body is not a valid " + message.getName() + ": " + cut(problem.get()));
+    }
+    try {
+      JsonFormat.parser().merge(json, into);
+    } catch (InvalidProtocolBufferException e) {
+      throw bad(explained(message, String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      // The parser lets some of its own through, e.g. for numbers out of range.
+      throw bad(explained(message, "a value is not valid"));
+    }
+  }
+
+  private static String explained(Descriptor message, String problem) {
+    Matcher unknown = UNKNOWN_FIELD.matcher(problem);
+    String hint = "";
+    if (unknown.find()) {
+      Descriptor owner = find(message.getFile(), unknown.group(2));
+      List<String> names =
+          owner == null
+              ? List.of()
+              : owner.getFields().stream().map(FieldDescriptor::getJsonName).toList();
+      hint = "." + Nearest.hint(unknown.group(1), names);
+    }
+    // The first line says what; the next ones would advertise the parser.
+    String first = problem.lines().findFirst().orElse("").replaceAll("([a-z]+\\.)+\\w+: ", "");
+    return "the body is not a valid " + message.getName() + ": " + cut(first) + hint;
+  }
+
+  private static @Nullable Descriptor find(Descriptors.FileDescriptor file, String message) {
+    return Stream.concat(Stream.of(file), file.getDependencies().stream())
+        .filter(each -> each.getPackage().equals(file.getPackage()))
+        .map(each -> each.findMessageTypeByName(message))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static String cut(String text) {
+    return text.length() <= 300 ? text : text.substring(0, 299) + "…";
+  }
+
+  private static ServiceException bad(String text) {
+    return new ServiceException(ErrorCode.REQUEST_INVALID, text);
+  }
+
+  private ServiceException tooLarge() {
+    return new ServiceException(
+        ErrorCode.HTTP_BODY_TOO_LARGE, "the body is larger than " + bytesMax + " bytes");
+  }
+}

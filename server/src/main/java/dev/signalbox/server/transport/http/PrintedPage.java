@@ -1,0 +1,104 @@
+package dev.signalbox.server.transport.http;
+
+import com.google.protobuf.Message;
+import dev.signalbox.api.v1.FetchResponse;
+import dev.signalbox.api.v1.ListResponse;
+import dev.signalbox.api.v1.Response;
+import dev.signalbox.server.rpc.Sizing;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A page in JSON. What a part takes is known only once it is printed, so parts are printed while
+ * the page is filled, and kept until it is sent. For one reader, a page after the other.
+ */
+final class PrintedPage implements Sizing {
+  private final Answers answers;
+  private final IdentityHashMap<Message, byte[]> parts = new IdentityHashMap<>();
+
+  PrintedPage(Answers answers) {
+    this.answers = answers;
+  }
+
+  /** With the comma after it. A row that is longer than a frame is only printed when it is sent. */
+  @Override
+  public int bytes(Message part) {
+    if (part instanceof Response response && LongRowJson.isLong(response)) {
+      return response.getSerializedSize();
+    }
+    byte[] printed = utf8(answers.json(part));
+    parts.put(part, printed);
+    return printed.length + 1;
+  }
+
+  /** Whether the page is too large to be held as a whole. */
+  static boolean isLong(FetchResponse page) {
+    return page.getResponsesList().stream().anyMatch(LongRowJson::isLong);
+  }
+
+  /** Writes the page, whose responses were all sized here. */
+  void write(FetchResponse page, OutputStream out) throws IOException {
+    write(page.toBuilder().clearResponses(), "responses", page.getResponsesList(), out);
+  }
+
+  /** Sends any response. The parts of a page or a list were all sized here. */
+  void send(Exchange exchange, Message response) throws IOException {
+    switch (response) {
+      case FetchResponse page when isLong(page) -> {
+        answers.guard(exchange);
+        exchange.setHeader("Content-Type", Answers.JSON);
+        // Closed only on success: closing tells the client that the body is complete.
+        OutputStream out = exchange.stream();
+        write(page, out);
+        out.close();
+      }
+      case FetchResponse page -> answers.send(exchange, take(page));
+      case ListResponse list -> answers.send(exchange, take(list));
+      default -> answers.send(exchange, response);
+    }
+  }
+
+  /** The page as a whole. */
+  byte[] take(FetchResponse page) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    write(page, bytes);
+    return bytes.toByteArray();
+  }
+
+  /** The list, whose runs were all sized here. */
+  byte[] take(ListResponse list) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    write(list.toBuilder().clearRuns(), "runs", list.getRunsList(), bytes);
+    return bytes.toByteArray();
+  }
+
+  private void write(
+      Message.Builder rest, String name, List<? extends Message> sized, OutputStream page)
+      throws IOException {
+    String frame = answers.json(rest);
+    // In a string the quotes would be escaped: this is the list itself.
+    int at = frame.indexOf("\"" + name + "\":[]") + name.length() + 4;
+    page.write(utf8(frame.substring(0, at)));
+    for (int i = 0; i < sized.size(); i++) {
+      if (i > 0) {
+        page.write(',');
+      }
+      if (sized.get(i) instanceof Response response && LongRowJson.isLong(response)) {
+        LongRowJson.write(response, page);
+      } else {
+        page.write(Objects.requireNonNull(parts.get(sized.get(i)), "a part is not sized"));
+      }
+    }
+    page.write(utf8(frame.substring(at)));
+    parts.clear();
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+}

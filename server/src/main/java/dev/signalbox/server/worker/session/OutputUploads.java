@@ -1,0 +1,195 @@
+package dev.signalbox.server.worker.session;
+
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.server.platform.disk.Disk;
+import dev.signalbox.worker.background.Uncaught;
+import dev.signalbox.worker.session.WorkerContext;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What attempts write, on its way to the server of a session while they write it. A piece goes when
+ * the one before has arrived; what is written meanwhile is sent in one. All of it stays here until
+ * the end of its attempt is decided: another server may have to get it from the beginning.
+ */
+final class OutputUploads implements WorkerContext.Copies, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OutputUploads.class);
+  private static final int PIECE_BYTES = 512 * 1024;
+  private static final long RETRY_MS = 200;
+
+  /** Where a piece goes. */
+  @FunctionalInterface
+  interface Server {
+    /** Throws if it is not known whether the piece has arrived. */
+    Arrived send(Piece piece) throws IOException;
+  }
+
+  record Piece(AttemptKey key, long offset, byte[] data, boolean last) {}
+
+  /**
+   * What the server says.
+   *
+   * @param size how much of the output it has
+   * @param done whether it wants no more
+   */
+  record Arrived(long size, boolean done) {}
+
+  private final Path directory;
+  private final Server server;
+  private final Map<AttemptKey, Upload> uploads = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  OutputUploads(Path directory, Server server) {
+    this.directory = directory;
+    this.server = server;
+  }
+
+  /** One output on its way. */
+  private final class Upload {
+    private final AttemptKey key;
+    private final CompletableFuture<Void> safe = new CompletableFuture<>();
+    private long written;
+    private boolean ended;
+    private boolean sending;
+
+    private Upload(AttemptKey key) {
+      this.key = key;
+    }
+
+    private synchronized void grown(long bytes, boolean last) {
+      written = Math.max(written, bytes);
+      ended |= last;
+      if (!sending) {
+        sending = true;
+        Thread.ofVirtual().name("output-" + key).start(this::send);
+      }
+    }
+
+    private void send() {
+      long sent = 0;
+      while (!closed && !safe.isDone()) {
+        try {
+          Piece piece = next(sent);
+          Arrived arrived = server.send(piece);
+          sent = arrived.size();
+          if (arrived.done()) {
+            safe.complete(null);
+          }
+          awaitMore(sent);
+        } catch (IOException e) {
+          LOG.debug("event=output-not-sent attempt={} reason=\"{}\"", key, e.toString());
+          pause();
+        } catch (RuntimeException e) {
+          Uncaught.report(e);
+          pause();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          return;
+        }
+      }
+    }
+
+    private synchronized void awaitMore(long sent) throws InterruptedException {
+      while (!closed && !safe.isDone() && !ended && written <= sent) {
+        wait();
+      }
+    }
+
+    private Piece next(long sent) throws IOException {
+      long until;
+      boolean all;
+      synchronized (this) {
+        until = Math.min(written, sent + PIECE_BYTES);
+        all = ended && until == written;
+      }
+      byte[] data = read(file(key), sent, (int) Math.max(0, until - sent));
+      return new Piece(key, sent, data, all && sent + data.length == until);
+    }
+
+    private synchronized void wake() {
+      notifyAll();
+    }
+  }
+
+  private static byte[] read(Path file, long offset, int count) throws IOException {
+    if (count == 0) {
+      return new byte[0];
+    }
+    try (FileChannel in = FileChannel.open(file)) {
+      return Disk.read(in, offset, count);
+    }
+  }
+
+  private static void pause() {
+    try {
+      Thread.sleep(RETRY_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Where an attempt writes. No two attempts of a cluster have the same fence. */
+  Path file(AttemptKey key) {
+    return directory.resolve(key.fence() + ".frames");
+  }
+
+  /** Deletes what nobody waits for: all but these. */
+  void retain(List<AttemptKey> keys) throws IOException {
+    List<Path> kept = keys.stream().map(this::file).toList();
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
+      for (Path file : all) {
+        if (!kept.contains(file)) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void grown(AttemptKey key, long bytes) {
+    grown(key, bytes, false);
+  }
+
+  private Upload grown(AttemptKey key, long bytes, boolean last) {
+    Upload upload = uploads.computeIfAbsent(key, Upload::new);
+    upload.grown(bytes, last);
+    upload.wake();
+    return upload;
+  }
+
+  /** Completes when the server has all of it. */
+  @Override
+  public CompletionStage<Void> copied(AttemptKey key, long bytes) {
+    return bytes == 0 ? CompletableFuture.completedStage(null) : grown(key, bytes, true).safe;
+  }
+
+  /** Nobody waits for it any more. */
+  void forget(AttemptKey key) {
+    Upload upload = uploads.remove(key);
+    if (upload != null) {
+      upload.safe.complete(null);
+      upload.wake();
+    }
+    try {
+      Files.deleteIfExists(file(key));
+    } catch (IOException e) {
+      LOG.warn("event=output-not-deleted attempt={}", key, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    uploads.values().forEach(Upload::wake);
+  }
+}

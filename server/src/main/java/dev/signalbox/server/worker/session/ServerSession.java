@@ -1,0 +1,371 @@
+package dev.signalbox.server.worker.session;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.members.v1.GoOnRequest;
+import dev.signalbox.api.members.v1.GoOnResponse;
+import dev.signalbox.api.members.v1.Input;
+import dev.signalbox.api.members.v1.ReportRequest;
+import dev.signalbox.api.members.v1.ReportResponse;
+import dev.signalbox.api.members.v1.SendOutputRequest;
+import dev.signalbox.api.members.v1.SendOutputResponse;
+import dev.signalbox.api.members.v1.TakeInputRequest;
+import dev.signalbox.api.members.v1.WorkRequest;
+import dev.signalbox.api.members.v1.WorkResponse;
+import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.api.v1.FileServiceGrpc;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.server.cluster.Builds;
+import dev.signalbox.wire.ClusterTrust;
+import dev.signalbox.wire.RemoteBlobs;
+import dev.signalbox.worker.background.Uncaught;
+import dev.signalbox.worker.posix.BootClock;
+import dev.signalbox.worker.session.Reports;
+import dev.signalbox.worker.session.WorkerContext;
+import dev.signalbox.worker.session.WorkerPort;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * A worker's end of a session with one server. It is over when the server is gone, or has not let
+ * the worker go on for a while; the next one, with whichever server, begins with all that the
+ * worker must know, so nothing has to be carried over.
+ */
+public final class ServerSession implements Reports, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServerSession.class);
+
+  private static final long CALL_MS_MAX = 2_000;
+  private static final long BLOB_MS_MAX = 60_000;
+  private static final long REPORT_MS_MAX = 15_000;
+
+  /** The last piece of an output is answered when it has a copy on another server. */
+  private static final long OUTPUT_MS_MAX = 600_000;
+
+  /**
+   * What a worker is in all its sessions.
+   *
+   * @param seen the newest entry of the log that it was told of
+   * @param outputs where its attempts write
+   * @param intervalMs the last renewal interval that a server has given it, or 0
+   */
+  public record Self(
+      Command.RegisterWorker worker, AtomicLong seen, Path outputs, AtomicLong intervalMs) {
+    public Self(Command.RegisterWorker worker, AtomicLong seen, Path outputs) {
+      this(worker, seen, outputs, new AtomicLong());
+    }
+  }
+
+  private final Self self;
+  private final ManagedChannel channel;
+  private final Function<ServerSession, WorkerPort> made;
+  private final OutputUploads uploads;
+  private final CompletableFuture<Void> open = new CompletableFuture<>();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private final RenewalPace pace = new RenewalPace(BootClock.nanos());
+  private volatile String mismatch = "";
+  private @Nullable WorkerPort worker;
+
+  /**
+   * @param channel to the server; closed with the session
+   * @param made gives the worker when there is a first lease
+   */
+  public ServerSession(
+      Self self, ManagedChannel channel, Function<ServerSession, WorkerPort> made) {
+    this.self = self;
+    this.channel = channel;
+    this.made = made;
+    this.uploads = new OutputUploads(self.outputs(), this::send);
+    // The server of a large cluster may be slow to answer while all workers reconnect.
+    pace.told(self.intervalMs().get());
+  }
+
+  /**
+   * Works until the session is over.
+   *
+   * @param certificate called after each lease request; the session ends if it returns true
+   * @return whether the server has let the worker work
+   * @throws IOException if this build does not support the feature level of the cluster, or the
+   *     cluster rejects this worker
+   */
+  public boolean run(BiPredicate<Channel, Boolean> certificate)
+      throws IOException, InterruptedException, ExecutionException {
+    WorkRequest request =
+        WorkRequest.newBuilder()
+            .setWorker(id())
+            .setSlots(self.worker().slots())
+            .setBuild(Builds.OWN)
+            .addAllLabels(self.worker().labels())
+            .build();
+    WorkersGrpc.newStub(channel).work(request, new Told());
+    CompletableFuture.anyOf(open, over)
+        .completeOnTimeout(null, CALL_MS_MAX, TimeUnit.MILLISECONDS)
+        .get();
+    while (!over.isDone() && !pace.timedOut(BootClock.nanos())) {
+      if (askToGoOn()
+          .filter(response -> certificate.test(channel, response.getEnroll()))
+          .isPresent()) {
+        return true;
+      }
+      pause(pace.retry());
+      pause(pace.remaining(BootClock.nanos(), ThreadLocalRandom.current().nextDouble()));
+    }
+    if (!mismatch.isEmpty()) {
+      throw new IOException(mismatch);
+    }
+    return begun();
+  }
+
+  /** Waits for this long, or until the session is over. */
+  private void pause(Duration duration) throws InterruptedException, ExecutionException {
+    if (duration.isPositive()) {
+      var _ = over.copy().completeOnTimeout(null, duration.toNanos(), TimeUnit.NANOSECONDS).get();
+    }
+  }
+
+  private String id() {
+    return self.worker().worker().value();
+  }
+
+  private Optional<GoOnResponse> askToGoOn() {
+    GoOnRequest request =
+        GoOnRequest.newBuilder()
+            .setWorker(id())
+            .setAskedNs(BootClock.nanos())
+            .setIndex(self.seen().get())
+            .build();
+    pace.asking(request.getAskedNs());
+    try {
+      GoOnResponse response =
+          WorkersGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(CALL_MS_MAX, TimeUnit.MILLISECONDS)
+              .goOn(request);
+      pace.told(response.getIntervalMs());
+      self.intervalMs().set(response.getIntervalMs());
+      return Optional.of(response);
+    } catch (StatusRuntimeException e) {
+      // One that is only slow may still let it go on.
+      if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
+        end(e);
+      }
+      return Optional.empty();
+    }
+  }
+
+  private void end(Throwable reason) {
+    // gRPC turns a failure of its callbacks into the end of the call.
+    Uncaught.reportErrorIn(reason);
+    Status status = Status.fromThrowable(reason);
+    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+      mismatch = String.valueOf(status.getDescription());
+    }
+    Builds.mismatchIn(reason).ifPresent(message -> mismatch = message);
+    ClusterTrust.rejection(reason)
+        .ifPresent(cause -> LOG.warn("event=server-not-trusted reason=\"{}\"", cause));
+    if (over.complete(null)) {
+      // A server that is away is asked again and again.
+      boolean told = begun() || status.getCode() != Status.Code.UNAVAILABLE;
+      LOG.atLevel(told ? Level.INFO : Level.DEBUG)
+          .log("event=session-over reason=\"{}\"", reason.getMessage());
+    }
+  }
+
+  // ---- what the server tells -----------------------------------------------------------------
+
+  private synchronized boolean begun() {
+    return worker != null;
+  }
+
+  private synchronized WorkerPort worker() {
+    WorkerPort known = worker;
+    if (known == null) {
+      known = made.apply(this);
+      worker = known;
+    }
+    return known;
+  }
+
+  /** In order, one after the other. */
+  private final class Told implements StreamObserver<WorkResponse> {
+    private final List<WorkerPort.Held> held = new ArrayList<>();
+
+    @Override
+    public void onNext(WorkResponse message) {
+      open.complete(null);
+      if (over.isDone()) {
+        return;
+      }
+      self.seen().accumulateAndGet(message.getIndex(), Math::max);
+      switch (message.getToldCase()) {
+        case LEASE_END_NS -> {
+          pace.leased(message.getLeaseEndNs(), BootClock.nanos());
+          worker().renew(message.getLeaseEndNs());
+        }
+        case HELD -> {
+          pace.receiving(BootClock.nanos());
+          held.add(SessionMessages.held(message.getHeld()));
+        }
+        case BEGIN -> begin();
+        case START -> worker().start(SessionMessages.held(message.getStart()));
+        case STOP -> worker().stop(SessionMessages.stop(message.getStop(), self.worker().worker()));
+        case FORGET -> {
+          AttemptKey key = SessionMessages.key(message.getForget());
+          worker().forget(key);
+          uploads.forget(key);
+        }
+        case INPUT -> input(message.getInput());
+        case TOLD_NOT_SET -> LOG.debug("event=session-open");
+      }
+    }
+
+    private void input(Input input) {
+      worker()
+          .input(SessionMessages.key(input.getAttempt()), SessionMessages.part(input))
+          .thenAccept(
+              taken -> {
+                TakeInputRequest request =
+                    TakeInputRequest.newBuilder()
+                        .setWorker(id())
+                        .setAttempt(input.getAttempt())
+                        .setOffset(taken.offset())
+                        .setClosed(taken.closed())
+                        .build();
+                // If it gets lost, the client sends the part again.
+                var _ = WorkersGrpc.newFutureStub(channel).takeInput(request);
+              });
+    }
+
+    private void begin() {
+      try {
+        uploads.retain(held.stream().map(WorkerPort.Held::key).toList());
+      } catch (IOException e) {
+        LOG.warn("event=old-outputs-not-deleted", e);
+      }
+      worker().begin(List.copyOf(held));
+      held.clear();
+    }
+
+    @Override
+    public void onError(Throwable e) {
+      end(e);
+    }
+
+    @Override
+    public void onCompleted() {
+      end(new IOException("the server ended the session"));
+    }
+  }
+
+  // ---- what the worker tells -----------------------------------------------------------------
+
+  /** Where an attempt writes. */
+  public Path outputFile(AttemptKey key) {
+    return uploads.file(key);
+  }
+
+  /** The cluster's blobs, through this server. */
+  public BlobPort blobs() {
+    return new RemoteBlobs(
+        request -> files().writeBlob(request), request -> files().readBlob(request));
+  }
+
+  private FileServiceGrpc.FileServiceBlockingStub files() {
+    return FileServiceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(BLOB_MS_MAX, TimeUnit.MILLISECONDS);
+  }
+
+  /** Outputs are copied to the server. */
+  public WorkerContext.Copies copies() {
+    return uploads;
+  }
+
+  @Override
+  public void grown(AttemptKey key, long bytes) {
+    uploads.grown(key, bytes);
+  }
+
+  @Override
+  public CompletionStage<Decision> report(Command command) {
+    CompletableFuture<Decision> decided = new CompletableFuture<>();
+    ReportRequest request =
+        ReportRequest.newBuilder()
+            .setCommand(UnsafeByteOperations.unsafeWrap(Entry.encode(command)))
+            .build();
+    WorkersGrpc.newStub(channel)
+        .withDeadlineAfter(REPORT_MS_MAX, TimeUnit.MILLISECONDS)
+        .report(
+            request,
+            new StreamObserver<ReportResponse>() {
+              @Override
+              public void onNext(ReportResponse answer) {
+                Decision decision = DecisionCodec.decode(answer.getDecision().toByteArray());
+                if (decision instanceof Decision.Rejected
+                    && command instanceof Command.ReportEnded end) {
+                  uploads.forget(end.key());
+                }
+                decided.complete(decision);
+              }
+
+              @Override
+              public void onError(Throwable e) {
+                decided.completeExceptionally(e);
+              }
+
+              @Override
+              public void onCompleted() {
+                // The answer has come before.
+              }
+            });
+    return decided;
+  }
+
+  private OutputUploads.Arrived send(OutputUploads.Piece piece) throws IOException {
+    SendOutputRequest request =
+        SendOutputRequest.newBuilder()
+            .setAttempt(SessionMessages.attempt(piece.key()))
+            .setOffset(piece.offset())
+            .setData(UnsafeByteOperations.unsafeWrap(piece.data()))
+            .setLast(piece.last())
+            .build();
+    try {
+      SendOutputResponse answer =
+          WorkersGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(OUTPUT_MS_MAX, TimeUnit.MILLISECONDS)
+              .sendOutput(request);
+      return new OutputUploads.Arrived(answer.getSize(), answer.getDone());
+    } catch (StatusRuntimeException e) {
+      throw new IOException("the server did not respond: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    end(new IOException("the worker is closing the session"));
+    uploads.close();
+    channel.shutdownNow();
+  }
+}

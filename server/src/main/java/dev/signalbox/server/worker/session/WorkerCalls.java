@@ -1,0 +1,302 @@
+package dev.signalbox.server.worker.session;
+
+import com.google.protobuf.UnsafeByteOperations;
+import dev.signalbox.api.members.v1.GoOnRequest;
+import dev.signalbox.api.members.v1.GoOnResponse;
+import dev.signalbox.api.members.v1.ReportRequest;
+import dev.signalbox.api.members.v1.ReportResponse;
+import dev.signalbox.api.members.v1.SendOutputRequest;
+import dev.signalbox.api.members.v1.SendOutputResponse;
+import dev.signalbox.api.members.v1.TakeInputRequest;
+import dev.signalbox.api.members.v1.TakeInputResponse;
+import dev.signalbox.api.members.v1.WorkRequest;
+import dev.signalbox.api.members.v1.WorkResponse;
+import dev.signalbox.api.members.v1.WorkersGrpc;
+import dev.signalbox.api.v1.Build;
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.InputTaken;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.DecisionCodec;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.cluster.Cluster;
+import dev.signalbox.server.raft.leader.RenewalInterval;
+import dev.signalbox.server.raft.replica.AttachedWorker;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.rpc.CallContext;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.Handler;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.store.output.ClusterOutput;
+import dev.signalbox.worker.background.Uncaught;
+import dev.signalbox.worker.posix.BootClock;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A server's end of its workers' sessions. What may wait leaves the event loop. */
+public final class WorkerCalls implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerCalls.class);
+
+  /** A worker that is silent for this long may have a session elsewhere. */
+  private static final long SILENT_NS_MAX = 5_000_000_000L;
+
+  /**
+   * @param endNs when the session ends unless the worker asks for a lease
+   * @param renewing whether a request to the leader is in flight
+   */
+  private record Session(
+      ConnectedWorker worker,
+      Build build,
+      AttachedWorker attached,
+      AtomicLong endNs,
+      AtomicBoolean renewing) {}
+
+  private final Cluster cluster;
+  private final Replica replica;
+  private final ClusterOutput outputs;
+  private final UnaryOperator<TaskSecrets> decrypt;
+  private final Executor blocking;
+  private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+
+  public WorkerCalls(
+      Cluster cluster,
+      ClusterOutput outputs,
+      UnaryOperator<TaskSecrets> decrypt,
+      Executor blocking) {
+    this.cluster = cluster;
+    this.replica = cluster.replica();
+    this.outputs = outputs;
+    this.decrypt = decrypt;
+    this.blocking = blocking;
+  }
+
+  public void register(OperationTable table) {
+    table.add(
+        WorkersGrpc.getWorkMethod(),
+        new Handler.Raw<>(
+            caller ->
+                ServerCalls.asyncServerStreamingCall(
+                    (request, out) -> work(caller, request, out))));
+    table.nonBlocking(WorkersGrpc.getGoOnMethod(), this::goOn);
+    table.nonBlocking(WorkersGrpc.getTakeInputMethod(), this::takeInput);
+    table.nonBlocking(WorkersGrpc.getReportMethod(), this::report);
+    table.blocking(WorkersGrpc.getSendOutputMethod(), this::sendOutput);
+  }
+
+  /** With the shared key, a worker's word for who it is must do. */
+  private static void requireSelf(Caller caller, String worker) throws StatusException {
+    if (!caller.equals(Caller.WORKER) && !caller.name().equals(worker)) {
+      throw denied("worker " + caller.name() + " cannot act for " + Quoting.quote(worker));
+    }
+  }
+
+  /** An attempt that is not known passes: its fence makes a report harmless. */
+  private void requireOwn(Caller caller, AttemptKey key) throws StatusException {
+    Optional<Attempt> attempt =
+        replica
+            .live(key.run())
+            .filter(run -> run.spec().indexOf(key.task()) >= 0)
+            .flatMap(
+                run ->
+                    run.task(run.spec().indexOf(key.task())).attempts().stream()
+                        .filter(each -> each.fence() == key.fence())
+                        .findAny());
+    if (attempt.isPresent()) {
+      requireSelf(caller, attempt.get().worker().value());
+    }
+  }
+
+  private static StatusException denied(String cause) {
+    return Status.PERMISSION_DENIED
+        .withDescription(AuthErrors.forbidden(cause).getMessage())
+        .asException();
+  }
+
+  private void work(Caller caller, WorkRequest request, StreamObserver<WorkResponse> observer) {
+    try {
+      requireSelf(caller, request.getWorker());
+      if (request.getLabelsList().stream()
+          .anyMatch(
+              label -> label.equals(Labels.SERVER) || label.startsWith(Labels.WORKER + "="))) {
+        throw denied("a worker cannot have a server's or another worker's label");
+      }
+      cluster.upgrades().requireSupported(request.getBuild());
+    } catch (StatusException e) {
+      observer.onError(e);
+      return;
+    }
+    var stream = (ServerCallStreamObserver<WorkResponse>) observer;
+    WorkerId id = new WorkerId(request.getWorker());
+    ConnectedWorker worker =
+        new ConnectedWorker(
+            new Command.RegisterWorker(id, request.getSlots(), request.getLabelsList()),
+            stream,
+            replica::index,
+            decrypt);
+    Session session =
+        new Session(
+            worker,
+            request.getBuild(),
+            replica.workers().attach(id, worker),
+            new AtomicLong(System.nanoTime() + SILENT_NS_MAX),
+            new AtomicBoolean());
+    stream.setOnCancelHandler(
+        () -> {
+          if (session.equals(sessions.get(id.value()))) {
+            // Most likely it has exited. If not, its next renewal gets it new tasks again.
+            blocking.execute(() -> cluster.leases().signOff(worker.worker(), session.build()));
+          }
+          end(session);
+        });
+    Session before = sessions.put(id.value(), session);
+    if (before != null) {
+      before.worker().end();
+    }
+    worker.greet();
+    LOG.info("event=worker-connected worker={}", id);
+  }
+
+  private void end(Session session) {
+    WorkerId id = session.worker().worker().worker();
+    session.worker().end();
+    replica.workers().detach(session.attached());
+    if (sessions.remove(id.value(), session)) {
+      LOG.info("event=worker-disconnected worker={}", id);
+    }
+  }
+
+  /** Ends the sessions of workers that have stopped renewing. Called every second. */
+  public void endSilent() {
+    for (Session session : sessions.values()) {
+      if (System.nanoTime() - session.endNs().get() > 0) {
+        session.worker().leave();
+        end(session);
+      }
+    }
+  }
+
+  /** Sends all workers to other servers: this one is stopping. */
+  @Override
+  public void close() {
+    sessions.values().forEach(session -> session.worker().leave());
+  }
+
+  /** Responds at once, so that the worker knows that this server is alive. The lease follows. */
+  private CompletionStage<GoOnResponse> goOn(CallContext call, GoOnRequest request)
+      throws StatusException {
+    requireSelf(call.caller(), request.getWorker());
+    Session session = sessions.get(request.getWorker());
+    if (session == null) {
+      throw Status.NOT_FOUND.withDescription("the worker has no session").asException();
+    }
+    Duration interval = RenewalInterval.of(replica.state());
+    session
+        .endNs()
+        .set(System.nanoTime() + SILENT_NS_MAX + RenewalInterval.slack(interval).toNanos());
+    // Retries must not pile up at a leader that is slow.
+    if (session.renewing().compareAndSet(false, true)) {
+      blocking.execute(
+          () -> {
+            try {
+              renew(session, request);
+            } finally {
+              session.renewing().set(false);
+            }
+          });
+    }
+    return CompletableFuture.completedStage(
+        GoOnResponse.newBuilder()
+            .setIntervalMs(interval.toMillis())
+            .setEnroll(replica.state().auth().authority().isPresent())
+            .build());
+  }
+
+  private void renew(Session session, GoOnRequest request) {
+    long askedNs = BootClock.nanos();
+    Uncaught.watch(
+        cluster
+            .leases()
+            .renew(session.worker().worker(), session.build(), request.getIndex())
+            .thenAccept(
+                lease ->
+                    lease.ifPresent(
+                        allowed -> {
+                          long endNs = askedNs + allowed.toNanos();
+                          session
+                              .worker()
+                              .leaseEnds(endNs, request.getAskedNs() + allowed.toNanos());
+                          replica.workers().extendLease(session.attached(), endNs);
+                        })));
+  }
+
+  private CompletionStage<TakeInputResponse> takeInput(CallContext call, TakeInputRequest request)
+      throws StatusException {
+    requireSelf(call.caller(), request.getWorker());
+    Session session = sessions.get(request.getWorker());
+    if (session != null) {
+      InputTaken taken = new InputTaken(request.getOffset(), request.getClosed());
+      session.worker().taken(SessionMessages.key(request.getAttempt()), taken);
+    }
+    return CompletableFuture.completedStage(TakeInputResponse.getDefaultInstance());
+  }
+
+  private CompletionStage<ReportResponse> report(CallContext call, ReportRequest request)
+      throws StatusException {
+    Command command = Entry.decodeCommand(request.getCommand().toByteArray());
+    requireOwn(
+        call.caller(),
+        switch (command) {
+          case Command.ReportWaiting report -> report.key();
+          case Command.ReportStarted report -> report.key();
+          case Command.ReportEnded report -> report.key();
+          default ->
+              throw Status.INVALID_ARGUMENT.withDescription("not a worker's report").asException();
+        });
+    return replica
+        .commands()
+        .report(command)
+        .thenApply(decision -> UnsafeByteOperations.unsafeWrap(DecisionCodec.encode(decision)))
+        .thenApply(bytes -> ReportResponse.newBuilder().setDecision(bytes).build())
+        .exceptionallyCompose(e -> CompletableFuture.failedStage(Status.UNAVAILABLE.asException()));
+  }
+
+  private SendOutputResponse sendOutput(Caller caller, SendOutputRequest request)
+      throws StatusException {
+    try {
+      byte[] data = request.getData().toByteArray();
+      AttemptKey key = SessionMessages.key(request.getAttempt());
+      requireOwn(caller, key);
+      OptionalLong size = outputs.take(key, request.getOffset(), data, request.getLast());
+      long end = request.getOffset() + data.length;
+      return SendOutputResponse.newBuilder()
+          .setSize(size.orElse(end))
+          .setDone(size.isEmpty() || (request.getLast() && size.getAsLong() == end))
+          .build();
+    } catch (IOException | RuntimeException e) {
+      LOG.warn("event=output-not-kept attempt={}", request.getAttempt().getRun(), e);
+      throw Status.UNAVAILABLE.asException();
+    }
+  }
+}

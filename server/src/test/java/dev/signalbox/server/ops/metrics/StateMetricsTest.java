@@ -1,0 +1,190 @@
+package dev.signalbox.server.ops.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.schedule.Tick;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.State;
+import dev.signalbox.server.platform.metrics.Metrics;
+import dev.signalbox.server.platform.metrics.Scrape;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class StateMetricsTest {
+  private static final TaskSpec TASK = TaskSpec.of("t", new Action.Fake("succeed"));
+  private static final Schedule EACH_MINUTE =
+      new Schedule(
+          List.of("* * * * *"),
+          0,
+          "UTC",
+          0,
+          Long.MAX_VALUE,
+          Schedule.CatchUp.ALL,
+          0,
+          Schedule.Overlap.QUEUE);
+
+  private final State state = new State();
+  private final RunMetrics runs = new RunMetrics();
+  private long nowMs = 1_000_000;
+
+  private void apply(Command command) {
+    Decision decision = state.apply(state.index() + 1, nowMs, command);
+    assertThat(decision).isInstanceOf(Decision.Accepted.class);
+    runs.applied(state, (Decision.Accepted) decision);
+  }
+
+  private void register(List<String> names) {
+    apply(new Command.ChangeJobs(names.stream().map(StateMetricsTest::scheduled).toList(), ""));
+  }
+
+  private static JobChange scheduled(String name) {
+    return new JobChange(
+        name, 0, new JobDefinition(JobSpec.of(name, TASK), 0, EACH_MINUTE, "", ""));
+  }
+
+  private void planTickIn(String job, long inMs) {
+    long knownMs = state.plans().get(job).orElseThrow().knownMs();
+    Tick tick = new Tick(nowMs + inMs, nowMs, 0);
+    apply(new Command.PlanTicks(job, knownMs, List.of(tick), tick.timeMs()));
+  }
+
+  private void submit(String queue) {
+    apply(
+        new Command.SubmitRun(
+            Submission.of(new JobSpec("file", Map.of(), queue, 0, List.of(TASK)))));
+  }
+
+  private List<String> series(int seriesMax) {
+    Metrics metrics = new Metrics(seriesMax);
+    StateMetrics.Reader reader =
+        new StateMetrics.Reader() {
+          @Override
+          public <T> T read(Function<State, T> view) {
+            return view.apply(state);
+          }
+        };
+    metrics.addLast(new StateMetrics(reader, () -> nowMs)::collect);
+    metrics.add(runs::collect);
+    return metrics.text().lines().filter(line -> !line.startsWith("#")).toList();
+  }
+
+  @Test
+  void aQueueIsAsOldAsItsOldestRunThatIsNotPaused() {
+    register(List.of("paused"));
+    apply(new Command.PauseJob("paused", true));
+    apply(
+        new Command.SubmitRun(
+            Submission.of(JobSpec.of("paused", TASK)).withOrigin(Origin.ofVersion(1))));
+    apply(new Command.ConfigureQueue("etl", 3));
+    for (String queue : List.of("default", "default", "etl")) {
+      nowMs += 10_000;
+      submit(queue);
+    }
+    nowMs += 500;
+
+    assertThat(series(1_000))
+        .contains(
+            "signalbox_waiting_runs 3",
+            "signalbox_queue_waiting_runs{queue=\"default\"} 2",
+            "signalbox_queue_oldest_waiting_seconds{queue=\"default\"} 20.5",
+            "signalbox_queue_oldest_waiting_seconds{queue=\"etl\"} 0.5",
+            "signalbox_queue_concurrency{queue=\"etl\"} 3",
+            "signalbox_schedules 0");
+  }
+
+  @Test
+  void aScheduleIsOverdueUntilItsRunExistsAndThenReportsItsLag() {
+    register(List.of("job"));
+    planTickIn("job", 20_000);
+    assertThat(series(1_000)).contains("signalbox_schedule_overdue_seconds{job_name=\"job\"} 0");
+
+    nowMs += 110_000;
+    assertThat(series(1_000))
+        .contains(
+            "signalbox_schedule_overdue_seconds{job_name=\"job\"} 90",
+            "signalbox_schedules_overdue 1");
+
+    apply(new Command.PassTime());
+    nowMs += 7_000;
+    assertThat(series(1_000))
+        .contains(
+            "signalbox_schedules_overdue 0",
+            "signalbox_schedule_lag_seconds_sum 90",
+            "signalbox_schedule_lag_seconds_bucket{le=\"60.0\"} 0",
+            "signalbox_schedule_lag_seconds_bucket{le=\"300.0\"} 1",
+            "signalbox_runs_submitted_total{cause=\"schedule\"} 1",
+            "signalbox_job_unsuccessful_seconds{job_name=\"job\"} 7");
+  }
+
+  @Test
+  void removedJobsAndQueuesHaveNoSeries() {
+    register(List.of("gone"));
+    apply(new Command.ConfigureQueue("gone", 1));
+    assertThat(series(1_000)).filteredOn(line -> line.contains("gone")).hasSize(7);
+
+    apply(new Command.ChangeJobs(List.of(new JobChange("gone", 1, null)), ""));
+    apply(new Command.ConfigureQueue("gone", 0));
+
+    assertThat(series(1_000)).noneMatch(line -> line.contains("gone"));
+  }
+
+  @Test
+  void beyondTheLimitWhatNeedsAttentionStaysAndTheRestIsCounted() {
+    register(IntStream.range(0, 10_000).mapToObj(n -> "job-" + n).toList());
+    for (int n = 0; n < 900; n++) {
+      apply(new Command.ConfigureQueue("queue-" + n, 1));
+      apply(new Command.RegisterWorker(new WorkerId("w" + n), 2));
+    }
+    submit("queue-99");
+    planTickIn("job-9999", 1_000);
+    nowMs += 100_000;
+
+    List<String> series = series(1_000);
+
+    assertThat(series)
+        .hasSizeBetween(800, 1_000)
+        .contains(
+            "signalbox_schedule_overdue_seconds{job_name=\"job-9999\"} 99",
+            "signalbox_queue_oldest_waiting_seconds{queue=\"queue-99\"} 100",
+            "signalbox_jobs 10000",
+            "signalbox_slots 1800",
+            omitted("job", 10_000, series, "signalbox_job_consecutive_failures{"),
+            omitted("queue", 901, series, "signalbox_queue_concurrency{"),
+            omitted("worker", 900, series, "signalbox_worker_slots{"));
+  }
+
+  private static String omitted(String kind, int all, List<String> series, String prefix) {
+    long shown = series.stream().filter(line -> line.startsWith(prefix)).count();
+    return "signalbox_metrics_omitted{kind=\"" + kind + "\"} " + (all - shown);
+  }
+
+  @Test
+  void labelValuesAreEscapedAndOnlyWholeValuesLoseTheirFraction() {
+    Scrape scrape = new Scrape(1_000);
+    var family = scrape.gauges("some", "Version 1.0");
+    family.add(12_000_000, "name", "a\"} 1.0\nb\\");
+    family.add(0.25, "name", "c");
+
+    assertThat(scrape.text())
+        .isEqualTo(
+            """
+            # HELP some Version 1.0
+            # TYPE some gauge
+            some{name="a\\"} 1.0\\nb\\\\"} 12000000
+            some{name="c"} 0.25
+            """);
+  }
+}

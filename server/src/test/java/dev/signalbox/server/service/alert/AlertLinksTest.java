@@ -1,0 +1,57 @@
+package dev.signalbox.server.service.alert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.core.alert.Digest;
+import dev.signalbox.core.alert.Incident;
+import dev.signalbox.core.registry.AlertEvent;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class AlertLinksTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String UI = "https://jobs.example.com/signalbox/ui/";
+  private static final String RUN = UI + "runs/r42";
+  private static final String JOB = UI + "jobs/team-a/hourly";
+
+  /** The first detail imitates the line of a link. */
+  private static final Digest DIGEST =
+      new Digest(
+          1,
+          0,
+          List.of(2, 0, 0, 1),
+          List.of(
+              new Incident(AlertEvent.FAILURE, "nightly", 42, 0, "no table\n  https://other.test"),
+              new Incident(AlertEvent.LATE, "team-a/hourly", 0, 0, ""),
+              Incident.ofServer("n2", true, 0, "")));
+
+  private final AlertMessage message = AlertText.message("ops", DIGEST, UI);
+
+  @Test
+  void aWebhookGetsThePageOfEachRunOrJob() {
+    JsonNode body = JSON.valueToTree(message.document());
+    assertThat(body.findValuesAsText("url")).containsExactly(RUN, JOB, "");
+  }
+
+  @Test
+  void textHasEachLinkOnItsOwnLine() {
+    assertThat(message.text().lines()).contains("  " + RUN, "  " + JOB);
+    assertThat(String.valueOf(ChatPayloads.slack(message).get("text")).lines())
+        .contains("  " + RUN);
+  }
+
+  @Test
+  void discordGetsOnlyOurLinksOutsideTheCodeBlock() {
+    assertThat(String.valueOf(ChatPayloads.discord(message).get("content")))
+        .containsOnlyOnce(RUN)
+        .endsWith("```\n<" + RUN + ">\n<" + JOB + ">");
+  }
+
+  @Test
+  void teamsCanOpenOnlyOurLinks() {
+    JsonNode body = JSON.valueToTree(ChatPayloads.teams(message));
+    assertThat(body.findValuesAsText("url")).containsExactly(RUN, JOB);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.signalbox.server.service.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.api.v1.ApplyJobsRequest;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.service.FakeReplica;
+import dev.signalbox.server.service.Services;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class RunWindowsTest {
+  private static final Schedule NIGHTLY =
+      new Schedule(
+          List.of("0 3 * * *"),
+          0,
+          "Europe/Berlin",
+          0,
+          Long.MAX_VALUE,
+          Schedule.CatchUp.LATEST,
+          0,
+          Schedule.Overlap.QUEUE);
+
+  private static Submission add(FeatureLevel level, Map<String, String> params) {
+    InstantSource noon = InstantSource.fixed(Instant.parse("2026-01-31T12:00:00Z"));
+    JobSpec job = JobSpec.of("job", TaskSpec.of("t", new Action.Script("x")));
+    return new RunWindows(noon, () -> level).addTo(Submission.of(job).withParams(params), NIGHTLY);
+  }
+
+  @Test
+  void aManualRunGetsTheWindowOfTheLatestScheduledTime() {
+    Submission run = add(FeatureLevel.CURRENT, Map.of("shop", "north"));
+    assertThat(run.params())
+        .isEqualTo(
+            Map.of(
+                "shop", "north",
+                "tick", "2026-01-31T03:00:00+01:00",
+                "window_start", "2026-01-30T03:00:00+01:00",
+                "window_end", "2026-01-31T03:00:00+01:00",
+                "window_date", "2026-01-30"));
+    assertThat(run.origin().impliedWindow()).isTrue();
+    assertThat(add(FeatureLevel.L2, Map.of()).params()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2026-01-10", "2026-01-10 03:00", "2026-01-10T02:00:00Z"})
+  void aNamedTimeSelectsItsWindow(String tick) {
+    Submission run = add(FeatureLevel.CURRENT, Map.of("tick", tick));
+    assertThat(run.params())
+        .containsEntry("tick", tick.endsWith("Z") ? tick : "2026-01-10T03:00:00+01:00")
+        .containsEntry("window_date", "2026-01-09");
+    assertThat(run.origin().impliedWindow()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2026-1-31", "20260131", "2026-02-30", "yesterday", ""})
+  void aMistypedTimeIsRejected(String tick) {
+    assertThatThrownBy(() -> add(FeatureLevel.CURRENT, Map.of("tick", tick)))
+        .isInstanceOf(ServiceException.class)
+        .hasMessageContaining("2026-01-31T03:00:00Z");
+  }
+
+  @Test
+  void aGivenWindowIsNotMixedWithTheLatestOne() {
+    Map<String, String> given = Map.of("window_date", "2025-05-05");
+    assertThat(add(FeatureLevel.CURRENT, given).params()).isEqualTo(given);
+  }
+
+  @Test
+  void registeredJobsAndJobFilesBothGetOne() {
+    Services runs = new FakeReplica().service(ServiceLimits.DEFAULT, Thread::startVirtualThread);
+    JobDocument document =
+        JobDocument.newBuilder()
+            .setName("nightly")
+            .setText("schedule: '@daily'\ncommand: [echo, '${params.window_date}']")
+            .build();
+    runs.jobs()
+        .apply(Caller.ANONYMOUS, ApplyJobsRequest.newBuilder().addDocuments(document).build())
+        .toCompletableFuture()
+        .join();
+    for (RunRequest.Builder request :
+        List.of(
+            RunRequest.newBuilder().setJob("nightly"),
+            RunRequest.newBuilder().setDocument(document))) {
+      String id =
+          runs.submits()
+              .run(Caller.ANONYMOUS, request.build())
+              .toCompletableFuture()
+              .join()
+              .getId();
+      GetRequest get = GetRequest.newBuilder().setRun(id).build();
+      assertThat(runs.runs().get(Caller.ANONYMOUS, get).getParamsMap().get("window_date"))
+          .matches("\\d{4}-\\d\\d-\\d\\d");
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package dev.signalbox.server.transport.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class ModuleLinkerTest {
+  private static String link(Map<String, String> sources) {
+    return ModuleLinker.link("main.js", sources::get);
+  }
+
+  @Test
+  void eachModuleIsLinkedOnceAndBeforeItsImporters() {
+    String main =
+        """
+        import { twice as double } from './lib/twice.js';
+        import { one } from './one.js';
+        // A comment.
+        await double(one);
+        """;
+    String twice =
+        """
+        import htm from 'htm';
+        import {
+          one,
+        } from '../one.js';
+
+        /**
+         * export const hidden = 0;
+         */
+        export function twice(value) {
+          return `$${value} // text` + one;
+        }
+        """;
+
+    assertThat(
+            link(
+                Map.of(
+                    "main.js", main, "lib/twice.js", twice, "one.js", "export const one = 1;\n")))
+        .isEqualTo(
+            """
+            import * as $htm from 'htm';
+            const $one_js = (() => {
+            const one = 1;
+            return { one };
+            })();
+            const $lib$twice_js = (() => {
+            const { default: htm } = $htm;
+            const {
+            one,
+            } = $one_js;
+            function twice(value) {
+            return `$${value} // text` + one;
+            }
+            return { twice };
+            })();
+            const { twice: double } = $lib$twice_js;
+            const { one } = $one_js;
+            await double(one);
+            """);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "export let a = 1;",
+        "export default 1;",
+        "export { a };",
+        "import './a.js';",
+        "import * as a from './a.js';"
+      })
+  void otherFormsOfImportAndExportAreRejected(String line) {
+    assertThatThrownBy(() -> link(Map.of("main.js", line + "\n")))
+        .hasMessage("main.js cannot be linked: " + line);
+  }
+
+  @Test
+  void anImportCycleIsRejected() {
+    var sources =
+        Map.of(
+            "main.js", "import { a } from './a.js';\n", "a.js", "import { b } from './main.js';\n");
+
+    assertThatThrownBy(() -> link(sources)).hasMessageContaining("cycle: [main.js, a.js]");
+  }
+}

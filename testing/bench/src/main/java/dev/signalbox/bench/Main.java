@@ -1,0 +1,111 @@
+package dev.signalbox.bench;
+
+import dev.signalbox.server.platform.logging.Logging;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * {@code ./dev bench [--only NAME,…] [--json FILE]}. Exit code 0 when it could measure, met or not.
+ */
+public final class Main {
+  /** Something that measures one or more figures. */
+  @FunctionalInterface
+  interface Measurement {
+    List<Figure> measure() throws Exception;
+  }
+
+  private Main() {}
+
+  public static void main(String[] arguments) throws Exception {
+    Set<String> only = Set.of();
+    Path json = null;
+    for (int i = 0; i < arguments.length; i++) {
+      switch (arguments[i]) {
+        case "--only" -> only = Set.copyOf(Arrays.asList(arguments[++i].split(",")));
+        case "--json" -> json = Path.of(arguments[++i]);
+        default -> {
+          System.err.println(
+              "usage: dev bench [--only NAME,…] [--json FILE]; names: " + all().keySet());
+          System.exit(2);
+        }
+      }
+    }
+    Set<String> unknown = new java.util.TreeSet<>(only);
+    unknown.removeAll(all().keySet());
+    if (!unknown.isEmpty()) {
+      System.err.println("no figure " + unknown + "; there are " + all().keySet());
+      System.exit(2);
+    }
+    // Some benchmarks run parts of the server in this process.
+    Logging.level("WARN");
+    Logging.quietJdk();
+    // A measurement that fails or is interrupted must not leave servers behind.
+    Runtime.getRuntime().addShutdownHook(new Thread(Main::killChildren));
+    List<Figure> figures = measure(only);
+    if (json != null) {
+      Files.write(json, figures.stream().map(Figure::json).toList());
+    }
+    System.exit(0);
+  }
+
+  private static void killChildren() {
+    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private static List<Figure> measure(Set<String> only) throws Exception {
+    List<Figure> figures = new ArrayList<>();
+    for (Map.Entry<String, Measurement> each : all().entrySet()) {
+      if (only.isEmpty() || only.contains(each.getKey())) {
+        for (Figure figure : each.getValue().measure()) {
+          System.out.println(figure.line());
+          figures.add(figure);
+        }
+      }
+    }
+    return figures;
+  }
+
+  private static Map<String, Measurement> all() {
+    Map<String, Measurement> all = new LinkedHashMap<>();
+    all.put("submit_single", Submissions::single);
+    all.put("submit_batch", Submissions::batch);
+    all.put("runs_true", Runs::trues);
+    all.put("submit_to_start", Runs::submitToStart);
+    all.put("fresh", FreshServers::all);
+    all.put("status_polls", Polls::polls);
+    all.put("status_polls_tls", SecuredPolls::ratio);
+    all.put("ready", Starts::ready);
+    all.put("memory_idle", Memory::idle);
+    all.put("memory_queued", Memory::queued);
+    all.put("restart_history", Starts::restartWithHistory);
+    all.put("history", HistoryQueries::all);
+    all.put("flat", Runs::flat);
+    all.put("cluster_failover", Clusters::failover);
+    all.put("cluster_runs", Clusters::runs);
+    all.put("release", PreviousRelease::compare);
+    all.put("cluster_live_runs", Clusters::liveRuns);
+    all.put("workers", ManyWorkers::all);
+    all.put("firing_lag", Schedules::lag);
+    all.put("schedule_burst", Schedules::burst);
+    all.put("schedules", Schedules::many);
+    all.put("armada", ArmadaStates::all);
+    all.put("apply_jobs", Jobs::apply);
+    all.put("fan_out", Jobs::fanOut);
+    all.put("chain", Jobs::chain);
+    all.put("sql_small", SqlPrograms::small);
+    all.put("sql_rows", SqlPrograms::rows);
+    all.put("to_pandas", DataFrames::all);
+    all.put("models", Models::all);
+    all.put("log-tail", LogTails::all);
+    all.put("web", WebUi::all);
+    all.put("state_scaling", StateScaling::all);
+    all.put("splitter_scaling", SplitterScaling::worst);
+    return all;
+  }
+}

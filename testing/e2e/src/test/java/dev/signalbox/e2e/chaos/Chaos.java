@@ -1,0 +1,224 @@
+package dev.signalbox.e2e.chaos;
+
+import dev.signalbox.e2e.chaos.ChaosFaults.Kind;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.Machine;
+import dev.signalbox.e2e.support.Machines;
+import dev.signalbox.e2e.support.Rack;
+import dev.signalbox.e2e.support.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assumptions;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * {@code ./dev chaos}: a secured cluster on separate machines, under load and random faults. See
+ * docs/operations/guarantees.md.
+ *
+ * @param duration the faults continue for at least this long, and until each kind has happened
+ * @param build the checkout or release that the servers run, unless a bug is planted
+ */
+record Chaos(
+    long seed, Duration duration, List<Kind> faults, @Nullable PlantedBug bug, Path build) {
+  static final int SLOTS = 3;
+
+  static final String FOLLOWED = "runs followed to their end";
+  static final String SCHEDULED = "runs started by the schedule";
+  static final String QUEUE_FULL = "starts that filled the queue";
+  static final String WORKER_FULL = "starts that filled a worker";
+  private static final String SNAPSHOTS = "snapshots installed";
+
+  /** A run with all faults in which one of these stays 0 has not tested what it claims to. */
+  private static final List<String> REQUIRED =
+      List.of(
+          SCHEDULED,
+          QUEUE_FULL,
+          WORKER_FULL,
+          SNAPSHOTS,
+          "runs SUCCEEDED",
+          "attempts FAILED",
+          "attempts LOST");
+
+  private static final int RUNS_PER_FAULT_MIN = 3;
+
+  static final List<Kind> ALL_FAULTS = List.of(Kind.values());
+
+  Chaos(long seed, Duration duration, List<Kind> faults, @Nullable PlantedBug bug) {
+    this(seed, duration, faults, bug, Launcher.root());
+  }
+
+  /** A longer lease allows a longer stall. The other faults need one that they outlast. */
+  int leaseMs() {
+    return faults.equals(List.of(Kind.STALLED_SUPERVISOR)) ? 6_000 : 4_000;
+  }
+
+  List<String> serverOptions(int slots) {
+    return List.of(
+        "--lease=" + leaseMs() + "ms",
+        // Each comparison hashes the whole state, also during a replay.
+        "--compare-every=500",
+        "--docker.host=none",
+        "--worker.slots=" + slots,
+        "--queues.limited.concurrency=" + ChaosJob.QUEUE_LIMIT);
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try {
+      System.exit(parse(arguments).run().violations().isEmpty() ? 0 : 1);
+    } catch (IllegalArgumentException e) {
+      System.err.printf(
+          "%s%nusage: ./dev chaos [--minutes N] [--seed S] [--faults KIND,...] [--plant BUG]"
+              + " [--build DIR]%nkinds: %s%nbugs: %s%n",
+          e.getMessage(), ALL_FAULTS, List.of(PlantedBug.values()));
+    } catch (TestAbortedException e) {
+      System.err.println("DID NOT RUN: " + e.getMessage());
+    }
+    System.exit(2);
+  }
+
+  private static Chaos parse(String[] arguments) {
+    long seed = ThreadLocalRandom.current().nextLong(1_000_000);
+    long minutes = 1;
+    PlantedBug bug = null;
+    List<Kind> faults = null;
+    Path build = Launcher.root();
+    for (int i = 0; i < arguments.length; i += 2) {
+      String value = i + 1 < arguments.length ? arguments[i + 1] : "";
+      switch (arguments[i]) {
+        case "--seed" -> seed = Long.parseLong(value);
+        case "--minutes" -> minutes = Long.parseLong(value);
+        case "--plant" -> bug = named(PlantedBug.values(), value);
+        case "--faults" ->
+            faults =
+                Stream.of(value.split(",", -1))
+                    .map(name -> named(Kind.values(), name))
+                    .distinct()
+                    .toList();
+        case "--build" -> build = Path.of(value).toAbsolutePath().normalize();
+        default -> throw new IllegalArgumentException("no option " + arguments[i]);
+      }
+    }
+    if (bug != null && !build.equals(Launcher.root())) {
+      throw new IllegalArgumentException("a bug can be planted only in this checkout's build");
+    }
+    if (faults == null) {
+      faults = bug == null ? ALL_FAULTS : List.of(bug.fault());
+    }
+    return new Chaos(seed, Duration.ofMinutes(minutes), faults, bug, build);
+  }
+
+  private static <T> T named(T[] all, String name) {
+    return Stream.of(all)
+        .filter(each -> each.toString().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("unknown name \"" + name + "\""));
+  }
+
+  /** The faults stop at the first violation. The logs stay in target/test-reports. */
+  ChaosReport run() throws Exception {
+    Rack.assumeAllowed();
+    Shell.assumeInstalled("python3");
+    Assumptions.assumeTrue(Files.exists(Path.of("/dev/net/tun")), "needs /dev/net/tun");
+    ChaosHistory.buildChecker();
+    Path reports = Files.createDirectories(Launcher.root().resolve("target/test-reports"));
+    Path directory = Files.createTempDirectory(reports, "chaos-");
+    Path program = bug == null ? build : bug.build(directory.resolve("planted"));
+    ChaosReport report = new ChaosReport(System.out);
+    report.progress(this + "; logs in " + directory);
+    try (Machines machines =
+        Machines.create(new Machines.Layout(directory, directory.resolve("project"), program))) {
+      try {
+        exercise(machines, report, directory);
+      } catch (Exception | AssertionError e) {
+        report.violation("progress", "%s", e);
+        e.printStackTrace(System.out);
+      }
+      checkLogs(machines, report);
+    }
+    if (report.violations().isEmpty() && faults.equals(ALL_FAULTS)) {
+      REQUIRED.stream()
+          .filter(counter -> report.count(counter) == 0)
+          .forEach(counter -> report.violation("load", "no %s", counter));
+    }
+    report.printSummary();
+    System.out.println(this);
+    return report;
+  }
+
+  private void exercise(Machines machines, ChaosReport report, Path directory) throws Exception {
+    List<Machine> all = new ArrayList<>();
+    for (int i = 1; i <= 5; i++) {
+      all.add(machines.add("m" + i));
+    }
+    machines.startSecuredCluster(all.subList(0, 3), serverOptions(SLOTS));
+    AtomicInteger numbers = new AtomicInteger();
+    ChaosWitness witness = new ChaosWitness(machines.witness());
+    ChaosFaults series = new ChaosFaults(machines, all.subList(3, 5), witness, report, this);
+    List<ChaosLoad.Followed> followed;
+    try (ChaosLoad load = new ChaosLoad(new ChaosClient(machines::servers), witness, report)) {
+      load.start();
+      long endNs = System.nanoTime() + duration.toNanos();
+      while (!series.hasDoneEveryKind() || System.nanoTime() - endNs < 0) {
+        int goal = report.count(FOLLOWED) + RUNS_PER_FAULT_MIN;
+        try (ChaosHistory history = new ChaosHistory(machines, witness, report, numbers)) {
+          history.start();
+          Await.until(
+              "more runs end",
+              () -> report.count(FOLLOWED) >= goal || !report.violations().isEmpty());
+          if (report.violations().isEmpty()) {
+            series.next();
+          }
+          history.check(directory.resolve("history.jsonl"));
+        }
+        witness.check(report);
+        if (!report.violations().isEmpty()) {
+          return;
+        }
+      }
+      followed = load.finish();
+    }
+    List<Machine> servers = machines.servers();
+    ChaosChecks checks = new ChaosChecks(report, witness.lives(), followed, servers.getFirst());
+    checks.checkRuns();
+    for (Machine server : servers) {
+      checks.checkServer(server, "I9");
+    }
+    series.cutAllPower();
+    for (Machine server : servers) {
+      checks.checkServer(server, "I10");
+    }
+    witness.check(report);
+    witness.countLimitsReached(report);
+  }
+
+  private static void checkLogs(Machines machines, ChaosReport report) throws Exception {
+    for (Machine server : machines.all()) {
+      for (String line : server.log().lines().toList()) {
+        if (line.contains("SB-STATE-409")) {
+          report.violation("I9", "%s: %s", server, line);
+        } else if (line.contains("event=snapshot_received")) {
+          report.add(SNAPSHOTS);
+        }
+      }
+    }
+  }
+
+  /** The command that repeats this series of faults. */
+  @Override
+  public String toString() {
+    String kinds = faults.stream().map(Kind::toString).collect(Collectors.joining(","));
+    return "./dev chaos --minutes %d --seed %d".formatted(duration.toMinutes(), seed)
+        + (bug == null && faults.equals(ALL_FAULTS) ? "" : " --faults " + kinds)
+        + (bug == null ? "" : " --plant " + bug)
+        + (build.equals(Launcher.root()) ? "" : " --build " + build);
+  }
+}

@@ -1,0 +1,5 @@
+/** Histories and invariants under random faults. */
+@NullMarked
+package dev.signalbox.e2e.chaos;
+
+import org.jspecify.annotations.NullMarked;

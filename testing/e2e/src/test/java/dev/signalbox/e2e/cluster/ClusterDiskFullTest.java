@@ -1,0 +1,105 @@
+package dev.signalbox.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.SmallDisk;
+import dev.signalbox.e2e.support.ThreeServers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Disks of three servers are full. Needs the right to mount. */
+@Tag("slow")
+@Tag("root")
+class ClusterDiskFullTest {
+  @TempDir Path temp;
+  private final List<SmallDisk> disks = new ArrayList<>();
+
+  @BeforeEach
+  void mount() throws Exception {
+    for (String name : List.of("a", "b", "c")) {
+      disks.add(SmallDisk.mount(temp.resolve(name), 256));
+    }
+    assumeThat(disks).as("mounting takes root").allMatch(SmallDisk::mounted);
+  }
+
+  @AfterEach
+  void unmount() throws Exception {
+    for (SmallDisk disk : disks) {
+      disk.close();
+    }
+  }
+
+  /** Ratis leaves an empty file in place of the vote that it has no room for. */
+  @Test
+  void aMemberThatHadNoRoomForItsVoteComesBack() throws Exception {
+    List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
+    try (ThreeServers servers = ThreeServers.start(dataDirs)) {
+      String before = servers.submit(Client.command("before", "true"), "before").getToken();
+      ServerProcess leader = servers.leader();
+      Client.fetchAll(leader, before);
+      // A leader with a full disk would step down before it is stopped.
+      for (int i = 0; i < disks.size(); i++) {
+        if (servers.get(i) != leader) {
+          disks.get(i).fill();
+        }
+      }
+      leader.signal("STOP");
+      List<ServerProcess> cut = new ArrayList<>();
+      Await.until(
+          "an election has failed",
+          () -> {
+            for (ServerProcess server : servers.all()) {
+              if (voteFileIsEmpty(server)) {
+                cut.add(server);
+              }
+            }
+            return !cut.isEmpty();
+          });
+      cut.getFirst().kill();
+      leader.signal("CONT");
+      for (SmallDisk disk : disks) {
+        disk.free();
+      }
+      cut.getFirst().restart();
+      String token = servers.submit(Client.command("after", "true"), "after").getToken();
+      assertThat(Client.fetchAll(cut.getFirst(), token).last().getJobStatus().getCode())
+          .isEqualTo(JobStatus.Code.SUCCEEDED);
+    }
+  }
+
+  @Test
+  void aLeaderWhoseDiskIsFullLetsAnotherOneLeadAndWork() throws Exception {
+    List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
+    try (ThreeServers servers = ThreeServers.start(dataDirs)) {
+      ServerProcess leader = servers.leader();
+      disks.get(servers.all().indexOf(leader)).fill();
+      Await.until("another one leads", () -> servers.leader() != leader);
+      for (int i = 0; i < 9; i++) {
+        String token = servers.submit(Client.command("after", "true"), "after" + i).getToken();
+        assertThat(Client.fetchAll(servers.leader(), token).last().getJobStatus().getCode())
+            .isEqualTo(JobStatus.Code.SUCCEEDED);
+      }
+    }
+  }
+
+  private static boolean voteFileIsEmpty(ServerProcess server) throws Exception {
+    try (Stream<Path> files = Files.walk(server.dataDir().resolve("raft"))) {
+      List<Path> votes =
+          files.filter(file -> file.getFileName().toString().equals("raft-meta")).toList();
+      return Files.size(votes.getFirst()) == 0;
+    }
+  }
+}

@@ -1,0 +1,213 @@
+package dev.signalbox.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Attempt;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.JobStatus;
+import dev.signalbox.api.v1.RetryPolicy;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.Script;
+import dev.signalbox.api.v1.TaskSpec;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.ThreeServers;
+import dev.signalbox.e2e.support.Witness;
+import dev.signalbox.e2e.support.WorkerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three servers and two workers run many tasks while one server after the other is lost. */
+@Tag("slow")
+@Timeout(600)
+class ClusterTest {
+  /** Of four tasks each; {@code -Dsignalbox.runs=250} for a thousand tasks. */
+  private static final int RUNS = Integer.getInteger("signalbox.runs", 50);
+
+  private static final int TASKS = 4;
+
+  /** Each server and each worker runs so many at a time. */
+  private static final int SLOTS = 3;
+
+  @TempDir Path temp;
+
+  private final List<AutoCloseable> open = new ArrayList<>();
+  private Witness witness;
+
+  @BeforeEach
+  void observe() {
+    witness = new Witness(temp.resolve("witness"));
+  }
+
+  @AfterEach
+  void end() throws Exception {
+    for (AutoCloseable each : open.reversed()) {
+      each.close();
+    }
+  }
+
+  private ThreeServers start(String lease) throws Exception {
+    String slots = Integer.toString(SLOTS);
+    ThreeServers servers = ThreeServers.start(temp, "--lease", lease, "--worker.slots", slots);
+    open.add(servers);
+    for (int i = 0; i < 2; i++) {
+      open.add(
+          WorkerProcess.start(
+              temp.resolve("worker" + i), "--join", servers.addresses(i), "--slots", slots));
+    }
+    return servers;
+  }
+
+  private static TaskSpec task(String name, String script, String... needs) {
+    return TaskSpec.newBuilder()
+        .setName(name)
+        .addAllNeeds(List.of(needs))
+        .setScript(Script.newBuilder().setText(script))
+        .setRetry(RetryPolicy.newBuilder().setCount(3))
+        .build();
+  }
+
+  private static RunRequest job(TaskSpec... tasks) {
+    RunRequest.Builder request = RunRequest.newBuilder();
+    request.getSpecBuilder().setName("witnessed").addAllTasks(List.of(tasks));
+    return request.build();
+  }
+
+  /** A task, two that need it, and one that needs both: submitted again and again. */
+  private CompletableFuture<List<Job>> submitGraphs(ThreeServers servers) {
+    String script = witness.script(2);
+    RunRequest graph =
+        job(
+            task("first", script),
+            task("left", script, "first"),
+            task("right", script, "first"),
+            task("last", script, "left", "right"));
+    return CompletableFuture.supplyAsync(() -> submit(servers, graph, "graph", RUNS));
+  }
+
+  private static List<Job> submit(ThreeServers servers, RunRequest request, String id, int count) {
+    List<Job> jobs = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      jobs.add(servers.submit(request, id + i));
+    }
+    return jobs;
+  }
+
+  /** Reads each run from another server than the one before. */
+  private static void assertSucceeded(ThreeServers servers, List<Job> jobs) throws Exception {
+    for (int i = 0; i < jobs.size(); i++) {
+      Job job = jobs.get(i);
+      Client.Fetched fetched = Client.fetchAll(servers.get(i), job.getToken());
+      assertThat(fetched.last().getJobStatus().getCode())
+          .as("%s: %s", job.getId(), fetched.last().getJobStatus().getMessage())
+          .isEqualTo(JobStatus.Code.SUCCEEDED);
+      assertThat(fetched.lines()).as(job.getId()).contains("one", "two");
+    }
+  }
+
+  private void assertEachRanOnce(ThreeServers servers, List<Job> jobs) throws Exception {
+    assertSucceeded(servers, jobs);
+    Map<String, Integer> attempts = witness.attempts();
+    assertThat(attempts).hasSize(jobs.size() * TASKS);
+    assertThat(attempts.values()).containsOnly(1);
+  }
+
+  private static boolean wasLost(ServerProcess server, Job job) {
+    var run = server.api().get(GetRequest.newBuilder().setRun(job.getId()).build());
+    return run.getTasks(0).getAttempts(0).getState().equals("LOST");
+  }
+
+  private void awaitBegun(int tasks) throws Exception {
+    Await.until(tasks + " tasks have begun", () -> witness.begun() >= tasks);
+  }
+
+  @Test
+  void eachTaskRunsOnceThoughTheLeaderIsKilledThreeTimes() throws Exception {
+    ThreeServers servers = start("60s");
+    CompletableFuture<List<Job>> submitted = submitGraphs(servers);
+    for (int kill = 1; kill <= 3; kill++) {
+      awaitBegun(RUNS * TASKS * kill / 4);
+      ServerProcess leader = servers.leader();
+      leader.kill();
+      Thread.sleep(1_000);
+      leader.restart();
+    }
+    assertEachRanOnce(servers, submitted.get());
+  }
+
+  /** One, the other, and then both, which leaves no majority. */
+  @Test
+  void eachTaskRunsOnceThoughFollowersAreKilled() throws Exception {
+    ThreeServers servers = start("60s");
+    ServerProcess leader = servers.leader();
+    List<ServerProcess> followers = servers.all().stream().filter(s -> s != leader).toList();
+    CompletableFuture<List<Job>> submitted = submitGraphs(servers);
+    int step = 1;
+    for (List<ServerProcess> killed :
+        List.of(followers.subList(0, 1), followers.subList(1, 2), followers)) {
+      awaitBegun(RUNS * TASKS * step++ / 4);
+      for (ServerProcess each : killed) {
+        each.kill();
+      }
+      Thread.sleep(1_000);
+      for (ServerProcess each : killed) {
+        each.restart();
+      }
+    }
+    assertEachRanOnce(servers, submitted.get());
+  }
+
+  /** What it had has ended before others begin it again, and when it wakes it harms nothing. */
+  @Test
+  void onlyTheTasksOfALeaderThatSleepsLongerThanItsLeaseRunAgain() throws Exception {
+    ThreeServers servers = start("6s");
+    // All slots are taken until the leader's lease has expired, however slowly the tasks start.
+    Path gate = temp.resolve("gate");
+    RunRequest request = job(task("long", witness.scriptUntil(gate)));
+    List<Job> jobs = new ArrayList<>(submit(servers, request, "long", 5 * SLOTS));
+    awaitBegun(5 * SLOTS);
+    ServerProcess leader = servers.leader();
+    String sleeper = ThreeServers.info(leader).getNode();
+    ServerProcess awake = servers.get(servers.get(0).equals(leader) ? 1 : 0);
+    List<Job> longJobs = List.copyOf(jobs);
+    leader.signal("STOP");
+    try {
+      jobs.addAll(submitGraphs(servers).get());
+      Await.until(
+          "an attempt is lost", () -> longJobs.stream().anyMatch(job -> wasLost(awake, job)));
+      Files.createFile(gate);
+      awaitBegun(5 * SLOTS + RUNS * TASKS / 2);
+    } finally {
+      leader.signal("CONT");
+    }
+    assertSucceeded(servers, jobs);
+    Map<String, Integer> counted = new TreeMap<>();
+    for (Job job : jobs) {
+      var run = servers.get(0).api().get(GetRequest.newBuilder().setRun(job.getId()).build());
+      for (var task : run.getTasksList()) {
+        counted.put(job.getId() + "/" + task.getName(), task.getAttemptsCount());
+        assertThat(task.getAttemptsList())
+            .filteredOn(attempt -> !attempt.getState().equals("SUCCEEDED"))
+            .as("%s/%s", job.getId(), task.getName())
+            .allMatch(attempt -> attempt.getState().equals("LOST"))
+            .extracting(Attempt::getWorker)
+            .allMatch(sleeper::equals);
+      }
+    }
+    assertThat(counted.values()).contains(2);
+    assertThat(witness.attempts()).isEqualTo(counted);
+  }
+}

@@ -1,0 +1,86 @@
+package dev.signalbox.e2e.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients that know several servers of a cluster, when the one that they talk to is killed. */
+@Tag("slow")
+@Timeout(300)
+class SeveralServersTest {
+  private static final int LINES = 600;
+  private static final String COUNT =
+      "for i in $(seq 1 " + LINES + "); do echo line $i; sleep 0.01; done";
+
+  @TempDir Path temp;
+
+  @Test
+  void noLineIsLostOrDoubledWhenTheServerThatAClientTalksToIsKilled() throws Exception {
+    try (ServerProcess first = ServerProcess.start(temp.resolve("a"));
+        // Its own tasks would be lost with it for as long as it is away.
+        ServerProcess second = join("b", first, "--worker.slots", "0");
+        ServerProcess third = join("c", first)) {
+      String servers = second.address() + "," + third.address() + "," + first.address();
+      Process run = start("run", "run", "--server", servers, "--", "bash", "-c", COUNT);
+      Launcher.Result submitted =
+          Launcher.run("submit", "--server", servers, "--", "bash", "-c", COUNT);
+      assertThat(submitted.exitCode()).as(submitted.err()).isZero();
+      Process fetch =
+          start("fetch", "fetch", "--follow", "--server", servers, submitted.out().strip());
+      Await.until("both print", () -> printed("run") && printed("fetch"));
+      Await.until("all vote", () -> cluster(third).getSurvivesLoss());
+
+      second.kill();
+
+      Launcher.Result list = Launcher.run("list", "--server", servers);
+      assertThat(list.exitCode()).as(list.err()).isZero();
+      assertThat(list.out()).contains("r1", "r2");
+      assertThat(run.waitFor()).as(text("run.err")).isZero();
+      assertThat(fetch.waitFor()).as(text("fetch.err")).isZero();
+      String all =
+          IntStream.rangeClosed(1, LINES)
+              .mapToObj(i -> "line " + i + "\n")
+              .collect(Collectors.joining());
+      assertThat(text("run.out")).isEqualTo(all);
+      assertThat(text("fetch.out")).isEqualTo(all);
+      Await.until("the loss is told", () -> !cluster(third).getSurvivesLoss());
+      assertThat(cluster(third).getOutlook()).contains("is not responding");
+    }
+  }
+
+  private static ClusterInfo cluster(ServerProcess server) {
+    return server.api().getCluster(GetClusterRequest.getDefaultInstance());
+  }
+
+  private ServerProcess join(String name, ServerProcess member, String... more) throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("--join", member.address()));
+    arguments.addAll(List.of(more));
+    return ServerProcess.start(temp.resolve(name), arguments.toArray(String[]::new));
+  }
+
+  private Process start(String name, String... arguments) throws Exception {
+    return Launcher.start(temp.resolve(name + ".out"), temp.resolve(name + ".err"), arguments);
+  }
+
+  private boolean printed(String name) throws Exception {
+    return !text(name + ".out").isEmpty();
+  }
+
+  private String text(String file) throws Exception {
+    return Files.readString(temp.resolve(file));
+  }
+}

@@ -1,0 +1,5 @@
+/** Several servers and workers. */
+@NullMarked
+package dev.signalbox.e2e.cluster;
+
+import org.jspecify.annotations.NullMarked;

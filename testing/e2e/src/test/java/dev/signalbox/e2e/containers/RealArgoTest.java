@@ -1,0 +1,19 @@
+package dev.signalbox.e2e.containers;
+
+import dev.signalbox.worker.engine.argo.RealArgo;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+
+/** On a real Argo, if its programs are on the PATH. */
+@Tag("slow")
+@Tag("argo")
+final class RealArgoTest extends ArgoContract {
+  RealArgoTest() {
+    super(new RealArgo());
+  }
+
+  @BeforeAll
+  static void assumeArgo() {
+    RealArgo.assumeInstalled();
+  }
+}

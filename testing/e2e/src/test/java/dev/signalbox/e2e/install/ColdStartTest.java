@@ -1,0 +1,78 @@
+package dev.signalbox.e2e.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The machines of a new cluster are switched on in any order. */
+@Tag("slow")
+@Timeout(180)
+class ColdStartTest {
+  @TempDir Path temp;
+  private final List<CompletableFuture<ServerProcess>> starts = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    for (CompletableFuture<ServerProcess> start : starts) {
+      Optional.ofNullable(start.exceptionally(e -> null).join()).ifPresent(ServerProcess::close);
+    }
+  }
+
+  private CompletableFuture<ServerProcess> start(String name, String... arguments) {
+    CompletableFuture<ServerProcess> start =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                return ServerProcess.start(temp.resolve(name), arguments);
+              } catch (Exception e) {
+                throw new IllegalStateException(e);
+              }
+            },
+            Thread::startVirtualThread);
+    starts.add(start);
+    return start;
+  }
+
+  /** As {@code server --join …} without more says it: the next ports that are free. */
+  private CompletableFuture<ServerProcess> join(String name, String founder) {
+    return start(name, "--join", founder, "--listen", founder + "+", "--http", founder + "+");
+  }
+
+  @Test
+  void whoJoinsWaitsForTheServerThatFoundsTheCluster() throws Exception {
+    String founder = ServerProcess.freeAddress();
+    var second = join("b", founder);
+    Path said = temp.resolve("b.out");
+    Await.until(
+        "it asks in vain",
+        () -> Files.exists(said) && Files.readString(said).contains("event=no-member-answers"));
+    var third = join("c", founder);
+    var _ = start("a", "--listen", founder);
+
+    Job job = second.join().api().run(Client.script("first", "echo one"));
+    assertThat(Client.fetchAll(third.join(), job.getToken()).lines()).containsExactly("one");
+    Await.until(
+        "all vote",
+        () ->
+            third
+                .join()
+                .api()
+                .getCluster(GetClusterRequest.getDefaultInstance())
+                .getSurvivesLoss());
+  }
+}

@@ -1,0 +1,35 @@
+package dev.signalbox.e2e.integrations;
+
+import dev.signalbox.e2e.containers.ArgoContract;
+import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.worker.engine.argo.RealArgo;
+import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
+import dev.signalbox.worker.engine.tck.Recorder;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** All that SQLFlow's clients are tested with, on a server that runs their programs on Argo. */
+@EnabledIfSystemProperty(named = Recorder.LONG, matches = "true")
+@Tag("slow")
+@Tag("argo")
+@Timeout(400)
+class SqlFlowOnArgoTest extends SqlFlowTest {
+  @RegisterExtension final RealArgo argo = new RealArgo();
+
+  @Override
+  String source() {
+    return "duckdb::memory:";
+  }
+
+  @Override
+  String host() {
+    return KubernetesCluster.HOST;
+  }
+
+  @Override
+  ServerProcess server() throws Exception {
+    return ServerProcess.start(temp.resolve("data"), ArgoContract.settings(argo));
+  }
+}

@@ -1,0 +1,5 @@
+/** Restarts, backups, monitoring and retention. */
+@NullMarked
+package dev.signalbox.e2e.operations;
+
+import org.jspecify.annotations.NullMarked;

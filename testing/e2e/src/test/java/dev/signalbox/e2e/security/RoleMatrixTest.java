@@ -1,0 +1,277 @@
+package dev.signalbox.e2e.security;
+
+import static io.grpc.Status.Code.NOT_FOUND;
+import static io.grpc.Status.Code.OK;
+import static io.grpc.Status.Code.PERMISSION_DENIED;
+import static io.grpc.Status.Code.UNAUTHENTICATED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.util.JsonFormat;
+import dev.signalbox.api.v1.HttpRoute;
+import dev.signalbox.armada.scripted.ScriptedArmada;
+import dev.signalbox.core.auth.Grants;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.e2e.security.MatrixClient.Outcome;
+import dev.signalbox.e2e.security.MatrixRow.Scope;
+import dev.signalbox.e2e.support.SecuredServer;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Makes every call of the operation table as each kind of caller, in two namespaces and over each
+ * protocol. The calls come from the .proto files, and the expected roles from role-matrix.txt.
+ */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RoleMatrixTest {
+  private static final String OWN = "team-own";
+  private static final String OTHER = "team-other";
+  private static final List<String> NAMESPACES = List.of(OWN, OTHER);
+  private static final String ARROW = "application/vnd.apache.arrow.stream";
+
+  /** The routes that have no RPC. */
+  private static final Map<String, Scope> PLAIN_ROUTES =
+      Map.of(
+          "/healthz",
+          Scope.PUBLIC,
+          "/readyz",
+          Scope.PUBLIC,
+          "/metrics",
+          Scope.ALL,
+          "/openapi.json",
+          Scope.ANY);
+
+  /** A caller. One without grants has no token, or a join token. */
+  private record Who(String name, Grants grants, MatrixClient client) {}
+
+  private interface Protocol {
+    Outcome call(MatrixClient client, Message request) throws Exception;
+  }
+
+  private ScriptedArmada armada;
+  private SecuredServer server;
+  private HttpClient http;
+  private final List<Who> callers = new ArrayList<>();
+  private final Map<String, RoleFixtures> fixtures = new TreeMap<>();
+
+  @BeforeAll
+  void start(@TempDir Path temp) throws Exception {
+    armada = ScriptedArmada.start();
+    String config =
+        """
+        armada: {target: '%s'}
+        alerts:
+          first: {url: 'http://%1$s/', on: [late], for: [%s]}
+          second: {url: 'http://%1$s/', on: [late], for: [%s]}
+        """
+            .formatted(armada.address(), OWN, OTHER);
+    Path file = Files.writeString(temp.resolve("config.yaml"), config);
+    server = SecuredServer.start(temp.resolve("data"), "--config", file.toString());
+    http = SecuredServer.httpClient(server.caFile);
+    add("no token", Grants.NONE, "");
+    add("server join token", Grants.NONE, server.joinToken("server"));
+    add("worker join token", Grants.NONE, server.joinToken("worker"));
+    // An API token needs a role, so this one stands for a caller with none in either namespace.
+    add(Role.ADMIN, "unrelated");
+    for (String namespace : List.of(OWN, Grants.EVERY)) {
+      for (Role role : Role.values()) {
+        add(role, namespace);
+      }
+    }
+    for (String namespace : NAMESPACES) {
+      fixtures.put(namespace, new RoleFixtures(server, namespace));
+    }
+  }
+
+  private void add(Role role, String namespace) throws IOException {
+    add(
+        Grants.text(role, namespace),
+        Grants.of(role, namespace),
+        server.token(role.text(), role.text() + ":" + namespace));
+  }
+
+  private void add(String name, Grants grants, String token) throws IOException {
+    callers.add(
+        new Who(
+            name,
+            grants,
+            new MatrixClient(token, server.channel(token), http, server.process.httpAddress())));
+  }
+
+  @AfterAll
+  void stop() throws IOException {
+    http.shutdownNow();
+    server.close();
+    armada.close();
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.signalbox.e2e.security.MatrixRow#all")
+  void eachCallerGetsWhatItsRolesAllow(MatrixRow row) throws Exception {
+    List<String> wrong = new ArrayList<>();
+    for (Map.Entry<String, Protocol> protocol : protocols(row).entrySet()) {
+      for (String namespace : row.namesNamespace() ? NAMESPACES : List.of(OWN)) {
+        RoleFixtures fixture = Objects.requireNonNull(fixtures.get(namespace));
+        for (Who who : callers) {
+          Message request = row.request(name -> fixture.get(name, who.client()));
+          Outcome outcome = protocol.getValue().call(who.client(), request).ofItem();
+          if (!isExpected(row, who, namespace, outcome.code())
+              || !revealsRightly(row, who, request, outcome)) {
+            wrong.add(
+                "%s, %s, for %s: %.300s"
+                    .formatted(protocol.getKey(), who.name(), namespace, outcome));
+          }
+          if (outcome.code() == OK && row.role() != Role.VIEWER && row.namesNamespace()) {
+            fixture.restore(row.operation().rule().getResource().split("/", 2)[0]);
+          }
+        }
+      }
+    }
+    assertThat(wrong).as(row.toString()).isEmpty();
+  }
+
+  private Map<String, Protocol> protocols(MatrixRow row) throws IOException {
+    Map<String, Protocol> all = new LinkedHashMap<>();
+    all.put("gRPC", (client, request) -> client.grpc(row.rpc(), request));
+    for (HttpRoute route : routes(row)) {
+      all.put(route.getId(), (client, request) -> client.rest(route, request, "*/*"));
+      if (route.getId().equals("fetch")) {
+        all.put("Arrow", (client, request) -> client.rest(route, request, ARROW));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Those that can carry the row's request: a path needs a value, and never takes a run's token.
+   */
+  private List<HttpRoute> routes(MatrixRow row) throws IOException {
+    Message request =
+        row.request(
+            name ->
+                Objects.requireNonNull(fixtures.get(OWN)).get(name, callers.getLast().client()));
+    return row.operation().rule().getHttpList().stream()
+        .filter(
+            route ->
+                row.allowed() == null
+                    || MatrixClient.pathField(route, request)
+                        .map(field -> request.getField(field).toString())
+                        .filter(value -> value.isEmpty() || value.startsWith("sb1_"))
+                        .isEmpty())
+        .toList();
+  }
+
+  private boolean isExpected(MatrixRow row, Who who, String namespace, Status.Code code) {
+    boolean denied = code == UNAUTHENTICATED || code == PERMISSION_DENIED;
+    if (row.scope() == Scope.INTERNAL) {
+      return denied;
+    }
+    if (row.scope() == Scope.JOIN) {
+      String kind = row.rpc().getService().getName().equals("Workers") ? "worker" : "server";
+      return denied != who.name().equals(kind + " join token");
+    }
+    Status.Code expected = expected(row.role(), row.scope(), who, namespace);
+    if (expected == OK) {
+      return row.allowed() == null ? !denied : code == row.allowed();
+    }
+    // A namespace's admin sees its tokens, and a viewer sees everything else.
+    Role toSee = row.role() == Role.ADMIN ? Role.ADMIN : Role.VIEWER;
+    boolean hidden =
+        row.scope() == Scope.HIDDEN
+            && who.grants().allowsSomewhere(row.role())
+            && !who.grants().allows(toSee, namespace);
+    return code == (hidden ? NOT_FOUND : expected);
+  }
+
+  private Status.Code expected(Role role, Scope scope, Who who, String namespace) {
+    if (scope != Scope.PUBLIC && who.grants().equals(Grants.NONE)) {
+      return UNAUTHENTICATED;
+    }
+    boolean allowed =
+        switch (scope) {
+          case PUBLIC, TOKEN -> true;
+          case NAMED, HIDDEN -> who.grants().allows(role, namespace);
+          case ANY, LISTED -> who.grants().allowsSomewhere(role);
+          case ALL -> who.grants().allowsEverywhere(role);
+          case JOIN, INTERNAL -> false;
+        };
+    return allowed ? OK : PERMISSION_DENIED;
+  }
+
+  /**
+   * No response or error names a foreign namespace that the request did not, and lists are whole.
+   */
+  private boolean revealsRightly(MatrixRow row, Who who, Message request, Outcome outcome) {
+    for (String namespace : NAMESPACES) {
+      boolean shown = outcome.text().contains(namespace);
+      boolean known =
+          who.grants().allows(Role.VIEWER, namespace) || request.toString().contains(namespace);
+      boolean listed =
+          row.scope() == Scope.LISTED
+              && outcome.code() == OK
+              && who.grants().allows(row.role(), namespace);
+      if (shown ? !known : listed) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Test
+  void routesWithoutAnRpcFollowTheirPolicy() throws Exception {
+    for (Map.Entry<String, Scope> route : PLAIN_ROUTES.entrySet()) {
+      for (Who who : callers) {
+        assertThat(who.client().send("GET", route.getKey(), "", "*/*").code())
+            .as(route.getKey() + " as " + who.name())
+            .isEqualTo(expected(Role.VIEWER, route.getValue(), who, OWN));
+      }
+    }
+  }
+
+  @Test
+  void everyRouteThatTheServerHasIsInTheMatrix() throws Exception {
+    Set<String> covered = new TreeSet<>();
+    PLAIN_ROUTES.keySet().forEach(path -> covered.add("GET " + path));
+    for (MatrixRow row : MatrixRow.all()) {
+      routes(row)
+          .forEach(route -> covered.add(route.getMethodCase() + " " + MatrixClient.path(route)));
+    }
+    Struct.Builder openApi = Struct.newBuilder();
+    JsonFormat.parser()
+        .merge(server.http(server.admin, "GET", "/openapi.json", "").body(), openApi);
+    Set<String> served = new TreeSet<>();
+    openApi
+        .getFieldsOrThrow("paths")
+        .getStructValue()
+        .getFieldsMap()
+        .forEach(
+            (path, item) ->
+                item.getStructValue()
+                    .getFieldsMap()
+                    .keySet()
+                    .forEach(method -> served.add(method.toUpperCase(Locale.ROOT) + " " + path)));
+    assertThat(served).containsExactlyInAnyOrderElementsOf(covered);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.signalbox.e2e.support;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/**
+ * Waits for something that another process does; there is nothing to be told by, so it looks again
+ * and again.
+ */
+public final class Await {
+  private static final Duration MAX = Duration.ofSeconds(60);
+
+  private Await() {}
+
+  public static void until(String what, Callable<Boolean> condition) throws Exception {
+    until(what, MAX, condition);
+  }
+
+  public static void until(String what, Duration max, Callable<Boolean> condition)
+      throws Exception {
+    long end = System.nanoTime() + max.toNanos();
+    while (!condition.call()) {
+      if (System.nanoTime() - end > 0) {
+        throw new AssertionError("not within " + max.toSeconds() + " s: " + what);
+      }
+      Thread.sleep(20);
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.signalbox.e2e.support;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The process that starts and watches tasks; it outlives the server or worker that has it. */
+public final class KeeperProcess {
+  private KeeperProcess() {}
+
+  /** Kills all of a data directory. */
+  public static void kill(Path dataDir) throws IOException {
+    Path worker = dataDir.toRealPath().resolve("worker");
+    ProcessHandle.allProcesses()
+        .filter(process -> workplace(process).startsWith(worker + "/keeper-"))
+        .forEach(ProcessHandle::destroyForcibly);
+  }
+
+  private static String workplace(ProcessHandle process) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/cwd")).toString();
+    } catch (IOException e) {
+      return ""; // It has just ended, or is somebody else's.
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package dev.signalbox.e2e.support;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs {@code bin/signalbox} as a user would. */
+public final class Launcher {
+  private Launcher() {}
+
+  /** What a command said and how it ended. */
+  public record Result(int exitCode, String out, String err) {}
+
+  public static Path root() {
+    return Path.of(System.getProperty("signalbox.test.root", "../..")).toAbsolutePath().normalize();
+  }
+
+  public static Path path() {
+    return root().resolve("bin/signalbox");
+  }
+
+  public static Process start(Path out, Path err, String... arguments) throws Exception {
+    return startIn(root(), Map.of(), out, err, arguments);
+  }
+
+  private static Process startIn(
+      Path directory, Map<String, String> variables, Path out, Path err, String... arguments)
+      throws Exception {
+    List<String> command = new ArrayList<>();
+    // Whoever starts the tests in the background of a script has them ignore interrupts, which a
+    // child inherits.
+    command.addAll(List.of("env", "--default-signal=INT", path().toString()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.redirectOutput(out.toFile()).redirectError(err.toFile());
+    builder.environment().putAll(variables);
+    return builder.start();
+  }
+
+  public static Result run(String... arguments) throws Exception {
+    return runIn(root(), arguments);
+  }
+
+  public static Result runIn(Path directory, String... arguments) throws Exception {
+    return runWith(directory, Map.of(), arguments);
+  }
+
+  /** With more environment variables. */
+  public static Result runWith(Path directory, Map<String, String> variables, String... arguments)
+      throws Exception {
+    Path out = Files.createTempFile("signalbox", ".out");
+    Path err = Files.createTempFile("signalbox", ".err");
+    try {
+      Process process = startIn(directory, variables, out, err, arguments);
+      if (!process.waitFor(100, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+        throw new IllegalStateException(
+            "still running: " + String.join(" ", arguments) + "\n" + Files.readString(err));
+      }
+      return new Result(process.exitValue(), text(out), text(err));
+    } finally {
+      Files.delete(out);
+      Files.delete(err);
+    }
+  }
+
+  private static String text(Path file) throws Exception {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+}

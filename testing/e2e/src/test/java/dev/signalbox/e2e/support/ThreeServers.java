@@ -1,0 +1,135 @@
+package dev.signalbox.e2e.support;
+
+import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.ServerInfo;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/** Three real servers of one cluster; each keeps its address. */
+public final class ThreeServers implements AutoCloseable {
+  private static final int TRIES_MAX = 500;
+  private static final long PAUSE_NS = 20_000_000;
+
+  private static final long ANSWER_S_MAX = 15;
+
+  private static final Set<Status.Code> GONE =
+      EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED);
+
+  private final List<ServerProcess> all = new ArrayList<>();
+
+  /** The one that clients talk to; not the one that leads at first. */
+  private int clients = 1;
+
+  /**
+   * The first founds the cluster, and the others join it.
+   *
+   * @param arguments of each of them
+   */
+  public static ThreeServers start(Path directory, String... arguments) throws Exception {
+    return start(
+        List.of(directory.resolve("a"), directory.resolve("b"), directory.resolve("c")), arguments);
+  }
+
+  public static ThreeServers start(List<Path> dataDirs, String... arguments) throws Exception {
+    ThreeServers servers = new ThreeServers();
+    try {
+      for (Path dataDir : dataDirs) {
+        servers.add(dataDir, arguments);
+      }
+    } catch (Exception | AssertionError e) {
+      servers.close();
+      throw e;
+    }
+    return servers;
+  }
+
+  private void add(Path dataDir, String... more) throws Exception {
+    List<String> arguments = new ArrayList<>(List.of("--compare-every", "20"));
+    arguments.addAll(List.of(more));
+    arguments.addAll(List.of("--listen", ServerProcess.freeAddress()));
+    if (!all.isEmpty()) {
+      arguments.addAll(List.of("--join", all.getFirst().address()));
+    }
+    all.add(ServerProcess.start(dataDir, arguments.toArray(String[]::new)));
+  }
+
+  public List<ServerProcess> all() {
+    return List.copyOf(all);
+  }
+
+  /** They go round: the fourth is the first. */
+  public ServerProcess get(int index) {
+    return all.get(index % all.size());
+  }
+
+  /** Beginning with the one at an index, as clients and workers are told of them. */
+  public String addresses(int first) throws IOException {
+    StringJoiner addresses = new StringJoiner(",");
+    for (int i = 0; i < all.size(); i++) {
+      addresses.add(get(first + i).address());
+    }
+    return addresses.toString();
+  }
+
+  /** Waits until exactly one leads. */
+  public ServerProcess leader() throws Exception {
+    List<ServerProcess> leading = new ArrayList<>();
+    Await.until(
+        "one server leads",
+        () -> {
+          leading.clear();
+          all.stream().filter(ThreeServers::leads).forEach(leading::add);
+          return leading.size() == 1;
+        });
+    return leading.getFirst();
+  }
+
+  private static boolean leads(ServerProcess server) {
+    try {
+      return info(server).getLeader();
+    } catch (StatusRuntimeException e) {
+      return false; // It is dead, or asleep.
+    }
+  }
+
+  public static ServerInfo info(ServerProcess server) {
+    return server.api().getServerInfo(GetServerInfoRequest.getDefaultInstance());
+  }
+
+  /** As a client does that has several servers: it stays with one until that is gone. */
+  public Job submit(RunRequest request, String requestId) {
+    RunRequest known = request.toBuilder().setRequestId(requestId).build();
+    for (int i = 0; ; i++) {
+      try {
+        return get(clients).api().withDeadlineAfter(ANSWER_S_MAX, TimeUnit.SECONDS).run(known);
+      } catch (StatusRuntimeException e) {
+        if (i > TRIES_MAX || !GONE.contains(e.getStatus().getCode())) {
+          throw e;
+        }
+        clients++;
+        LockSupport.parkNanos(PAUSE_NS);
+      }
+    }
+  }
+
+  /** Kills them, and then what would outlive them. */
+  @Override
+  public void close() throws IOException {
+    for (ServerProcess server : all) {
+      server.process().destroyForcibly().onExit().join();
+      server.close();
+      server.killKeeper();
+    }
+  }
+}

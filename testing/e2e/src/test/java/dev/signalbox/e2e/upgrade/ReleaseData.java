@@ -1,0 +1,117 @@
+package dev.signalbox.e2e.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Value;
+import com.google.protobuf.util.JsonFormat;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An unpacked data directory of a release, with the API answers that the release gave for it. */
+record ReleaseData(Path directory) {
+  /** A request, and the part of its answer that must not change. */
+  record Answer(String path, String body, Value recorded) {
+    Value from(ServerProcess server) throws Exception {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + path));
+      if (!body.isEmpty()) {
+        request
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+      }
+      try (HttpClient client =
+          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+        HttpResponse<String> response =
+            client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return json(response.body());
+      }
+    }
+  }
+
+  /** The fixture of this name, from each release that has one. */
+  static List<Path> fixtures(String name) throws IOException {
+    try (Stream<Path> all = Files.list(Launcher.root().resolve("testing/compat"))) {
+      return all.map(release -> release.resolve(name)).filter(Files::exists).sorted().toList();
+    }
+  }
+
+  static ReleaseData unpack(Path archive, Path directory) throws Exception {
+    assertThat(
+            new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString())
+                .start()
+                .waitFor())
+        .isZero();
+    return new ReleaseData(directory);
+  }
+
+  Path data() {
+    return directory.resolve("data");
+  }
+
+  String config() {
+    return directory.resolve("server.yaml").toString();
+  }
+
+  ServerProcess start() throws Exception {
+    return ServerProcess.start(data(), "--config", config());
+  }
+
+  List<Answer> answers(String file) throws IOException {
+    List<Answer> answers = new ArrayList<>();
+    for (String line : Files.readAllLines(directory.resolve(file))) {
+      Value call = json(line);
+      answers.add(
+          new Answer(
+              field(call, "path").getStringValue(),
+              field(call, "body").getStringValue(),
+              field(call, "answer")));
+    }
+    assertThat(answers).isNotEmpty();
+    return answers;
+  }
+
+  void assertServedBy(ServerProcess server) throws Exception {
+    for (Answer answer : answers("answers.jsonl")) {
+      assertContains(answer.path() + " " + answer.body(), answer.from(server), answer.recorded());
+    }
+  }
+
+  /** Later releases may add fields, but no list element, and they change no value. */
+  static void assertContains(String where, Value actual, Value recorded) {
+    if (recorded.hasStructValue()) {
+      recorded
+          .getStructValue()
+          .getFieldsMap()
+          .forEach((name, value) -> assertContains(where + "." + name, field(actual, name), value));
+    } else if (recorded.hasListValue()) {
+      List<Value> items = actual.getListValue().getValuesList();
+      assertThat(items).as(where).hasSameSizeAs(recorded.getListValue().getValuesList());
+      for (int i = 0; i < items.size(); i++) {
+        assertContains(where + "[" + i + "]", items.get(i), recorded.getListValue().getValues(i));
+      }
+    } else {
+      assertThat(actual).as(where).isEqualTo(recorded);
+    }
+  }
+
+  static Value field(Value object, String name) {
+    return object.getStructValue().getFieldsOrDefault(name, Value.getDefaultInstance());
+  }
+
+  static Value json(String text) throws IOException {
+    Value.Builder value = Value.newBuilder();
+    JsonFormat.parser().merge(text, value);
+    return value.build();
+  }
+}

@@ -1,0 +1,207 @@
+package dev.signalbox.e2e.upgrade;
+
+import static dev.signalbox.e2e.upgrade.ReleaseData.field;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Value;
+import com.google.protobuf.util.Values;
+import dev.signalbox.api.v1.ClusterInfo;
+import dev.signalbox.api.v1.GetClusterRequest;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.RunCounts;
+import dev.signalbox.api.v1.RunStatisticsGrpc;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.ClusterClient;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.SecuredServer;
+import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.ThreeServers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The data directory of every release opens whole. See testing/compat/README.md. */
+@Tag("slow")
+class ReleaseDataTest {
+  private static final Path FIRST = Launcher.root().resolve("testing/compat/0.1.0/data.tar.gz");
+
+  static List<Path> releases() throws IOException {
+    return ReleaseData.fixtures("data.tar.gz");
+  }
+
+  static List<Path> backups() throws IOException {
+    return ReleaseData.fixtures("data.backup");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void answersAreTheSameAndQueuedRunsDoTheSame(Path release, @TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(release, temp);
+    assertThat(snapshots(data)).hasSize(1);
+    try (ServerProcess server = data.start()) {
+      ClusterInfo cluster = server.api().getCluster(GetClusterRequest.getDefaultInstance());
+      assertThat(cluster.getFeatureLevel())
+          .isEqualTo(cluster.getMembers(0).getBuild().getMaxFeatureLevel());
+      assertThat(data.data().resolve("raft/VERSION"))
+          .hasContent(Integer.toString(cluster.getFeatureLevel()));
+      data.assertServedBy(server);
+      assertCountsAgreeWithList(server);
+      server.kill();
+      server.restart();
+      data.assertServedBy(server);
+
+      assertQueuedRunsEndAsRecorded(server, data);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void aReleasesDataIsSecuredOnlyByItsOwnServerAndStaysWhole(Path release, @TempDir Path temp)
+      throws Exception {
+    ReleaseData data = ReleaseData.unpack(release, temp);
+    String directory = data.data().toString();
+    assertThat(Launcher.run("auth", "init", "--data-dir", directory).err())
+        .contains("SB-AUTH-409", "usual configuration");
+
+    try (SecuredServer server = SecuredServer.secureWithoutPolicy(data.start())) {
+      server.process.kill();
+      assertThat(Launcher.run("whoami", "--data-dir", directory).err()).contains("SB-CLUSTER-413");
+      server.process.restart();
+
+      for (ReleaseData.Answer answer : data.answers("answers.jsonl")) {
+        String body =
+            server
+                .http(
+                    server.admin,
+                    answer.body().isEmpty() ? "GET" : "POST",
+                    answer.path(),
+                    answer.body())
+                .body();
+        ReleaseData.assertContains(answer.path(), ReleaseData.json(body), answer.recorded());
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("backups")
+  void aReleasesBackupRestoresToTheSameAnswers(Path backup, @TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(backup.resolveSibling("data.tar.gz"), temp);
+    Path restored = temp.resolve("restored");
+    Launcher.Result restore =
+        Launcher.run("restore", backup.toString(), "--data-dir", restored.toString());
+    assertThat(restore.exitCode()).as(restore.err()).isZero();
+    try (ServerProcess server = ServerProcess.start(restored, "--config", data.config())) {
+      assertThat(ClusterClient.cluster(server).getFeatureLevel())
+          .isEqualTo(FeatureLevel.CURRENT.number());
+      data.assertServedBy(server);
+      assertQueuedRunsEndAsRecorded(server, data);
+    }
+  }
+
+  private static void assertQueuedRunsEndAsRecorded(ServerProcess server, ReleaseData data)
+      throws Exception {
+    ClusterClient.of(server).succeeds("queue", "set", "held", "--concurrency", "1");
+    for (ReleaseData.Answer queued : data.answers("queued.jsonl")) {
+      assertEndsAsRecorded(server, queued);
+    }
+  }
+
+  /** Causes come from the runs' bodies, because earlier releases stored them nowhere else. */
+  private static void assertCountsAgreeWithList(ServerProcess server) {
+    ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
+    List<String> states =
+        server.api().list(request).getRunsList().stream().map(run -> run.getState()).toList();
+    RunCounts counts = RunStatisticsGrpc.newBlockingStub(server.api().getChannel()).count(request);
+    assertThat(counts.getIncomplete()).isFalse();
+    assertThat(counts.getSucceeded())
+        .isPositive()
+        .isEqualTo(Collections.frequency(states, "SUCCEEDED"));
+    assertThat(counts.getFailed()).isEqualTo(Collections.frequency(states, "FAILED"));
+    assertThat(counts.getQueued()).isEqualTo(Collections.frequency(states, "QUEUED"));
+  }
+
+  private static void assertEndsAsRecorded(ServerProcess server, ReleaseData.Answer queued)
+      throws Exception {
+    String end =
+        Client.fetchAll(server, field(ReleaseData.json(queued.body()), "token").getStringValue())
+            .end();
+    assertThat(end)
+        .startsWith(field(field(queued.recorded(), "jobStatus"), "code").getStringValue());
+    List<Value> output =
+        field(queued.from(server), "responses").getListValue().getValuesList().stream()
+            .filter(
+                each ->
+                    field(each, "row").hasStructValue()
+                        || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
+            .toList();
+    ReleaseData.assertContains(
+        queued.body(), Values.of(output), field(queued.recorded(), "responses"));
+  }
+
+  @Test
+  void aServerThatJoinsLaterReadsTheFirstReleasesRunsTheSameWay(@TempDir Path temp)
+      throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    try (ServerProcess first = data.start();
+        ServerProcess second =
+            ServerProcess.start(
+                temp.resolve("second"), "--config", data.config(), "--join", first.address())) {
+      assertCountsAgreeWithList(second);
+      data.assertServedBy(second);
+    }
+  }
+
+  @Test
+  void aReplayByTheWrongRulesStopsUntilAnOperatorAcceptsIt(@TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    List<Path> before = snapshots(data);
+    // With this file, the directory looks like one of the second release.
+    Files.writeString(data.data().resolve("member"), "n1\n");
+    assertThatThrownBy(data::start)
+        .hasMessageContainingAll("SB-UPGRADE-500", "in the history, but", "accept-replay");
+    assertThat(snapshots(data)).isEqualTo(before);
+    assertThat(data.data().resolve("raft/VERSION")).hasContent("1");
+
+    Path accept = Files.createFile(data.data().resolve("accept-replay"));
+    try (ServerProcess server = data.start()) {
+      assertThat(accept).doesNotExist();
+      assertThat(ThreeServers.info(server).getLiveRuns()).as("nothing can run again").isZero();
+      GetRequest contradicted = GetRequest.newBuilder().setRun("r12").build();
+      assertThat(server.api().get(contradicted).getState()).isEqualTo("SUCCEEDED");
+      Job later = server.api().run(Client.command("later", "echo", "new"));
+      assertThat(Long.parseLong(later.getId().substring(1))).isGreaterThan(1_000_000);
+      assertThat(Client.fetchAll(server, later.getToken()).lines()).containsExactly("new");
+      server.kill();
+      server.restart();
+      assertThat(Client.fetchAll(server, later.getToken()).lines()).containsExactly("new");
+    }
+  }
+
+  @Test
+  void acceptingAReplayThatHasNoDifferenceCancelsNothing(@TempDir Path temp) throws Exception {
+    ReleaseData data = ReleaseData.unpack(FIRST, temp);
+    Path accept = Files.createFile(data.data().resolve("accept-replay"));
+    try (ServerProcess server = data.start()) {
+      assertThat(accept).doesNotExist();
+      data.assertServedBy(server);
+    }
+  }
+
+  private static List<Path> snapshots(ReleaseData data) throws IOException {
+    try (Stream<Path> files = Files.walk(data.data().resolve("raft"))) {
+      return files.filter(file -> file.endsWith("state.bin")).toList();
+    }
+  }
+}

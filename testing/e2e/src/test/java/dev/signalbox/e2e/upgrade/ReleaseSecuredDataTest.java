@@ -1,0 +1,86 @@
+package dev.signalbox.e2e.upgrade;
+
+import static dev.signalbox.e2e.upgrade.ReleaseData.field;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Value;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.SecuredServer;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A cluster that a release has secured keeps its CA, tokens and policies. See
+ * testing/compat/README.md.
+ */
+@Tag("slow")
+class ReleaseSecuredDataTest {
+  @TempDir Path temp;
+
+  static List<Path> archives() throws IOException {
+    return ReleaseData.fixtures("secured.tar.gz");
+  }
+
+  @ParameterizedTest
+  @MethodSource("archives")
+  void eachTokenGetsTheSameAnswersAndSecretsStillReachTasks(Path archive) throws Exception {
+    try (ServerProcess server = ReleaseData.unpack(archive, temp).start()) {
+      assertAnswersAsRecorded(server);
+      server.kill();
+      server.restart();
+      assertAnswersAsRecorded(server);
+
+      // One secret was set before the key was rotated, and the other after.
+      for (String namespace : List.of("etl", "reports")) {
+        Map<String, String> login =
+            Map.of(
+                "SIGNALBOX_SERVER", server.address(),
+                "SIGNALBOX_TOKEN", token(namespace + "-runner"));
+        Launcher.Result run = Launcher.runWith(temp, login, "run", namespace + "/" + namespace);
+        assertThat(run.out())
+            .as(run.err())
+            .isNotEmpty()
+            .isEqualTo(Files.readString(temp.resolve(namespace + ".out")));
+      }
+    }
+  }
+
+  private void assertAnswersAsRecorded(ServerProcess server) throws Exception {
+    List<String> lines = Files.readAllLines(temp.resolve("answers.jsonl"));
+    assertThat(lines).isNotEmpty();
+    try (HttpClient http = SecuredServer.httpClient(temp.resolve("ca.pem"))) {
+      for (String line : lines) {
+        Value call = ReleaseData.json(line);
+        String caller = field(call, "token").getStringValue();
+        String path = field(call, "path").getStringValue();
+        HttpResponse<String> response =
+            http.send(
+                HttpRequest.newBuilder(URI.create("https://" + server.httpAddress() + path))
+                    .header("Authorization", "Bearer " + token(caller))
+                    .build(),
+                HttpResponse.BodyHandlers.ofString());
+        String where = caller + " " + path;
+        assertThat(response.statusCode())
+            .as(where + ": " + response.body())
+            .isEqualTo((int) field(call, "status").getNumberValue());
+        ReleaseData.assertContains(where, ReleaseData.json(response.body()), field(call, "answer"));
+      }
+    }
+  }
+
+  private String token(String name) throws IOException {
+    return Files.readString(temp.resolve("tokens").resolve(name)).strip();
+  }
+}

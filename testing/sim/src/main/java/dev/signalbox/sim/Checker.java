@@ -1,0 +1,361 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.WorkerSlots;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.state.Event;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the world. Applies every entry, once and in order, to a state of its own, and holds
+ * everything that the node, its clients and its executor show against it.
+ */
+final class Checker implements SimLog.Witness {
+  private final World world;
+  private final Places places = new Places();
+  private final SimOutputs outputs = new SimOutputs();
+  private final TickRules ticks = new TickRules();
+  private final LimitRules limits = new LimitRules();
+  private final RunInvariants rules;
+  private final State reference = new State(FeatureLevel.L2);
+  private final Map<RunId, Run> ended = new LinkedHashMap<>();
+  private final Map<RunId, Submission> acknowledged = new LinkedHashMap<>();
+
+  /** Of the state at each entry, if there are members to compare; null if not. */
+  private @Nullable Map<Long, Long> hashes;
+
+  /** The attempts whose outputs have a copy on another machine. */
+  private final Set<AttemptKey> copied = new HashSet<>();
+
+  private final Set<String> values = new HashSet<>();
+
+  private long index;
+
+  Checker(World world) {
+    this.world = world;
+    rules = new RunInvariants(world, places);
+  }
+
+  Places places() {
+    return places;
+  }
+
+  SimOutputs outputs() {
+    return outputs;
+  }
+
+  /** From now on members are asked for their states. */
+  void compareStates() {
+    hashes = new HashMap<>();
+  }
+
+  /** What a member holds at an entry: all have the same there. */
+  void sameState(long at, Path dir) {
+    if (hashes != null) {
+      try {
+        Violation.unless(
+            hash(Files.readAllBytes(dir.resolve("state.bin"))) == hashes.getOrDefault(at, 0L),
+            "I10",
+            "a member's state is not that of the others at entry ",
+            at);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  private static long hash(byte[] bytes) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes);
+    return crc.getValue();
+  }
+
+  private byte[] state() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      StateCodec.copy(reference).write(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  // ---- the log -------------------------------------------------------------------------------
+
+  @Override
+  public void applying(long entryIndex, byte[] entry) {
+    if (entryIndex <= index) {
+      return;
+    }
+    index = entryIndex;
+    world.trace("entry", entryIndex, hash(entry));
+    Entry read = Entry.decode(entry);
+    for (Command command : read.commands()) {
+      Decision decision = reference.apply(entryIndex, read.timeMs(), command);
+      if (decision instanceof Decision.Accepted accepted) {
+        world.trace("  accepted", new Told(command));
+        accepted(accepted, command instanceof Command.LoseWorker);
+        if (hashes != null && command.unwrapped() instanceof Command.ReportEnded end) {
+          Violation.unless(
+              copied.contains(end.key()), "copy", end.key(), " ends, and its output has no copy");
+        }
+      } else {
+        world.trace("  refused", new Told(command));
+      }
+    }
+    if (hashes != null) {
+      hashes.put(entryIndex, hash(state()));
+    }
+  }
+
+  /**
+   * A command in a trace: short, and with a hash of its kind, since the entry's bytes are in it.
+   */
+  private record Told(Command command) {
+    @Override
+    public int hashCode() {
+      return command.getClass().getSimpleName().hashCode();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Told told && told.command.equals(command);
+    }
+
+    @Override
+    public String toString() {
+      return command.unwrapped() instanceof Command.SubmitRun submit
+          ? "SubmitRun " + submit.submission().requestId()
+          : command.toString();
+    }
+  }
+
+  private void accepted(Decision.Accepted accepted, boolean workerLost) {
+    accepted.ended().forEach(run -> ended.put(run.id(), run));
+    Set<RunId> changed = new LinkedHashSet<>();
+    for (Event event : accepted.events()) {
+      ticks.happened(event);
+      if (event instanceof Event.ValueShared(SharedValue value)) {
+        Violation.unless(values.add(value.text()), "I13", "a write is applied twice: ", value);
+      }
+      if (event instanceof Event.OfRun(RunEvent ofRun)) {
+        changed.add(ofRun.run());
+        if (ofRun instanceof RunEvent.RunStarted started) {
+          begins(truth(started.run()));
+        }
+      }
+    }
+    ticks.check(reference.backfills());
+    for (RunId id : changed) {
+      rules.changed(truth(id), workerLost);
+    }
+    for (WorkerSlots worker : reference.workers()) {
+      Violation.unless(
+          worker.taken() <= worker.slots(),
+          "I8",
+          "worker ",
+          worker.id(),
+          " holds ",
+          worker.taken());
+    }
+  }
+
+  /** Its job may be paused by now, but not by the same command. */
+  private void begins(Run run) {
+    boolean ofAKeptJob = run.submission().origin().version() > 0;
+    Violation.unless(
+        !ofAKeptJob || !reference.jobs().isPaused(run.spec().name()),
+        "pause",
+        run.id(),
+        " begins, and its job is paused");
+    if (run.state() == RunState.RUNNING) {
+      // A limit may be lowered below what runs: that goes on, and no other begins.
+      QueueLine queue = reference.queue(run.spec().queue()).orElseThrow();
+      Violation.unless(
+          queue.running() <= queue.concurrency(),
+          "I8",
+          "queue ",
+          queue.name(),
+          " runs ",
+          queue.running());
+      limits.begun(
+          run, reference.runs().values().stream().filter(r -> !reference.held(r)).toList());
+    }
+  }
+
+  @Override
+  public void caughtUp(Path dir) {
+    try {
+      byte[] is = Files.readAllBytes(dir.resolve("state.bin"));
+      Violation.unless(
+          Arrays.equals(is, state()),
+          "I10",
+          "the node's state is not what the log gives at entry ",
+          index);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    acknowledged.forEach(
+        (id, submission) -> {
+          Violation.unless(
+              reference.run(id).isPresent() || ended.containsKey(id),
+              "I1",
+              id,
+              " was acknowledged and is lost");
+          Violation.unless(
+              truth(id).submission().equals(submission), "I1", id, " is another submission now");
+        });
+  }
+
+  @Override
+  public void leads(boolean now) {
+    rules.leads(now);
+  }
+
+  // ---- clients -------------------------------------------------------------------------------
+
+  void acknowledged(RunId id, Submission submission) {
+    acknowledged.put(id, submission);
+  }
+
+  void fetched(RunId id) {
+    rules.fetched(id);
+  }
+
+  /** Somebody fetches this run often enough from now on. */
+  void fetchedWell(RunId id) {
+    rules.fetchedWell(id);
+  }
+
+  // ---- the executor --------------------------------------------------------------------------
+
+  void starting(AttemptKey key, List<AttemptKey> living) {
+    Violation.unless(
+        living.size() < SimNode.SETTINGS.slots(), "I8", living.size(), " live when ", key);
+    for (AttemptKey other : places.living()) {
+      Violation.unless(
+          !other.run().equals(key.run()) || !other.task().equals(key.task()),
+          "I3",
+          other,
+          " lives when ",
+          key,
+          " starts");
+    }
+    Run run = truth(key.run());
+    int task = run.spec().indexOf(key.task());
+    boolean assigned =
+        run.task(task).attempts().stream()
+            .anyMatch(
+                a ->
+                    a.number() == key.number()
+                        && a.fence() == key.fence()
+                        && a.state() != AttemptState.LOST);
+    Violation.unless(assigned, "I6", key, " starts, and was never assigned or is lost");
+  }
+
+  /** The loss of one machine loses nothing any more of what this attempt has written. */
+  void copied(AttemptKey key) {
+    copied.add(key);
+  }
+
+  /** The key of the attempt that is live now in the task of this one; itself if none is. */
+  AttemptKey liveKey(AttemptKey key) {
+    if (reference.run(key.run()).isEmpty()) {
+      return key;
+    }
+    Run run = truth(key.run());
+    int task = run.spec().indexOf(key.task());
+    return run.task(task).live().map(attempt -> run.key(task, attempt)).orElse(key);
+  }
+
+  // ---- the end -------------------------------------------------------------------------------
+
+  int live() {
+    return reference.liveRuns();
+  }
+
+  /** How many runs have ended. */
+  int endedRuns() {
+    return ended.size();
+  }
+
+  /** How many jobs have run within them. */
+  int endedSubJobs() {
+    return ended.values().stream()
+        .mapToInt(
+            run ->
+                (int)
+                    IntStream.range(0, run.tasks().size())
+                        .filter(task -> RunInvariants.runsJob(run, task))
+                        .count())
+        .sum();
+  }
+
+  private Run truth(RunId id) {
+    Run run = ended.get(id);
+    return run != null
+        ? run
+        : reference
+            .run(id)
+            .orElseThrow(() -> new Violation("I1", id + " is told of, and in no durable entry"));
+  }
+
+  /** With all faults over and time enough: nothing hangs, and nothing is forgotten. */
+  void atEnd(Served node) {
+    for (Run run : reference.runs().values()) {
+      throw new Violation("liveness", run.id() + " hangs: " + describe(run));
+    }
+    Violation.unless(places.living().isEmpty(), "liveness", places.living(), " still live");
+    for (Run run : ended.values()) {
+      Optional<Run> found = node.node().history().find(run.id());
+      Violation.unless(
+          found.equals(Optional.of(run)), "I1", run.id(), " ended, and history has ", found);
+      outputs.check(node.output(), run);
+    }
+    long count = node.archive().count();
+    Violation.unless(
+        count == ended.size(), "I10", "history has ", count, " runs of ", ended.size());
+  }
+
+  private static String describe(Run run) {
+    StringBuilder text = new StringBuilder(run.state() + " stop=" + run.stop());
+    for (int task = 0; task < run.tasks().size(); task++) {
+      text.append(' ').append(run.taskSpec(task).name()).append('=');
+      text.append(run.task(task).state());
+      for (Attempt attempt : run.task(task).attempts()) {
+        text.append(' ').append(attempt.state());
+      }
+    }
+    return text.toString();
+  }
+}

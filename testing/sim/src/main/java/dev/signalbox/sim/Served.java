@@ -1,0 +1,28 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.server.raft.replica.ReadBarrier;
+import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.store.output.OutputStore;
+
+/** One life of a server, as clients and checkers see it. */
+interface Served {
+  Replica node();
+
+  SimArchive archive();
+
+  OutputStore output();
+
+  /** Whether clients can ask it for something. */
+  boolean ready();
+
+  /** Runs a client's read as the dispatcher would, unless its response would be stale. */
+  default void read(Runnable read) {
+    var _ =
+        node()
+            .barrier()
+            .pass(ReadBarrier.READ_TIMEOUT)
+            .thenAccept(passed -> life().later(0, passed ? read : () -> {}));
+  }
+
+  Life life();
+}

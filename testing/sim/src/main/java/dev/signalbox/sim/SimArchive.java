@@ -1,0 +1,222 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.server.raft.replica.Archive;
+import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.search.RunSet;
+import dev.signalbox.server.store.history.History;
+import dev.signalbox.server.store.history.HistoryArchive;
+import dev.signalbox.server.store.history.HistoryConfig;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The real history of one life of a node. Its thread writes only while the world waits for it, so
+ * that the same seed gives the same files. A crash leaves of them what a disk may leave.
+ */
+final class SimArchive implements Archive {
+  private static final int SEGMENT_RUNS = 20;
+
+  /** Nothing is written for its own sake: there is always company to wait for. */
+  private static final HistoryConfig CONFIG =
+      new HistoryConfig(SEGMENT_RUNS, 1_000_000, 1L << 40, 100, Duration.ofDays(1).toMillis());
+
+  /** When its log is so long SQLite moves it into the file, and syncs both. */
+  private static final long MOVED_BYTES = 8_000_000;
+
+  private static final String LOG = ".db-wal";
+
+  private final World world;
+  private final SimDisk disk;
+  private final Bug bug;
+  private final HistoryArchive history;
+  private final List<Run> replayed = new ArrayList<>();
+  private long appended;
+  private boolean full;
+
+  /** SQLite's log of the segment that is being written. */
+  record Written(String file, long bytes) {
+    static final Written NOTHING = new Written("", 0);
+  }
+
+  SimArchive(World world, SimDisk disk, Bug bug) {
+    this.world = world;
+    this.disk = disk;
+    this.bug = bug;
+    try {
+      history = new HistoryArchive(disk.history.resolve("runs"), CONFIG);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    appended = history.durableIndex();
+  }
+
+  @Override
+  public void append(long index, List<Run> ended) {
+    if (bug == Bug.HISTORY_REPLAYED && index <= history.durableIndex()) {
+      replayed.addAll(ended);
+      return;
+    }
+    appended = Math.max(appended, index);
+    replayed.addAll(ended);
+    history.append(index, replayed);
+    replayed.clear();
+  }
+
+  /** The history's thread gets its turn, if it can write. */
+  void write() {
+    if (!full && history.durableIndex() < appended) {
+      try {
+        history.flush();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    if (full) {
+      throw new IOException("the disk is full");
+    }
+    history.flush();
+    disk.historySynced = written();
+  }
+
+  void full(boolean now) {
+    full = now;
+  }
+
+  /** Deletes what ended before then, as the server does. */
+  void expire(long endedBeforeMs, History.Dropping dropping) {
+    try {
+      boolean more = true;
+      while (more) {
+        more = history.expire(endedBeforeMs, dropping);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  // ---- crashes -------------------------------------------------------------------------------
+
+  /**
+   * The process dies; what it had not written is lost.
+   *
+   * @param powerLost of what it had written and not synced only the beginning is left
+   */
+  void crash(boolean powerLost) {
+    Path left = disk.newDir();
+    try {
+      copyTo(left);
+      if (powerLost) {
+        tear(left);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    close();
+    SimDisk.delete(disk.history);
+    disk.history = left;
+  }
+
+  void close() {
+    history.close();
+  }
+
+  private void copyTo(Path left) throws IOException {
+    try (Stream<Path> all = Files.walk(disk.history)) {
+      for (Path path : all.skip(1).toList()) {
+        Path relative = disk.history.relativize(path);
+        // What several processes share of SQLite's log is made anew; the library is no data.
+        if (!relative.startsWith("lib") && !relative.toString().endsWith("-shm")) {
+          Files.copy(path, left.resolve(relative));
+        }
+      }
+    }
+  }
+
+  private void tear(Path left) throws IOException {
+    Written last = written();
+    Written synced = disk.historySynced;
+    long safe = last.file.equals(synced.file) ? synced.bytes : 0;
+    if (last.bytes <= safe || last.bytes >= MOVED_BYTES) {
+      return;
+    }
+    long length = safe + world.below((int) (last.bytes - safe));
+    long torn = Math.min(length - safe, world.below(600));
+    world.trace("history torn", last.bytes, length, torn);
+    Path file = left.resolve("runs").resolve(last.file);
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.truncate(length);
+      channel.write(ByteBuffer.allocate((int) torn), length - torn);
+    }
+    disk.historySynced = new Written(last.file, length);
+  }
+
+  private Written written() {
+    try (Stream<Path> files = Files.list(disk.history.resolve("runs"))) {
+      Optional<Path> newest =
+          files.filter(file -> file.toString().endsWith(LOG)).max(Comparator.naturalOrder());
+      return newest.isEmpty()
+          ? Written.NOTHING
+          : new Written(newest.get().getFileName().toString(), Files.size(newest.get()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  // ---- reading -------------------------------------------------------------------------------
+
+  @Override
+  public long durableIndex() {
+    return history.durableIndex();
+  }
+
+  @Override
+  public Optional<Run> find(RunId run) {
+    return history.find(run);
+  }
+
+  @Override
+  public List<RunId> list(RunQuery query) {
+    return history.list(query);
+  }
+
+  @Override
+  public RunSet snapshot() {
+    return history.snapshot();
+  }
+
+  @Override
+  public long count() {
+    return history.count();
+  }
+
+  @Override
+  public void logBegins(long index) {
+    Violation.unless(
+        history.durableIndex() >= index,
+        "I1",
+        "the log begins after entry ",
+        index,
+        ", history ends at ",
+        history.durableIndex());
+    history.logBegins(index);
+  }
+}

@@ -1,0 +1,80 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.server.store.output.OutputSource.Located;
+import dev.signalbox.server.store.output.OutputStore;
+import dev.signalbox.worker.engine.fake.FakeEngine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** What attempts have truly written, in real files for the real output store. */
+final class SimOutputs {
+  private static final int PAGE_BYTES = 1 << 20;
+
+  /** Where whole frames end. */
+  private final Map<Path, TreeSet<Long>> written = new HashMap<>();
+
+  long append(Path output, Frame frame) {
+    long length = FakeEngine.appendToFile(output, frame);
+    written.computeIfAbsent(output, path -> new TreeSet<>()).add(length);
+    return length;
+  }
+
+  /** The power is gone: only the beginning of what was not synced is left. */
+  void tear(Path output, World world) {
+    TreeSet<Long> ends = written.get(output);
+    if (ends != null && !ends.isEmpty()) {
+      long length = world.below(ends.last().intValue() + 1);
+      try (FileChannel channel = FileChannel.open(output, StandardOpenOption.WRITE)) {
+        channel.truncate(length);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      ends.tailSet(length, false).clear();
+    }
+  }
+
+  /** Whoever reads a run's outputs gets all that was written, and nothing else. */
+  void check(OutputStore store, Run run) {
+    for (int task = 0; task < run.tasks().size(); task++) {
+      for (Attempt attempt : run.task(task).attempts()) {
+        check(store, run, task, attempt.number());
+      }
+    }
+  }
+
+  private void check(OutputStore store, Run run, int task, int attempt) {
+    long read = 0;
+    List<Located> page = store.read(run.id(), task, attempt, 0, PAGE_BYTES);
+    while (!page.isEmpty()) {
+      Violation.unless(
+          page.stream().noneMatch(each -> each.frame() instanceof Frame.Notice),
+          "output",
+          run.id(),
+          " has a damaged output");
+      read = page.getLast().next();
+      page = store.read(run.id(), task, attempt, read, PAGE_BYTES);
+    }
+    long whole = whole(store, run, task, attempt);
+    Violation.unless(
+        read == whole, "output", run.id(), " has ", read, " bytes of output, not ", whole);
+  }
+
+  private long whole(OutputStore store, Run run, int task, int attempt) {
+    try {
+      TreeSet<Long> ends = written.get(store.file(run.id(), task, attempt));
+      return ends == null || ends.isEmpty() ? 0 : ends.last();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
