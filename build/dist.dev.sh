@@ -65,6 +65,7 @@ dist_prepare() {
   rm -rf "$packages/tree.key" "$tree" "$packages"/signalbox[-_]* "$packages/SHA256SUMS"
   dist_program "$tree/lib/signalbox" "$key"
   dist_share "$tree/share"
+  dist_sbom "$tree/share/doc/signalbox"
   mkdir "$tree/bin"
   ln -s ../lib/signalbox/bin/signalbox "$tree/bin/signalbox"
   chmod -R u+w,go-w,a+rX "$tree"
@@ -77,7 +78,7 @@ dist_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 dist_key() {
   {
     echo "$JDK_VERSION"
-    cat "$dist/stamp" LICENSE build/{launch,aot.dev,dist.dev,image.dev}.sh build/package/*
+    cat "$dist/stamp" LICENSE build/{launch,aot.dev,dist.dev,image.dev}.sh build/package/*.* build/package/licenses/*
     dist_documents | xargs -0 sha256sum
   } | dist_hash
 }
@@ -148,9 +149,33 @@ dist_share() { # DIR
   dist_documents | xargs -0 cp --parents -t "$1/signalbox"
   find "$1/signalbox/examples" -type f -exec sed -i 's:bin/signalbox:signalbox:g' {} +
   cp LICENSE "$1/doc/signalbox"
-  cat build/package/third-party.txt "$packages/notices" >"$1/doc/signalbox/THIRD-PARTY-NOTICES"
+  dist_notices >"$1/doc/signalbox/THIRD-PARTY-NOTICES"
   "$tree/lib/signalbox/bin/signalbox" manual "$1"
   gzip -9n "$1"/man/man1/*.1
+}
+
+# build/package/licenses has what the jars lack. A file starts with "Notice for PROJECT:", as third-party.txt names the project,
+# or with "Text of LICENCE:". PackageContentsTest looks for these lines.
+dist_notices() {
+  local file
+  cat build/package/third-party.txt
+  printf '%s\n' build/package/licenses/* | LC_ALL=C sort | while read -r file; do
+    printf '\n%s\n' "$(printf '=%.0s' {1..80})"
+    cat "$file"
+  done
+  cat "$packages/notices"
+}
+
+# Only the modules with a class path in dist_assemble count. On its own, a library module can resolve versions that are not shipped.
+# The plugin omits the timestamp because pom.xml sets project.build.outputTimestamp.
+dist_sbom() { # DIR
+  local log=$packages/sbom.log libraries
+  libraries=$(printf 'signalbox-%s,' api armada arrow core files jobfile wire)
+  maven -Dmaven.test.skip=true -pl cli,server,ml -am org.cyclonedx:cyclonedx-maven-plugin:2.9.3:makeAggregateBom \
+    "-DexcludeArtifactId=${libraries%,}" -Dinclude{Provided,System,Test}Scope=false -DincludeBomSerialNumber=false \
+    -DprojectType=application -DoutputReactorProjects=false -Dcyclonedx.skipAttach=true \
+    -DoutputFormat=json -DoutputName=sbom.cdx "-DoutputDirectory=$1" >"$log" 2>&1 ||
+    { say "dist: Maven could not create the SBOM; see $log. If a network error caused it, run the same command again." && exit 1; }
 }
 
 dist_tar() {

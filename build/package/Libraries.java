@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 final class Libraries {
   private static final String SQLITE = "libsqlitejdbc.so";
 
+  /** Jackson names the licences of the code that it embeds like Schubfach-LICENSE. */
+  private static final String NOTICE = "(?i)(.*-)?(LICEN[CS]E|NOTICE)(?!.*\\.class).*";
+
   public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[0]);
     Map<String, TreeSet<String>> jarsByNotice = new LinkedHashMap<>();
@@ -28,7 +31,7 @@ final class Libraries {
           Files.copy(
               jar.getPath("org/sqlite/native/Linux", args[1], SQLITE), directory.resolve(SQLITE));
         }
-        for (Path notice : matching(jar.getPath("/"), "(?i)(LICEN[CS]E|NOTICE)(?!.*\\.class).*")) {
+        for (Path notice : matching(jar.getPath("/"), NOTICE)) {
           String text = new String(Files.readAllBytes(notice), StandardCharsets.UTF_8).strip();
           jarsByNotice.computeIfAbsent(text, _ -> new TreeSet<>()).add(name);
         }

@@ -2,13 +2,16 @@ package dev.signalbox.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.e2e.support.Shell;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.Shell;
 import dev.signalbox.worker.engine.container.HostPrograms;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -62,6 +65,52 @@ class PackageContentsTest {
         .as("add new libraries to build/package/third-party.txt")
         .filteredOn(name -> !name.startsWith("signalbox-"))
         .allMatch(name -> prefixes.stream().anyMatch(name::startsWith));
+  }
+
+  @Test
+  void everyComponentHasTheNoticeAndTextThatItsLicenceRequires() throws Exception {
+    Path file = Packages.tree().resolve("share/doc/signalbox/THIRD-PARTY-NOTICES");
+    String notices = Files.readString(file);
+    List<String[]> rows =
+        notices
+            .substring(0, notices.indexOf("\n====="))
+            .lines()
+            .map(line -> line.split(" {2,}", -1))
+            .filter(row -> row.length > 1 && !row[1].equals("Project"))
+            .toList();
+    assertThat(rows).hasSizeGreaterThan(40).allMatch(row -> row.length == 3);
+    Pattern copyleft = Pattern.compile("(EPL|LGPL|MPL)-\\d\\.\\d");
+    for (String[] row : rows) {
+      // LICENSE has the text of Apache-2.0.
+      if (!row[2].matches("(.* OR )?Apache-2\\.0") && !jarsContainNotices(notices, row[0])) {
+        assertThat(notices.contains("\nNotice for " + row[1] + ":\n"))
+            .as("add the notice of %s to build/package/licenses", row[1])
+            .isTrue();
+        assertThat(copyleft.matcher(row[2]).results().map(match -> match.group()).toList())
+            .as("add the licence text for %s to build/package/licenses", row[1])
+            .allMatch(licence -> notices.contains("\nText of " + licence + ":\n"));
+      }
+    }
+  }
+
+  @Test
+  void theSbomListsExactlyTheThirdPartyJars() throws Exception {
+    Path file = Packages.tree().resolve("share/doc/signalbox/sbom.cdx.json");
+    JsonNode sbom = new ObjectMapper().readTree(file.toFile());
+    Pattern classifier = Pattern.compile("classifier=([^&]+)");
+    List<String> listed = new ArrayList<>();
+    for (JsonNode component : sbom.path("components")) {
+      String name = component.path("name").asText() + "-" + component.path("version").asText();
+      Matcher match = classifier.matcher(component.path("purl").asText());
+      listed.add(name + (match.find() ? "-" + match.group(1) : "") + ".jar");
+    }
+    listed.removeIf(name -> name.startsWith("signalbox-"));
+    assertThat(libraries())
+        .filteredOn(name -> name.endsWith(".jar") && !name.startsWith("signalbox-"))
+        .containsExactlyInAnyOrderElementsOf(listed);
+    // Either would make two builds of one commit differ.
+    assertThat(sbom.has("serialNumber")).isFalse();
+    assertThat(sbom.path("metadata").has("timestamp")).isFalse();
   }
 
   @Test
@@ -144,6 +193,14 @@ class PackageContentsTest {
     assertThat(Shell.run("timeout 120 zsh -fc \"$0\" zsh \"$@\"", arguments).orThrow().lines())
         .containsExactly(
             "status", "job apply", "fetch x --follow", "list --state failed", "run -q report.sql");
+  }
+
+  /** Whether each pattern in {@code files}, such as "asm-*", has a notice copied from a jar. */
+  private static boolean jarsContainNotices(String notices, String files) {
+    return Stream.of(files.split(" ", -1))
+        .map(glob -> Pattern.quote(glob.replace("*", "")))
+        .map(prefix -> Pattern.compile("=\nFrom (.*, )?" + prefix + "\\S*\\.jar[,:]"))
+        .allMatch(heading -> heading.matcher(notices).find());
   }
 
   private static Path home() throws Exception {
