@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -20,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A child JVM that renders templates, one request at a time. A template can call any method of a
@@ -40,6 +42,11 @@ final class TemplateProcess {
   private static final int POLL_MS = 50;
   private static final int EXIT_SECONDS = 10;
 
+  /** Loads the template engine, which takes seconds of CPU time on a slow machine. */
+  private static final TemplateRequest WARM_UP =
+      new TemplateRequest(
+          false, Map.of("warm-up.j2", "{{ 1 + 1 }}".getBytes(StandardCharsets.UTF_8)), Map.of(), 0);
+
   private static final List<String> FLAGS =
       List.of(
           "-Xms16m",
@@ -57,6 +64,11 @@ final class TemplateProcess {
 
   private final Limits limits;
   private final Process process;
+
+  /** The CPU time that the process had used when it got the current request; null until then. */
+  private volatile @Nullable Duration cpuBefore;
+
+  private boolean warm;
 
   TemplateProcess(Limits limits) throws IOException {
     this.limits = limits;
@@ -85,13 +97,13 @@ final class TemplateProcess {
   /** The results in the order of the templates, up to the first that ends the request. */
   List<TemplateResult> run(TemplateRequest request) throws InterruptedException {
     List<TemplateResult> results = new CopyOnWriteArrayList<>();
-    Duration cpuBefore = cpu();
+    cpuBefore = null;
     // Reading a pipe has no timeout, so another thread does it.
-    var exchange = new FutureTask<>(() -> exchange(request, results));
+    var exchange = new FutureTask<>(() -> warmExchange(request, results));
     Thread.ofPlatform().name("template-process").daemon().start(exchange);
     Failure failure;
     try {
-      await(exchange, cpuBefore);
+      await(exchange);
       return List.copyOf(results);
     } catch (ExecutionException e) {
       failure = exitReason(e);
@@ -112,6 +124,17 @@ final class TemplateProcess {
     return all;
   }
 
+  /** The start of the process does not count toward the CPU limit of the first request. */
+  private int warmExchange(TemplateRequest request, List<TemplateResult> results)
+      throws IOException {
+    if (!warm) {
+      exchange(WARM_UP, new ArrayList<>());
+      warm = true;
+    }
+    cpuBefore = cpu();
+    return exchange(request, results);
+  }
+
   private int exchange(TemplateRequest request, List<TemplateResult> results) throws IOException {
     byte[] bytes = request.encode();
     DataOutputStream out = new DataOutputStream(process.getOutputStream());
@@ -128,15 +151,15 @@ final class TemplateProcess {
     return results.size();
   }
 
-  private void await(Future<?> exchange, Duration cpuBefore)
-      throws InterruptedException, ExecutionException, Failure {
+  private void await(Future<?> exchange) throws InterruptedException, ExecutionException, Failure {
     long startNs = System.nanoTime();
     while (true) {
       try {
         exchange.get(POLL_MS, TimeUnit.MILLISECONDS);
         return;
       } catch (TimeoutException e) {
-        if (cpu().minus(cpuBefore).compareTo(limits.cpu()) > 0) {
+        Duration before = cpuBefore;
+        if (before != null && cpu().minus(before).compareTo(limits.cpu()) > 0) {
           throw new Failure(
               Status.OVER_LIMIT,
               "the job's templates need more than " + limits.cpu().toSeconds() + " s of CPU time");

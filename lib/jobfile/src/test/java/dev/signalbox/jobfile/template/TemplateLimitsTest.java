@@ -56,6 +56,12 @@ class TemplateLimitsTest {
   }
 
   @Test
+  void theStartOfTheProcessDoesNotCountAsTheJobsCpuTime() {
+    var pool = new TemplatePool(new Limits(128, Duration.ofMillis(300), Duration.ofMinutes(2)));
+    assertThat(rendered(pool, "{{ 2 + 2 }}")).containsExactly("4");
+  }
+
+  @Test
   void aJobWithADeeplyNestedTemplateIsRefused() {
     String deep = "{% if true %}".repeat(20_000) + "{% endif %}".repeat(20_000);
     String job = "script: x\nassets: {deep.j2: '" + deep + "'}";
