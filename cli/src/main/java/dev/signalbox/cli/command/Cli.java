@@ -57,9 +57,8 @@ public final class Cli {
               context,
               ExitCode.UNREACHABLE,
               ErrorCode.CLI_INTERNAL.message(
-                  "internal error: "
-                      + Cells.printable(e.toString())
-                      + "; please report it with the output of SIGNALBOX_DEBUG=1"),
+                  "internal error: %s; please report it with the output of SIGNALBOX_DEBUG=1"
+                      .formatted(Cells.printable(e.toString()))),
               e);
     };
   }

@@ -104,10 +104,9 @@ public record Credentials(
     } catch (IOException | CertificateException e) {
       throw CliException.usage(
           ErrorCode.TLS_INVALID_FILE,
-          "cannot use "
-              + file
-              + ": "
-              + (e instanceof NoSuchFileException ? "it does not exist" : e.getMessage()));
+          "cannot use %s: %s"
+              .formatted(
+                  file, (e instanceof NoSuchFileException ? "it does not exist" : e.getMessage())));
     }
   }
 

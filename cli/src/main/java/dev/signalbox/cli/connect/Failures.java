@@ -71,12 +71,10 @@ public final class Failures {
     return new CliException(
         ExitCode.UNREACHABLE,
         ErrorCode.CLI_OUTCOME_UNKNOWN.message(
-            "outcome unknown: the response from "
-                + server
-                + " was lost, and the run may have started; check with `signalbox list`. To resubmit it"
-                + " without running it twice, add --request-id "
-                + requestId
-                + " within ten minutes"),
+            ("outcome unknown: the response from %s was lost, and the run may have started; check"
+                    + " with `signalbox list`. To resubmit it without running it twice, add --request-id"
+                    + " %s within ten minutes")
+                .formatted(server, requestId)),
         last);
   }
 
@@ -109,10 +107,9 @@ public final class Failures {
       return new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLI_UNREACHABLE.message(
-              "cannot reach the server at "
-                  + server
-                  + "; check that it is running (signalbox server), and check the address in --server"
-                  + " or SIGNALBOX_SERVER"),
+              ("cannot reach the server at %s; check that it is running (signalbox server), and"
+                      + " check the address in --server or SIGNALBOX_SERVER")
+                  .formatted(server)),
           failure);
     }
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
@@ -129,13 +126,8 @@ public final class Failures {
     return new CliException(
         exitCode(status.getCode()),
         ErrorCode.CLI_UNEXPECTED_RESPONSE.message(
-            "the server at "
-                + server
-                + " returned \""
-                + word
-                + "\""
-                + (description.isEmpty() ? "" : ": " + description)
-                + "; see its log"),
+            "the server at %s returned \"%s\"%s; see its log"
+                .formatted(server, word, (description.isEmpty() ? "" : ": " + description))),
         failure);
   }
 

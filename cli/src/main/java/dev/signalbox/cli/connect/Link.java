@@ -222,9 +222,8 @@ public final class Link implements AutoCloseable {
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLI_UNREACHABLE.message(
-              "cannot resolve the host of "
-                  + endpoint.describe()
-                  + "; check --server or SIGNALBOX_SERVER"));
+              "cannot resolve the host of %s; check --server or SIGNALBOX_SERVER"
+                  .formatted(endpoint.describe())));
     }
     ManagedChannel fresh = channels.open(address, endpoint.credentials());
     try {

@@ -136,11 +136,9 @@ public final class OldServer implements ClientInterceptor {
   static CliException tooOld(String server, String detail, Exception cause) {
     return CliException.usage(
         ErrorCode.CLI_SERVER_TOO_OLD.message(
-            "the server ("
-                + server
-                + ") is too old for this client and rejected the request ("
-                + detail
-                + "). Upgrade and restart the server. For a local server: kill $(cat DIR/server.pid)"),
+            ("the server (%s) is too old for this client and rejected the request (%s). Upgrade"
+                    + " and restart the server. For a local server: kill $(cat DIR/server.pid)")
+                .formatted(server, detail)),
         cause);
   }
 }

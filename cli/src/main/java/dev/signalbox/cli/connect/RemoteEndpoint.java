@@ -60,10 +60,9 @@ public final class RemoteEndpoint implements Endpoint {
     if (host.isEmpty() || port < 1 || host.contains("/")) {
       throw CliException.usage(
           ErrorCode.CLI_INVALID_ADDRESS,
-          "\""
-              + text
-              + "\" is not a valid server address; use HOST:PORT, such as 127.0.0.1:7070, or a"
-              + " comma-separated list");
+          ("\"%s\" is not a valid server address; use HOST:PORT, such as 127.0.0.1:7070, or a"
+                  + " comma-separated list")
+              .formatted(text));
     }
     return new Server(host, port);
   }

@@ -9,7 +9,6 @@ import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptState;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -19,8 +18,8 @@ import java.util.Map;
  * <p>Only needed for runs that were submitted to an earlier release, or before an upgrade was
  * finalized. For all others the server does this, and reports no hand-over.
  */
-final class AdoptedResults implements Results {
-  private final Results results;
+final class AdoptedResults extends ResultFilter {
+
   private final Map<String, Counts> tasks = new HashMap<>();
 
   /** Of one task. Heads, rows and ends of statements count alike. */
@@ -39,7 +38,7 @@ final class AdoptedResults implements Results {
   }
 
   AdoptedResults(Results results) {
-    this.results = results;
+    super(results);
   }
 
   private Counts counts(Response response) {
@@ -97,25 +96,5 @@ final class AdoptedResults implements Results {
       counts.repeated = 0;
     }
     results.attempt(renumbered(response));
-  }
-
-  @Override
-  public List<String> unsaid() {
-    return results.unsaid();
-  }
-
-  @Override
-  public void page() {
-    results.page();
-  }
-
-  @Override
-  public void failed() {
-    results.failed();
-  }
-
-  @Override
-  public void flush() {
-    results.flush();
   }
 }

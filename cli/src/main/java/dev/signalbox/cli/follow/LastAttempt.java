@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Results of one attempt of each task. An attempt that another one may follow is held back until it
  * has succeeded, or it is certain that none follows: in a file, for its rows may be many.
  */
-final class LastAttempt implements Results {
-  private final Results results;
+final class LastAttempt extends ResultFilter {
 
   private final Map<String, Integer> attemptsMax;
   private final Map<String, Held> held = new HashMap<>();
@@ -29,7 +28,7 @@ final class LastAttempt implements Results {
    * @param attemptsMax how many attempts a task may have, if they are several
    */
   LastAttempt(Results results, Map<String, Integer> attemptsMax) {
-    this.results = results;
+    super(results);
     this.attemptsMax = attemptsMax;
   }
 
@@ -69,26 +68,10 @@ final class LastAttempt implements Results {
   }
 
   @Override
-  public List<String> unsaid() {
-    return results.unsaid();
-  }
-
-  @Override
-  public void page() {
-    results.page();
-  }
-
-  @Override
   public void flush() {
     // No attempt follows these.
     List.copyOf(held.keySet()).forEach(this::release);
     results.flush();
-  }
-
-  /** What is held stays: another attempt may follow. */
-  @Override
-  public void failed() {
-    results.failed();
   }
 
   private boolean hold(Response response) {
@@ -126,11 +109,9 @@ final class LastAttempt implements Results {
   private static CliException broken(IOException e) {
     return CliException.usage(
         ErrorCode.CLI_BUFFER_FULL.message(
-            "cannot buffer the rows of a retryable attempt in "
-                + System.getProperty("java.io.tmpdir")
-                + ": "
-                + e.getMessage()
-                + "; free some space there, or fetch them again with --json. The run continues"),
+            ("cannot buffer the rows of a retryable attempt in %s: %s; free some space there, or"
+                    + " fetch them again with --json. The run continues")
+                .formatted(System.getProperty("java.io.tmpdir"), e.getMessage())),
         e);
   }
 

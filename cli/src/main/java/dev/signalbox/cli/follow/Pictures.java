@@ -17,8 +17,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Takes pictures out of the results. It saves them, or says how to. */
-final class Pictures implements Results {
-  private final Results results;
+final class Pictures extends ResultFilter {
+
   private final Screen screen;
   private final @Nullable Path directory;
 
@@ -29,7 +29,7 @@ final class Pictures implements Results {
   private final Map<Source, String> notices = new HashMap<>();
 
   Pictures(Results results, Screen screen, @Nullable Path directory) {
-    this.results = results;
+    super(results);
     this.screen = screen;
     this.directory = directory;
   }
@@ -88,27 +88,7 @@ final class Pictures implements Results {
   }
 
   @Override
-  public List<String> unsaid() {
-    return results.unsaid();
-  }
-
-  @Override
   public void attempt(Response response) {
     results.attempt(response);
-  }
-
-  @Override
-  public void failed() {
-    results.failed();
-  }
-
-  @Override
-  public void page() {
-    results.page();
-  }
-
-  @Override
-  public void flush() {
-    results.flush();
   }
 }

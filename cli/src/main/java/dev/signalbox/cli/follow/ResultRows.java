@@ -8,9 +8,8 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.files.ChunkedOutput;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,7 @@ final class ResultRows implements Results {
 
   ResultRows(Screen screen, ResultShape shape, StatementEnds ends) {
     this.screen = screen;
-    this.format = shape.format().writer(new ScreenOut(screen), shape.typing());
+    this.format = shape.format().writer(new ChunkedOutput(screen::out), shape.typing());
     this.limit = shape.limit();
     this.ends = ends;
   }
@@ -102,11 +101,9 @@ final class ResultRows implements Results {
   private CliException mixed(Source source) {
     return CliException.usage(
         ErrorCode.CLI_SEVERAL_RESULTS,
-        "results of "
-            + (open == null ? "" : open.task() + " and ")
-            + source.task()
-            + " arrive concurrently, which this --output format cannot represent; use --json, which"
-            + " names the task of each row. The run continues");
+        ("results of %s%s arrive concurrently, which this --output format cannot represent; use"
+                + " --json, which names the task of each row. The run continues")
+            .formatted((open == null ? "" : open.task() + " and "), source.task()));
   }
 
   /** Something that writes. */
@@ -119,25 +116,6 @@ final class ResultRows implements Results {
       writing.write();
     } catch (IOException e) {
       throw Terminal.closed(e);
-    }
-  }
-
-  /** Standard output, below which a frame of progress may stand. */
-  private static final class ScreenOut extends OutputStream {
-    private final Screen screen;
-
-    ScreenOut(Screen screen) {
-      this.screen = screen;
-    }
-
-    @Override
-    public void write(int b) {
-      screen.out(new byte[] {(byte) b});
-    }
-
-    @Override
-    public void write(byte[] bytes, int offset, int length) {
-      screen.out(Arrays.copyOfRange(bytes, offset, offset + length));
     }
   }
 }

@@ -68,11 +68,9 @@ public final class LauncherStarter implements NodeStarter {
       throw new CliException(
           e instanceof FileAlreadyExistsException ? ExitCode.USAGE : ExitCode.UNREACHABLE,
           ErrorCode.LOCAL_SERVER_START_FAILED.message(
-              "cannot start a local server in "
-                  + dataDir
-                  + ": "
-                  + reason(e)
-                  + "; choose another directory with --data-dir or SIGNALBOX_DATA_DIR"),
+              ("cannot start a local server in %s: %s; choose another directory with --data-dir"
+                      + " or SIGNALBOX_DATA_DIR")
+                  .formatted(dataDir, reason(e))),
           e);
     }
   }
@@ -84,10 +82,8 @@ public final class LauncherStarter implements NodeStarter {
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.DATA_DIR_UNUSABLE.message(
-              "no server is running on "
-                  + dataDir
-                  + ", and this command cannot start one: "
-                  + conflict.get()));
+              "no server is running on %s, and this command cannot start one: %s"
+                  .formatted(dataDir, conflict.get())));
     }
   }
 

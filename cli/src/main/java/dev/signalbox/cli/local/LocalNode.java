@@ -80,9 +80,8 @@ public final class LocalNode implements Endpoint {
       throw new CliException(
           ExitCode.UNREACHABLE,
           ErrorCode.CLUSTER_SERVER_STOPPED.message(
-              "the secured server of "
-                  + dataDir
-                  + " is not running; start it with signalbox server, or use --server"));
+              "the secured server of %s is not running; start it with signalbox server, or use --server"
+                  .formatted(dataDir)));
     }
     long startedAt = System.nanoTime();
     StartedNode node = starter.start(dataDir);
@@ -138,12 +137,8 @@ public final class LocalNode implements Endpoint {
     return new CliException(
         ExitCode.UNREACHABLE,
         ErrorCode.LOCAL_SERVER_TIMEOUT.message(
-            "the local server in "
-                + dataDir
-                + " is not ready after "
-                + READY_TIME.toSeconds()
-                + " s; see "
-                + starter.log(dataDir)));
+            "the local server in %s is not ready after %s s; see %s"
+                .formatted(dataDir, READY_TIME.toSeconds(), starter.log(dataDir))));
   }
 
   private CliException ended(StartedNode node) {

@@ -77,11 +77,8 @@ public record Contexts(String current, SortedMap<String, Context> all) {
     if (found == null) {
       throw CliException.usage(
           ErrorCode.CONTEXT_NOT_FOUND,
-          "context "
-              + Quoting.quote(name)
-              + " does not exist."
-              + Nearest.hint(name, all.keySet())
-              + " See: signalbox context list");
+          "context %s does not exist.%s See: signalbox context list"
+              .formatted(Quoting.quote(name), Nearest.hint(name, all.keySet())));
     }
     return found;
   }
@@ -202,11 +199,8 @@ public record Contexts(String current, SortedMap<String, Context> all) {
     } catch (IOException e) {
       throw CliException.usage(
           ErrorCode.CONTEXT_FILE_INVALID,
-          "cannot write "
-              + file
-              + ": "
-              + e
-              + "; set XDG_CONFIG_HOME, or use SIGNALBOX_TOKEN instead of a login");
+          "cannot write %s: %s; set XDG_CONFIG_HOME, or use SIGNALBOX_TOKEN instead of a login"
+              .formatted(file, e));
     }
   }
 

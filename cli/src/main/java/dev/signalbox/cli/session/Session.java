@@ -1,5 +1,7 @@
 package dev.signalbox.cli.session;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobServiceGrpc;
@@ -24,6 +26,8 @@ import io.grpc.stub.AbstractBlockingStub;
 import io.grpc.stub.ClientCalls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -213,6 +217,21 @@ public final class Session implements AutoCloseable {
         stub ->
             ClientCalls.blockingUnaryCall(
                 stub.getChannel(), method, stub.getCallOptions(), request));
+  }
+
+  /** Calls a list method, which has page_token and next_page_token, and joins all pages. */
+  public <Q extends Message, A extends Message, T> List<T> list(
+      MethodDescriptor<Q, A> method, Q request, Function<A, List<T>> items) {
+    FieldDescriptor pageToken = request.getDescriptorForType().findFieldByName("page_token");
+    List<T> all = new ArrayList<>();
+    Object token = "";
+    do {
+      @SuppressWarnings("unchecked") // A message's builder builds the same type.
+      A page = call(method, (Q) request.toBuilder().setField(pageToken, token).build());
+      all.addAll(items.apply(page));
+      token = page.getField(page.getDescriptorForType().findFieldByName("next_page_token"));
+    } while (!token.equals(""));
+    return all;
   }
 
   /** A call of another service of the server. It may be repeated. */

@@ -309,9 +309,8 @@ public final class InputFile {
     }
     throw CliException.usage(
         ErrorCode.CLI_FILE_TYPE,
-        "cannot determine the type of "
-            + given
-            + "; use the extension .sql or .yaml, or put -- before a command");
+        "cannot determine the type of %s; use the extension .sql or .yaml, or put -- before a command"
+            .formatted(given));
   }
 
   private static byte[] bytes(Path path, String given, int bytesMax) {

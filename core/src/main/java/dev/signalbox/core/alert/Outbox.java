@@ -1,5 +1,6 @@
 package dev.signalbox.core.alert;
 
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 
@@ -20,8 +21,6 @@ public record Outbox(
     long closedMs,
     long deliveredMs,
     String error) {
-  /** Starts the error of a message that the sender has given up. Part of the log's format. */
-  public static final String DROPPED = "dropped the last message: ";
 
   /** What comes within it after the first incident goes into the same message. */
   static final long GATHER_MS = 3_000;
@@ -61,7 +60,8 @@ public record Outbox(
   }
 
   Outbox failed(String why, FeatureLevel level) {
-    boolean dropped = level.has(Feature.REJECTED_ALERTS) && why.startsWith(DROPPED);
+    boolean dropped =
+        level.has(Feature.REJECTED_ALERTS) && why.startsWith(FrozenText.DROPPED_ALERT);
     return new Outbox(
         channel, gathering, dropped ? Digest.EMPTY : owed, closedMs, deliveredMs, why);
   }

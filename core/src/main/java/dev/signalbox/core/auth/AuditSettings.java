@@ -20,11 +20,6 @@ public record AuditSettings(long retentionMs) implements AuthRecord {
   }
 
   @Override
-  public String key() {
-    return "";
-  }
-
-  @Override
   public void write(ByteWriter out) {
     out.varint(retentionMs);
   }

@@ -16,7 +16,9 @@ public interface AuthRecord {
   Kind<?> kind();
 
   /** Unique within the kind; empty for a kind that has only one record. */
-  String key();
+  default String key() {
+    return "";
+  }
 
   void write(ByteWriter out);
 

@@ -20,11 +20,6 @@ public record Authority(String certificate, String sealedKey, boolean enforced)
   }
 
   @Override
-  public String key() {
-    return "";
-  }
-
-  @Override
   public void write(ByteWriter out) {
     out.string(certificate).string(sealedKey).bool(enforced);
   }

@@ -34,11 +34,6 @@ public record SecretKeyRing(int generation, SortedMap<String, String> envelopes)
   }
 
   @Override
-  public String key() {
-    return "";
-  }
-
-  @Override
   public void write(ByteWriter out) {
     out.varint(generation).varint(envelopes.size());
     envelopes.forEach((publicKey, envelope) -> out.string(publicKey).string(envelope));

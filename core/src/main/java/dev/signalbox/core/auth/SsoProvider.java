@@ -56,11 +56,6 @@ public record SsoProvider(String id, Client client, Claims claims, String public
   }
 
   @Override
-  public String key() {
-    return "";
-  }
-
-  @Override
   public void write(ByteWriter out) {
     out.string(id).string(client.issuer()).string(client.id()).string(client.sealedSecret());
     out.strings(client.scopes(), client.scopes().size()).string(client.caCertificates());

@@ -5,12 +5,10 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Deflated;
 import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,15 +84,8 @@ public final class Assets {
     if (archive != null) {
       archive.write(all);
     }
-    return new Assets(hash(all.toByteArray()), packed.toByteArray(), archive);
-  }
-
-  private static String hash(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 16);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return new Assets(
+        Hashes.sha256Hex(all.toByteArray()).substring(0, 32), packed.toByteArray(), archive);
   }
 
   /** Empty if all files are in the log, or only the id is known. */

@@ -156,12 +156,7 @@ public final class JobRegistry {
     return !marked.paused().equals(others.marked.paused());
   }
 
-  /** What is wrong between jobs that come after others, or run them; empty if all is well. */
-  public Optional<String> problem() {
-    return problem(FeatureLevel.CURRENT);
-  }
-
-  /** The same in the wording of a feature level. */
+  /** The first conflict between jobs that wait for or run other jobs, in the level's wording. */
   public Optional<String> problem(FeatureLevel level) {
     return problem(level, name -> name);
   }

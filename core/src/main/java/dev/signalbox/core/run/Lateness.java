@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.text.Times;
 import java.time.Instant;
@@ -9,13 +10,11 @@ import java.time.ZoneOffset;
 public final class Lateness {
   public static final long NEVER = Long.MAX_VALUE;
 
-  private static final String PREFIX = "late: ";
-
   private Lateness() {}
 
   /** As {@link Run#isLate}, but also for a run whose message a reader has set to why it waits. */
   public static boolean isReported(Run run) {
-    return run.isLate() && run.message().startsWith(PREFIX);
+    return run.isLate() && run.message().startsWith(FrozenText.LATE);
   }
 
   /** When it will be late, by the wall clock. Never, if it is known to be, or is being stopped. */
@@ -28,8 +27,10 @@ public final class Lateness {
   /** What to say of it then. */
   public static String text(Run run) {
     return expectedMs(run) <= deadlineMs(run)
-        ? PREFIX + "it was expected to take " + Spans.text(run.spec().limits().expectedMs())
-        : PREFIX + "its deadline was " + Instant.ofEpochMilli(deadlineMs(run));
+        ? FrozenText.LATE
+            + "it was expected to take "
+            + Spans.text(run.spec().limits().expectedMs())
+        : FrozenText.LATE + "its deadline was " + Instant.ofEpochMilli(deadlineMs(run));
   }
 
   private static long expectedMs(Run run) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -150,7 +151,8 @@ public final class RunRules {
     int changes;
     do {
       changes = run.changes().size();
-      Triggers.blocked(run).forEach((task, need) -> end(task, TaskState.SKIPPED, "needs " + need));
+      Triggers.blocked(run)
+          .forEach((task, need) -> end(task, TaskState.SKIPPED, FrozenText.NEEDS + need));
     } while (run.changes().size() > changes);
   }
 

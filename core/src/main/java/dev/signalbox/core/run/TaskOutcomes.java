@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Action;
 import java.util.ArrayDeque;
 import java.util.BitSet;
@@ -23,7 +24,7 @@ public final class TaskOutcomes {
         Task task = run.task(dependent);
         if (task.state() == TaskState.SKIPPED && !reached.get(dependent)) {
           reached.set(dependent);
-          blocked.set(dependent, task.message().startsWith("needs "));
+          blocked.set(dependent, task.message().startsWith(FrozenText.NEEDS));
           open.add(dependent);
         }
       }

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -110,11 +111,11 @@ final class Triggers {
     for (String need : run.taskSpec(task).needs()) {
       TaskState state = state(run, need);
       if (rule == TriggerRule.ALL_SUCCEEDED && state.failure()) {
-        return new Verdict.Skip("needs " + need);
+        return new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (rule == TriggerRule.ALL_SUCCEEDED && state == TaskState.SKIPPED && skip == null) {
         // Whether it counts as failed is known when all have ended.
-        skip = new Verdict.Skip("needs " + need);
+        skip = new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (!state.terminal()) {
         allEnded = false;
@@ -135,7 +136,9 @@ final class Triggers {
       case ANY_FAILED ->
           failed(run, task).isPresent() ? START : new Verdict.Skip("nothing it needs has failed");
       case NONE_FAILED ->
-          failed(run, task).<Verdict>map(need -> new Verdict.Skip("needs " + need)).orElse(START);
+          failed(run, task)
+              .<Verdict>map(need -> new Verdict.Skip(FrozenText.NEEDS + need))
+              .orElse(START);
     };
   }
 

@@ -2,10 +2,9 @@ package dev.signalbox.armada;
 
 import dev.signalbox.api.armada.Job;
 import dev.signalbox.api.armada.JobSubmitRequestItem;
+import dev.signalbox.core.codec.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * What submitters call their jobs by themselves: an external job URI, or else a client id. Of these
@@ -35,14 +34,7 @@ final class JobKey {
 
   /** Of its text. */
   static long of(String text) {
-    return text.isEmpty() ? 0 : ByteBuffer.wrap(hash(text)).getLong() | 1;
-  }
-
-  private static byte[] hash(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    return text.isEmpty() ? 0 : ByteBuffer.wrap(Hashes.sha256().digest(bytes)).getLong() | 1;
   }
 }

@@ -1,18 +1,18 @@
 package dev.signalbox.files;
 
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** The bytes of a blob. Reading its last chunk fails if the content does not have its hash. */
 public final class Download extends InputStream {
   private final BlobPort port;
   private final Blob blob;
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = Hashes.sha256();
   private byte[] chunk = {};
   private int consumed;
   private long fetched;
@@ -20,14 +20,6 @@ public final class Download extends InputStream {
   public Download(BlobPort port, Blob blob) {
     this.port = port;
     this.blob = blob;
-  }
-
-  public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.signalbox.files;
 
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
@@ -134,7 +135,7 @@ public final class FileSet {
 
   /** Reads all files to compute the archive's hash. */
   public Blob blob() throws IOException {
-    MessageDigest digest = Download.sha256();
+    MessageDigest digest = Hashes.sha256();
     long size =
         write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), "", 0, false);
     if (size > Blob.BYTES_MAX) {

@@ -58,9 +58,8 @@ final class SelectedRows {
       if (!seen.add(key(row))) {
         throw new ExtendedException(
             ErrorCode.SOLVER_INVALID_ROWS,
-            "several rows have "
-                + describe(row)
-                + ". Remove the duplicates, or add a column to variables.");
+            "several rows have %s. Remove the duplicates, or add a column to variables."
+                .formatted(describe(row)));
       }
     }
   }

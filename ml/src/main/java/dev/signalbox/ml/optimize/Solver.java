@@ -100,9 +100,8 @@ final class Solver {
   private static ExtendedException inaccurate(String reason) {
     return new ExtendedException(
         ErrorCode.SOLVER_INACCURATE,
-        "the solver found no accurate solution: "
-            + reason
-            + ". Choose units in which the numbers have similar sizes.");
+        "the solver found no accurate solution: %s. Choose units in which the numbers have similar sizes."
+            .formatted(reason));
   }
 
   /** Rounds integers, which the solver only computes to a tolerance, and checks the result. */

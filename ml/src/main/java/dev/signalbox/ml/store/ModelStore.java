@@ -1,5 +1,6 @@
 package dev.signalbox.ml.store;
 
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.table.RowWriter;
@@ -13,12 +14,9 @@ import dev.signalbox.sql.extended.ExtendedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -162,16 +160,9 @@ public final class ModelStore {
 
   private static byte[] manifest(Map<String, byte[]> parts) {
     StringBuilder lines = new StringBuilder();
-    new TreeMap<>(parts).forEach((part, bytes) -> lines.append(sha256(bytes) + "  " + part + "\n"));
+    new TreeMap<>(parts)
+        .forEach((part, bytes) -> lines.append(Hashes.sha256Hex(bytes) + "  " + part + "\n"));
     return lines.toString().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String sha256(byte[] bytes) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   static ExtendedException damaged(Name name, String problem) {

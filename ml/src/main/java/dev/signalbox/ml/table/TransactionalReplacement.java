@@ -106,10 +106,9 @@ final class TransactionalReplacement implements Replacement {
       }
       throw new ExtendedException(
           ErrorCode.MODEL_TARGET_CONFLICT,
-          "\""
-              + name
-              + "\" would get different columns, but a view or another"
-              + " object depends on it. Drop that object first, or use another name.");
+          ("\"%s\" would get different columns, but a view or another object depends on it. Drop"
+                  + " that object first, or use another name.")
+              .formatted(name));
     }
     session.log("The columns of " + name + " changed, so its grants and indexes were dropped.");
   }

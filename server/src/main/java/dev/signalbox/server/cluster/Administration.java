@@ -14,6 +14,8 @@ import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.WorkerStatus;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -96,11 +98,8 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
   }
 
   @Override
-  public Optional<String> remove(String id) {
-    Optional<String> error = cluster.membership().remove(id);
-    if (error.isPresent()) {
-      return error;
-    }
+  public void remove(String id) {
+    cluster.membership().remove(id);
     replica
         .state()
         .auth()
@@ -112,39 +111,35 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
                     .propose(new Command.ChangeAuth(List.of(known), List.of(known.revoke())))
                     .toCompletableFuture()
                     .join());
-    return replica.policy().drained().contains(id) ? drain(id, false) : error;
+    if (replica.policy().drained().contains(id)) {
+      drain(id, false);
+    }
   }
 
   @Override
-  public Optional<String> finalizeUpgrade() {
-    return cluster.upgrades().finalizeUpgrade();
+  public void finalizeUpgrade() {
+    cluster.upgrades().finalizeUpgrade();
   }
 
   @Override
-  public Optional<String> transferLeader(String id) {
+  public void transferLeader(String id) {
     Optional<Member> leader = others.leader();
     try {
-      Optional<String> error =
-          leader.isEmpty()
-              ? cluster.handOver().transfer(id)
-              : Optional.of(
-                      others
-                          .stub(leader.get(), 2 * CHANGE_TIMEOUT.toMillis())
-                          .transferLeader(TransferLeaderRequest.newBuilder().setId(id).build())
-                          .getRefusal())
-                  .filter(text -> !text.isEmpty());
-      if (error.isEmpty()) {
-        awaitLeader();
+      if (leader.isEmpty()) {
+        cluster.handOver().transfer(id);
+      } else {
+        var stub = others.stub(leader.get(), 2 * CHANGE_TIMEOUT.toMillis());
+        var request = TransferLeaderRequest.newBuilder().setId(id).build();
+        ServiceException.throwIfSet(stub.transferLeader(request).getRefusal());
       }
-      return error;
     } catch (StatusRuntimeException e) {
-      return Optional.of(
-          e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-              ? ErrorCode.CLUSTER_CONFLICT.message(
-                  "the leader's release cannot transfer leadership; restart it" + " instead")
-              : ErrorCode.CLUSTER_UNAVAILABLE.message(
-                  "the leader is not responding; run the command again"));
+      throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+          ? new ServiceException(
+              ErrorCode.CLUSTER_CONFLICT,
+              "the leader's release cannot transfer leadership; restart it instead")
+          : ApiErrors.runAgain("the leader is not responding");
     }
+    awaitLeader();
   }
 
   /** So that the response shows the new leader. */
@@ -157,7 +152,7 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
   }
 
   @Override
-  public Optional<String> drain(String id, boolean drained) {
+  public void drain(String id, boolean drained) {
     TreeSet<String> known = new TreeSet<>(replica.policy().drained());
     cluster.group().members().all().map(Member::id).forEach(known::add);
     replica.workerStatuses(0).stream()
@@ -165,27 +160,19 @@ record Administration(Cluster cluster, Replica replica, OtherServers others, Con
         .map(WorkerId::value)
         .forEach(known::add);
     if (!known.contains(id)) {
-      return Optional.of(
-          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
-              "there is no server or worker %s; see signalbox workers"
-                  .formatted(Quoting.quote(id))));
+      throw new ServiceException(
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND,
+          "there is no server or worker %s; see signalbox workers".formatted(Quoting.quote(id)));
     }
+    var drain = replica.commands().report(new Command.DrainWorker(new WorkerId(id), drained));
     try {
-      Decision decision =
-          replica
-              .commands()
-              .report(new Command.DrainWorker(new WorkerId(id), drained))
-              .toCompletableFuture()
-              .join();
-      return decision instanceof Decision.Rejected rejected
-          ? Optional.of(
-              ErrorCode.UPGRADE_REQUIRED.message(
-                  rejected.detail() + "; see signalbox cluster upgrade status"))
-          : Optional.empty();
+      if (drain.toCompletableFuture().join() instanceof Decision.Rejected rejected) {
+        throw new ServiceException(
+            ErrorCode.UPGRADE_REQUIRED,
+            rejected.detail() + "; see signalbox cluster upgrade status");
+      }
     } catch (CompletionException e) {
-      return Optional.of(
-          ErrorCode.CLUSTER_UNAVAILABLE.message(
-              "the cluster has no leader; run the command again"));
+      throw ApiErrors.runAgain("the cluster has no leader");
     }
   }
 }

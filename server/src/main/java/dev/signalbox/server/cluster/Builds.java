@@ -33,10 +33,8 @@ public final class Builds {
     Build build = effective(advertised);
     String start =
         ErrorCode.UPGRADE_LEVEL_UNSUPPORTED.message(
-            "the cluster is at feature level "
-                + level.number()
-                + ", but version "
-                + build.getVersion());
+            "the cluster is at feature level %s, but version %s"
+                .formatted(level.number(), build.getVersion()));
     if (build.getMaxFeatureLevel() < level.number()) {
       return Optional.of(
           "%s supports levels up to %d. Install version %s on this machine"

@@ -4,6 +4,7 @@ import dev.signalbox.api.members.v1.JoinRequest;
 import dev.signalbox.api.members.v1.JoinResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.error.FrozenText;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -24,8 +25,7 @@ import java.util.UUID;
  * it prevents that.
  */
 public final class Founding implements AutoCloseable {
-  private static final String NEW =
-      ErrorCode.CLUSTER_UNAVAILABLE.message("this server is new, and looks for a cluster: ");
+  private static final String NEW = ErrorCode.CLUSTER_UNAVAILABLE.message(FrozenText.NEW_SERVER);
 
   /** The random part tells a server which address of the list is its own. */
   private final String ownAnswer = NEW + UUID.randomUUID();

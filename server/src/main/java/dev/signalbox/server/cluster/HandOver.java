@@ -6,6 +6,8 @@ import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Progress;
 import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -35,7 +37,7 @@ public final class HandOver {
     this.conditions = conditions;
   }
 
-  /** Called every second or so. */
+  /** Transfers leadership if this server should not have it. Called every second. */
   public void check() {
     List<Progress> progress = replica.leads() ? group.progress() : List.of();
     boolean slow = disk.isSlow(self, progress);
@@ -69,49 +71,44 @@ public final class HandOver {
   }
 
   /** See {@link ClusterAdmin#transferLeader}; on the leader. */
-  Optional<String> transfer(String id) {
+  void transfer(String id) {
     if (!replica.leads()) {
-      return Optional.of(
-          ErrorCode.CLUSTER_UNAVAILABLE.message(
-              "the cluster has no leader; run the command again"));
+      throw ApiErrors.runAgain("the cluster has no leader");
     }
     if (id.equals(self)) {
-      return Optional.empty();
+      return;
     }
     if (!id.isEmpty() && group.members().find(id).isEmpty()) {
-      return Optional.of(
-          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
-              "there is no server %s; see signalbox cluster status".formatted(Quoting.quote(id))));
+      throw new ServiceException(
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND,
+          "there is no server %s; see signalbox cluster status".formatted(Quoting.quote(id)));
     }
     Optional<Member> next = successor(id);
     if (next.isEmpty()) {
-      return Optional.of(
-          ErrorCode.CLUSTER_CONFLICT.message(
-              ("%s become the leader now. A leader must be a voter that is"
-                      + " responding, has free disk space and is not drained")
-                  .formatted(id.isEmpty() ? "no other server can" : id + " cannot")));
+      throw new ServiceException(
+          ErrorCode.CLUSTER_CONFLICT,
+          ("%s become the leader now. A leader must be a voter that is"
+                  + " responding, has free disk space and is not drained")
+              .formatted(id.isEmpty() ? "no other server can" : id + " cannot"));
     }
     try {
       group.handOver(next.get()).toCompletableFuture().join();
-      return Optional.empty();
     } catch (CompletionException e) {
-      return Optional.of(
-          ErrorCode.CLUSTER_UNAVAILABLE.message(
-              "%s did not take over in time; run the command again".formatted(next.get().id())));
+      throw ApiErrors.runAgain(next.get().id() + " did not take over in time");
     }
   }
 
-  /** Entries count only when the leader has them on its disk, too. */
+  /** Detects a slow disk on the leader, which delays every commit. */
   static final class SlowDisk {
-    /** Any disk stalls for a moment now and then, and a change of the leader takes as long. */
+    /** Any disk stalls briefly at times, and a transfer would take as long. */
     private static final int ROUNDS = 2;
 
     private long writtenByOthers;
     private int rounds;
 
     /**
-     * Whether, again and again, another member wrote an entry before the last call which this one
-     * has yet to write.
+     * Whether, in consecutive rounds, this server lacks an entry that another server had written a
+     * round earlier.
      */
     boolean isSlow(String self, List<Progress> progress) {
       long own = Long.MAX_VALUE;

@@ -178,9 +178,8 @@ public final class JoiningServer {
         .anyMatch(NotSslRecordException.class::isInstance)) {
       return Optional.of(
           ErrorCode.TLS_UNTRUSTED.message(
-              "the server at "
-                  + address
-                  + " does not use TLS; if its cluster is not secured, omit --join-token"));
+              "the server at %s does not use TLS; if its cluster is not secured, omit --join-token"
+                  .formatted(address)));
     }
     return ErrorCode.parse(description).filter(code -> code.area().equals("AUTH")).isPresent()
         ? Optional.of(description)

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaderCalls implements LeaderPort {
   private static final long CALL_MS_MAX = 5_000;
 
-  /** A call carries as much as an entry of the log. */
+  /** A call has the same size limit as a log entry. */
   private static final int CALL_BYTES_MAX = 3 * 1024 * 1024;
 
   private final String self;
@@ -64,7 +64,7 @@ public final class LeaderCalls implements LeaderPort {
     return ThreadLocalRandom.current().nextLong() ^ self.hashCode();
   }
 
-  /** A command on its way. */
+  /** An encoded command, and its pending outcome. */
   private record Sent(byte[] bytes, CompletableFuture<Decision> outcome) {}
 
   @Override

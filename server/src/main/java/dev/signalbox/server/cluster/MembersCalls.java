@@ -24,6 +24,7 @@ import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.rpc.Handler;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -112,18 +113,32 @@ public final class MembersCalls implements AutoCloseable {
   }
 
   private RemoveResponse remove(RemoveRequest request) throws Exception {
-    String refusal = cluster.membership().removeHere(request.getId()).orElse("");
+    String refusal = refusal(() -> cluster.membership().removeHere(request.getId()));
     return RemoveResponse.newBuilder().setRefusal(refusal).build();
   }
 
   private RaiseLevelResponse raiseLevel() throws Exception {
-    String refusal = cluster.upgrades().finalizeHere().orElse("");
+    String refusal = refusal(cluster.upgrades()::finalizeHere);
     return RaiseLevelResponse.newBuilder().setRefusal(refusal).build();
   }
 
   private TransferLeaderResponse transferLeader(TransferLeaderRequest request) throws Exception {
-    String refusal = cluster.handOver().transfer(request.getId()).orElse("");
+    String refusal = refusal(() -> cluster.handOver().transfer(request.getId()));
     return TransferLeaderResponse.newBuilder().setRefusal(refusal).build();
+  }
+
+  private interface Change {
+    void apply() throws IOException, InterruptedException;
+  }
+
+  /** Applies a change. Returns its error as these responses carry it, or empty text. */
+  private static String refusal(Change change) throws IOException, InterruptedException {
+    try {
+      change.apply();
+      return "";
+    } catch (ServiceException e) {
+      return e.code().message(e.text());
+    }
   }
 
   /** Ends the streams of other servers. */

@@ -5,9 +5,11 @@ import dev.signalbox.api.members.v1.DescribeRequest;
 import dev.signalbox.api.members.v1.Identity;
 import dev.signalbox.api.members.v1.RemoveRequest;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Members;
+import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -163,52 +165,47 @@ public final class Membership {
     LOG.info("event=admitted id={} address={}", id, address);
   }
 
-  /**
-   * Removes a permanently lost member. A follower forwards the request to the leader.
-   *
-   * @return why not; empty if it was done
-   */
-  Optional<String> remove(String id) {
-    Optional<Member> leads = group.leader();
+  /** Removes a permanently lost member. A follower forwards the request to the leader. */
+  void remove(String id) {
     try {
-      if (leads.isEmpty()) {
-        return Optional.of(
-            ErrorCode.CLUSTER_UNAVAILABLE.message(
-                "the cluster has no leader, so its members cannot be changed now"));
+      Member leader =
+          group
+              .leader()
+              .orElseThrow(
+                  () ->
+                      new IOException(
+                          "the cluster has no leader, so its members cannot be changed now"));
+      if (leader.id().equals(self.id())) {
+        removeHere(id);
+      } else {
+        RemoveRequest request = RemoveRequest.newBuilder().setId(id).build();
+        ServiceException.throwIfSet(
+            others.stub(leader, CHANGE_MS_MAX).remove(request).getRefusal());
       }
-      return leads.get().id().equals(self.id())
-          ? removeHere(id)
-          : Optional.of(
-                  channels
-                      .member(leads.get().address(), CHANGE_MS_MAX)
-                      .remove(RemoveRequest.newBuilder().setId(id).build())
-                      .getRefusal())
-              .filter(refusal -> !refusal.isEmpty());
     } catch (IOException | StatusRuntimeException e) {
-      return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message(String.valueOf(e.getMessage())));
+      throw new ServiceException(ErrorCode.CLUSTER_UNAVAILABLE, String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message("this server is stopping"));
+      throw new ServiceException(ErrorCode.CLUSTER_UNAVAILABLE, "this server is stopping");
     }
   }
 
-  Optional<String> removeHere(String id) throws IOException, InterruptedException {
+  void removeHere(String id) throws IOException, InterruptedException {
     Members now = members();
     Optional<Member> gone = now.find(id);
     if (gone.isEmpty()) {
       String all = now.all().map(Member::id).collect(Collectors.joining(", "));
-      return Optional.of(
-          ErrorCode.CLUSTER_SERVER_NOT_FOUND.message(
-              "there is no server " + id + "; the servers are " + all));
+      throw new ServiceException(
+          ErrorCode.CLUSTER_SERVER_NOT_FOUND,
+          "there is no server " + id + "; the servers are " + all);
     }
     if (!ClusterDescription.silent(id, group.progress())) {
-      return Optional.of(
-          ErrorCode.CLUSTER_CONFLICT.message(
-              id + " is still responding; stop it, wait a few seconds, and remove it again"));
+      throw new ServiceException(
+          ErrorCode.CLUSTER_CONFLICT,
+          id + " is still responding; stop it, wait a few seconds, and remove it again");
     }
     change(Voters.after(now, gone.get(), self.id()));
     LOG.info("event=removed id={}", id);
-    return Optional.empty();
   }
 
   private void change(Members members) throws IOException, InterruptedException {
@@ -249,6 +246,6 @@ public final class Membership {
   }
 
   private boolean isRevocation(Exception failure) {
-    return String.valueOf(failure.getMessage()).contains(self.id() + " was revoked");
+    return String.valueOf(failure.getMessage()).contains(self.id() + FrozenText.REVOKED);
   }
 }

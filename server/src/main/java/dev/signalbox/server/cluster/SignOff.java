@@ -2,6 +2,7 @@ package dev.signalbox.server.cluster;
 
 import dev.signalbox.core.state.Command;
 import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.rpc.ServiceException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,9 +36,7 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
   private void run() {
     try {
       cluster.leases().stopTakingWork();
-      if (replica.leads()) {
-        var _ = cluster.handOver().transfer("");
-      }
+      handOver();
       // An entry that changes nothing, behind every entry that could still assign a task here.
       var _ =
           replica
@@ -53,6 +52,14 @@ public record SignOff(Cluster cluster, Replica replica) implements AutoCloseable
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void handOver() {
+    try {
+      cluster.handOver().transfer("");
+    } catch (ServiceException e) {
+      // This server is not the leader, or no other can be. An election follows if one is needed.
     }
   }
 

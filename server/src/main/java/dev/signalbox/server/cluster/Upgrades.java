@@ -11,6 +11,8 @@ import dev.signalbox.server.raft.leader.RenewalInterval;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Log;
 import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.ServiceException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -127,63 +129,60 @@ public final class Upgrades {
         && replica.alone()
         && replica.commands().refusalHere().isEmpty()
         && plan(recentNs).blockers().isEmpty()) {
-      finalizeHere().ifPresent(why -> LOG.warn("event=upgrade-not-finalized reason=\"{}\"", why));
+      try {
+        finalizeHere();
+      } catch (ServiceException e) {
+        LOG.warn("event=upgrade-not-finalized reason=\"{}\"", e.getMessage());
+      }
     }
   }
 
-  /**
-   * Asks the leader to raise the level. Blocks.
-   *
-   * @return the error, or empty if the cluster is at the highest level now
-   */
-  Optional<String> finalizeUpgrade() {
+  /** Asks the leader to raise the level to the highest one. Blocks. */
+  void finalizeUpgrade() {
     Optional<Group.Member> leader = others.leader();
     if (leader.isEmpty()) {
-      return finalizeHere();
+      finalizeHere();
+      return;
     }
     try {
-      String refusal =
-          others
-              .stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis())
-              .raiseLevel(RaiseLevelRequest.getDefaultInstance())
-              .getRefusal();
+      var stub = others.stub(leader.get(), reportTimeout().plus(COMMIT_TIMEOUT).toMillis());
+      ServiceException.throwIfSet(
+          stub.raiseLevel(RaiseLevelRequest.getDefaultInstance()).getRefusal());
       // The caller's next request to this server may need the new level.
       replica.barrier().await();
-      return Optional.of(refusal).filter(text -> !text.isEmpty());
     } catch (StatusRuntimeException e) {
-      return e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
+      throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
           ? blocked(
               "The leader, %s, runs %s. Upgrade it first."
                   .formatted(leader.get().id(), Builds.UNADVERTISED.getVersion()))
-          : unavailable("the leader is not responding");
+          : ApiErrors.runAgain("the leader is not responding");
     }
   }
 
   /** Like {@link #finalizeUpgrade}, on the leader. */
-  Optional<String> finalizeHere() {
+  void finalizeHere() {
     if (!replica.leads()) {
-      return unavailable("the cluster has no leader. Check that all servers are running");
+      throw ApiErrors.runAgain("the cluster has no leader. Check that all servers are running");
     }
     try {
       if (!plan(recentNs()).pending()) {
-        return Optional.empty();
+        return;
       }
       UpgradePlan plan = freshPlan();
       if (plan.pending() && !plan.blockers().isEmpty()) {
-        return blocked(plan.advice());
+        throw blocked(plan.advice());
       }
       replica
           .commands()
           .proposeHere(List.of(new Command.RaiseLevel(FeatureLevel.CURRENT)), Log.Origin.CLIENT)
           .getFirst()
           .get(COMMIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      return Optional.empty();
     } catch (ExecutionException | TimeoutException e) {
-      return unavailable(
+      throw ApiErrors.runAgain(
           replica.commands().refusalHere().orElse("a quorum did not confirm the change"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return unavailable("this server is stopping");
+      throw ApiErrors.runAgain("this server is stopping");
     }
   }
 
@@ -198,12 +197,8 @@ public final class Upgrades {
     return plan;
   }
 
-  private static Optional<String> blocked(String advice) {
-    return Optional.of(
-        ErrorCode.UPGRADE_BLOCKED.message("the upgrade cannot be finalized yet. " + advice));
-  }
-
-  private static Optional<String> unavailable(String why) {
-    return Optional.of(ErrorCode.CLUSTER_UNAVAILABLE.message(why + "; run the command again"));
+  private static ServiceException blocked(String advice) {
+    return new ServiceException(
+        ErrorCode.UPGRADE_BLOCKED, "the upgrade cannot be finalized yet. " + advice);
   }
 }

@@ -6,7 +6,6 @@ import dev.signalbox.server.platform.config.ConfigLoader;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.wire.DataDirOwner;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -16,7 +15,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -60,11 +58,8 @@ public final class DataDir implements AutoCloseable {
     TakenException(Path root, String holder) {
       super(
           ErrorCode.DATA_DIR_IN_USE.message(
-              "another server"
-                  + (holder.isEmpty() ? "" : " (pid " + holder + ")")
-                  + " is running on "
-                  + root
-                  + "; stop it, or choose another --data-dir"));
+              "another server%s is running on %s; stop it, or choose another --data-dir"
+                  .formatted((holder.isEmpty() ? "" : " (pid " + holder + ")"), root)));
     }
   }
 
@@ -292,20 +287,8 @@ public final class DataDir implements AutoCloseable {
     write(name, text.getBytes(StandardCharsets.UTF_8), false);
   }
 
-  /** All or nothing, and readable by the owner only from the first moment. */
   private void write(String name, byte[] bytes, boolean durable) throws IOException {
-    Path temporary = root.resolve(name + ".new");
-    Files.deleteIfExists(temporary);
-    Files.createFile(
-        temporary,
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    try (FileChannel out = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-      out.write(ByteBuffer.wrap(bytes));
-      if (durable) {
-        out.force(true);
-      }
-    }
-    Files.move(temporary, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    Disk.replace(root.resolve(name), bytes, durable);
   }
 
   @Override

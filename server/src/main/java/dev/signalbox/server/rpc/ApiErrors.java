@@ -2,11 +2,12 @@ package dev.signalbox.server.rpc;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck.Problem;
-import dev.signalbox.server.raft.replica.StateUnavailable;
+import dev.signalbox.server.raft.log.LogException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -37,28 +38,23 @@ public final class ApiErrors {
   public static ServiceException noSuchRun(String text) {
     return new ServiceException(
         ErrorCode.RUN_NOT_FOUND,
-        "run "
-            + Quoting.quote(text)
-            + " does not exist, or its retention has ended. To list the runs, use `signalbox"
-            + " list`");
+        "run %s does not exist, or its retention has ended. To list the runs, use `signalbox list`"
+            .formatted(Quoting.quote(text)));
   }
 
   /** A task was marked after its run had ended. */
   public static ServiceException ended(RunId run) {
     return new ServiceException(
         ErrorCode.TASK_NOT_MARKABLE,
-        "run "
-            + run
-            + " has ended, so its tasks cannot be marked; to run them again, use `signalbox"
-            + " retry`");
+        "run %s has ended, so its tasks cannot be marked; to run them again, use `signalbox retry`"
+            .formatted(run));
   }
 
   public static ServiceException noRunOf(String job) {
     return new ServiceException(
         ErrorCode.RUN_NOT_FOUND,
-        "job "
-            + Quoting.quote(job)
-            + " has no runs, or their retention has ended. To list the runs, use `signalbox list`");
+        "job %s has no runs, or their retention has ended. To list the runs, use `signalbox list`"
+            .formatted(Quoting.quote(job)));
   }
 
   /**
@@ -69,29 +65,22 @@ public final class ApiErrors {
   public static ServiceException noSuchJob(String name, String hint) {
     return new ServiceException(
         ErrorCode.JOB_NOT_FOUND,
-        "job "
-            + Quoting.quote(name)
-            + " is not registered."
-            + hint
-            + " To list the registered jobs, use `signalbox job list`");
+        "job %s is not registered.%s To list the registered jobs, use `signalbox job list`"
+            .formatted(Quoting.quote(name), hint));
   }
 
   public static ServiceException noSuchBackfill(String id) {
     return new ServiceException(
         ErrorCode.BACKFILL_NOT_FOUND,
-        "backfill "
-            + Quoting.quote(id)
-            + " does not exist. To list recent backfills, use `signalbox backfill list`");
+        "backfill %s does not exist. To list recent backfills, use `signalbox backfill list`"
+            .formatted(Quoting.quote(id)));
   }
 
   public static ServiceException noSuchAlertChannel(String name, String hint) {
     return new ServiceException(
         ErrorCode.ALERT_CHANNEL_NOT_FOUND,
-        "alert channel "
-            + Quoting.quote(name)
-            + " does not exist."
-            + hint
-            + " Define it with alerts.NAME.url in the server's configuration");
+        "alert channel %s does not exist.%s Define it with alerts.NAME.url in the server's configuration"
+            .formatted(Quoting.quote(name), hint));
   }
 
   public static ServiceException noInput(RunId run) {
@@ -100,7 +89,7 @@ public final class ApiErrors {
         "the task of run " + run + " does not accept input; to send input, submit it with `input`");
   }
 
-  /** A request that is malformed or out of its bounds. */
+  /** A request that is malformed, or exceeds a limit. */
   public static ServiceException badRequest(String text) {
     return new ServiceException(ErrorCode.REQUEST_INVALID, text);
   }
@@ -147,9 +136,8 @@ public final class ApiErrors {
   public static ServiceException tooManyWaiting(int max) {
     return new ServiceException(
         ErrorCode.TOO_MANY_FETCHES,
-        "the limit of "
-            + max
-            + " waiting fetches is reached; fetch without `wait`, or retry later");
+        "the limit of %s waiting fetches is reached; fetch without `wait`, or retry later"
+            .formatted(max));
   }
 
   public static ServiceException tooMuchUnderWay() {
@@ -187,23 +175,19 @@ public final class ApiErrors {
       case UNKNOWN_QUEUE ->
           new ServiceException(
               ErrorCode.QUEUE_NOT_FOUND,
-              "queue "
-                  + value
-                  + " does not exist; use \"default\", or create it with `signalbox queue set`");
+              "queue %s does not exist; use \"default\", or create it with `signalbox queue set`"
+                  .formatted(value));
       case QUEUE_USED ->
           new ServiceException(
               ErrorCode.QUEUE_IN_USE,
-              "queue "
-                  + value
-                  + " still has runs; wait for them or cancel them before you delete it");
+              "queue %s still has runs; wait for them or cancel them before you delete it"
+                  .formatted(value));
       case JOB_FULL ->
           new ServiceException(
               ErrorCode.JOB_CONCURRENCY_LIMIT,
-              "job "
-                  + value
-                  + " is at its concurrency limit and rejects further runs; submit again when a run"
-                  + " has ended: signalbox list --name "
-                  + rejected.detail());
+              ("job %s is at its concurrency limit and rejects further runs; submit again when a"
+                      + " run has ended: signalbox list --name %s")
+                  .formatted(value, rejected.detail()));
       default ->
           new ServiceException(
               ErrorCode.TOO_MANY_QUEUES,
@@ -215,7 +199,7 @@ public final class ApiErrors {
     };
   }
 
-  /** What a rejection says to the client. */
+  /** Translates the rejection of a command. */
   public static ServiceException rejected(Decision.Rejected rejected) {
     String value = Quoting.quote(rejected.detail());
     return switch (rejected.reason()) {
@@ -224,10 +208,9 @@ public final class ApiErrors {
       case REQUEST_CONFLICT ->
           new ServiceException(
               ErrorCode.REQUEST_ID_CONFLICT,
-              "request id "
-                  + value
-                  + " was used for a different submission in the last 24 h; use a new id, or send"
-                  + " the same body");
+              ("request id %s was used for a different submission in the last 24 h; use a new id,"
+                      + " or send the same body")
+                  .formatted(value));
       case UNKNOWN_QUEUE, QUEUE_USED, JOB_FULL, TOO_MANY_QUEUES, TOO_MANY_NAMESPACES ->
           ofLimit(rejected, value);
       case TOO_MANY_RUNS ->
@@ -237,9 +220,8 @@ public final class ApiErrors {
       case TOO_MANY_REQUESTS ->
           new ServiceException(
               ErrorCode.TOO_MANY_REQUEST_IDS,
-              "the limit of "
-                  + rejected.detail()
-                  + " request ids in 24 h is reached; submit without an id, or retry later");
+              "the limit of %s request ids in 24 h is reached; submit without an id, or retry later"
+                  .formatted(rejected.detail()));
       case UNKNOWN_JOB -> noSuchJob(rejected.detail(), "");
       case JOB_CHANGED, TOO_MANY_JOBS, JOB_ORDER -> refusedJobs(rejected);
       case UNKNOWN_BACKFILL -> noSuchBackfill(rejected.detail());
@@ -250,7 +232,7 @@ public final class ApiErrors {
       case FEATURE_LEVEL -> notFinalized(rejected.detail());
       case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);
       case NO_VARIABLE -> ServiceException.of(ErrorCode.Status.NOT_FOUND, rejected.detail());
-      // Nothing that a client asks for can be refused for these.
+      // No command of a client is rejected for these reasons.
       case UNKNOWN_WORKER, WORKER_FULL, QUEUE_FULL, TASK_NOT_READY, STALE_FENCE, ABANDONED ->
           internal(new IllegalStateException(rejected.toString()));
     };
@@ -259,7 +241,12 @@ public final class ApiErrors {
   public static ServiceException cutOff() {
     return new ServiceException(
         ErrorCode.SERVER_UNAVAILABLE,
-        "this server cannot reach a leader; try another server, or see signalbox cluster status");
+        FrozenText.NO_LEADER + "; try another server, or see signalbox cluster status");
+  }
+
+  /** A change of the cluster that failed for a temporary cause. */
+  public static ServiceException runAgain(String cause) {
+    return new ServiceException(ErrorCode.CLUSTER_UNAVAILABLE, cause + "; run the command again");
   }
 
   private static ServiceException notFinalized(String detail) {
@@ -268,7 +255,7 @@ public final class ApiErrors {
         detail + ". Upgrade all servers and workers, then run: signalbox cluster upgrade finalize");
   }
 
-  /** A change of secrets or variables that was not made. */
+  /** Translates a rejected change of a secret or variable. */
   public static ServiceException ofValue(SharedValue.Kind kind, Decision.Rejected rejected) {
     String what = rejected.detail();
     boolean secret = kind == SharedValue.Kind.SECRET;
@@ -292,10 +279,8 @@ public final class ApiErrors {
       case JOB_CHANGED ->
           new ServiceException(
               ErrorCode.JOB_CHANGED,
-              "job "
-                  + Quoting.quote(what)
-                  + " was changed concurrently, so nothing was applied; review the change and try"
-                  + " again");
+              "job %s was changed concurrently, so nothing was applied; review the change and try again"
+                  .formatted(Quoting.quote(what)));
       case TOO_MANY_JOBS ->
           new ServiceException(
               ErrorCode.TOO_MANY_JOBS,
@@ -338,7 +323,7 @@ public final class ApiErrors {
             + " the same request id");
   }
 
-  static ServiceException unavailable(StateUnavailable e) {
+  static ServiceException unavailable(LogException e) {
     String text = String.valueOf(e.getMessage());
     return switch (e.kind()) {
       case NOT_LEADER -> noLeader();
@@ -356,8 +341,8 @@ public final class ApiErrors {
     return switch (failure) {
       case CompletionException e when e.getCause() != null -> from(e.getCause());
       case ServiceException e -> e;
-      case StateUnavailable e -> unavailable(e);
-      case OutputUnavailableException e -> ServiceException.of(String.valueOf(e.getMessage()));
+      case LogException e -> unavailable(e);
+
       default -> internal(failure);
     };
   }

@@ -2,6 +2,7 @@ package dev.signalbox.server.rpc;
 
 import dev.signalbox.core.error.Coded;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
 import io.grpc.Status;
 
 /** A failed call. Its message may be sent to the client as it is. */
@@ -26,10 +27,10 @@ public final class ServiceException extends RuntimeException implements Coded {
   /** For the few calls whose released status is not that of the code. */
   public ServiceException(ErrorCode code, ErrorCode.Status status, String text) {
     // No stack trace, because it is an expected response.
-    super(code.message(cut(text)), null, false, false);
+    super(code.message(Bounds.cut(text, TEXT_CHARS_MAX)), null, false, false);
     this.status = status;
     this.code = code;
-    this.text = cut(text);
+    this.text = Bounds.cut(text, TEXT_CHARS_MAX);
   }
 
   /** Decodes a message from the state or from another server. */
@@ -38,12 +39,19 @@ public final class ServiceException extends RuntimeException implements Coded {
     return new ServiceException(code, code.textOf(message));
   }
 
-  /** The same, for a call that has one status for all codes. */
+  /** Throws the error in a field of another server's response, unless the field is empty. */
+  public static void throwIfSet(String message) {
+    if (!message.isEmpty()) {
+      throw of(message);
+    }
+  }
+
+  /** Like {@link #of(String)}, for a call that has one status for all codes. */
   public static ServiceException of(ErrorCode.Status status, String message) {
     return of(message).withStatus(status);
   }
 
-  private ServiceException withStatus(ErrorCode.Status other) {
+  public ServiceException withStatus(ErrorCode.Status other) {
     return new ServiceException(code, other, text);
   }
 
@@ -60,10 +68,6 @@ public final class ServiceException extends RuntimeException implements Coded {
       case OUTCOME_UNKNOWN -> Status.Code.UNKNOWN;
       case INTERNAL, NONE -> Status.Code.INTERNAL;
     };
-  }
-
-  private static String cut(String text) {
-    return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX - 1) + "…";
   }
 
   /** Marks an error, such as "not found", that conceals a denial from the caller. */
@@ -124,7 +128,7 @@ public final class ServiceException extends RuntimeException implements Coded {
     return code;
   }
 
-  /** What, which value, what to do; without the code. */
+  /** The message without the code. */
   public String text() {
     return text;
   }

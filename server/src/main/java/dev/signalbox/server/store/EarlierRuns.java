@@ -4,8 +4,8 @@ import dev.signalbox.core.retry.Backoff;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.Replica;
-import dev.signalbox.server.raft.replica.RunQuery;
-import dev.signalbox.server.rpc.OutputUnavailableException;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.store.blob.BlobUpkeep;
 import dev.signalbox.server.store.history.ClusterHistory;
 import dev.signalbox.server.store.history.HistoryArchive;
@@ -78,7 +78,7 @@ public final class EarlierRuns {
     boolean all = true;
     long before = Long.MAX_VALUE;
     while (before > 0) {
-      Optional<List<RunId>> page = history.listElsewhere(RunQuery.newest(PAGE).before(before));
+      Optional<List<RunId>> page = history.listElsewhere(RunFilter.ALL, before, PAGE);
       if (page.isEmpty()) {
         LOG.info("event=earlier-runs-missing reason=\"no server that has them all answers\"");
         return false;
@@ -114,7 +114,7 @@ public final class EarlierRuns {
     try {
       outputs.fetchEnded(run);
       return blobs.fetchFor(run);
-    } catch (OutputUnavailableException e) {
+    } catch (ServiceException e) {
       LOG.info("event=earlier-output-missing reason=\"{}\"", e.getMessage());
       return false;
     }

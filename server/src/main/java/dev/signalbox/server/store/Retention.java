@@ -1,13 +1,14 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.platform.runtime.Ticker;
 import dev.signalbox.server.raft.replica.RetentionClock;
 import dev.signalbox.server.raft.replica.RetentionClock.Seen;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -69,9 +70,8 @@ public final class Retention implements AutoCloseable {
       blobs.expire(now.getAsLong() - keptMs);
     }
     Seen seen = clock.seen();
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(fresh, seen.doubtedUntilMs() + " " + seen.lastMs() + "\n");
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    String text = seen.doubtedUntilMs() + " " + seen.lastMs() + "\n";
+    Disk.replace(file, text.getBytes(StandardCharsets.UTF_8), false);
   }
 
   private static Seen read(Path file) throws IOException {

@@ -116,7 +116,7 @@ public final class Listeners implements AutoCloseable {
 
   private static CompletionException refused(Address address, String option, Throwable cause) {
     String message = String.valueOf(cause.getMessage());
-    // The native transport begins with the name of the system call.
+    // Netty's native transport prefixes the message with the name of the system call.
     String why = message.substring(message.lastIndexOf(": ") + 1).strip();
     return new CompletionException(
         new CannotListenException(
@@ -152,12 +152,12 @@ public final class Listeners implements AutoCloseable {
     grpc.join().serving();
   }
 
-  /** Where gRPC is served, with the port that was taken. */
+  /** The gRPC address, with the port that was bound. */
   public Address grpcAddress() {
     return new Address(config.grpc().host(), grpc.join().port());
   }
 
-  /** Where HTTP is served, with the port that was taken. */
+  /** The HTTP address, with the port that was bound. */
   public Address httpAddress() {
     return new Address(config.http().host(), http.join().port());
   }

@@ -153,7 +153,7 @@ public final class LocalWorker implements AutoCloseable {
         LocalWorker::compile);
   }
 
-  /** On a thread of its own: the first template takes a second. */
+  /** Renders on a separate thread, because the first template takes a second. */
   static CompletionStage<TaskFiles> compile(Run run, int task) {
     return CompletableFuture.supplyAsync(
         () -> RunAssets.of(run, task),

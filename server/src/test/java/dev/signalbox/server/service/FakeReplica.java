@@ -1,7 +1,6 @@
 package dev.signalbox.server.service;
 
 import dev.signalbox.api.v1.ClusterInfo;
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
@@ -36,11 +35,11 @@ import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReadBarrier;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.raft.replica.RunHistory;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.replica.Wakeups;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSearch;
 import dev.signalbox.server.raft.search.RunSet;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
 import dev.signalbox.server.security.auth.AuthStore;
 import dev.signalbox.server.service.admin.ServerFacts;
@@ -106,8 +105,8 @@ public final class FakeReplica
     return new SubmissionRules(
         limits,
         sources,
-        new NamespaceSecrets(new byte[32]),
-        new Receivers(new TreeMap<>(), variable -> null),
+        new NamespaceSecrets(new SecretSeal(new byte[32])),
+        new Receivers(new TreeMap<>(), variable -> null, () -> ""),
         Suspensions.NONE,
         new ClusterBlobs(
             new OtherServers("n1", Group.ALONE, new MemberChannels(new byte[32], Runnable::run)),
@@ -314,13 +313,11 @@ public final class FakeReplica
   }
 
   @Override
-  public List<RunId> list(RunQuery query) {
+  public List<RunId> ids(long beforeId, int limit) {
     return runs.descendingMap().values().stream()
-        .filter(run -> run.id().value() < query.beforeId())
-        .filter(run -> query.states().isEmpty() || query.states().contains(run.state()))
-        .filter(run -> FullName.matches(query.name(), run.spec().name()))
-        .limit(query.limit())
         .map(Run::id)
+        .filter(id -> id.value() < beforeId)
+        .limit(limit)
         .toList();
   }
 
@@ -368,8 +365,8 @@ public final class FakeReplica
 
   /** Describes one server, and changes nothing. */
   private static final class OneServer implements ClusterAdmin {
-    private static final Optional<String> UNAVAILABLE =
-        Optional.of("SB-CLUSTER-503: the log is being opened");
+    private static final ServiceException UNAVAILABLE =
+        ServiceException.of("SB-CLUSTER-503: the log is being opened");
 
     @Override
     public ClusterInfo describe() {
@@ -379,23 +376,23 @@ public final class FakeReplica
     }
 
     @Override
-    public Optional<String> remove(String id) {
-      return UNAVAILABLE;
+    public void remove(String id) {
+      throw UNAVAILABLE;
     }
 
     @Override
-    public Optional<String> finalizeUpgrade() {
-      return UNAVAILABLE;
+    public void finalizeUpgrade() {
+      throw UNAVAILABLE;
     }
 
     @Override
-    public Optional<String> transferLeader(String id) {
-      return UNAVAILABLE;
+    public void transferLeader(String id) {
+      throw UNAVAILABLE;
     }
 
     @Override
-    public Optional<String> drain(String id, boolean drained) {
-      return UNAVAILABLE;
+    public void drain(String id, boolean drained) {
+      throw UNAVAILABLE;
     }
   }
 

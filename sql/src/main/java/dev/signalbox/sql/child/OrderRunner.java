@@ -130,13 +130,8 @@ final class OrderRunner {
       Defect first = program.defects().getFirst();
       throw new RefusedException(
           ErrorCode.SQL_SYNTAX.message(
-              "line "
-                  + first.place().line()
-                  + ", column "
-                  + first.place().column()
-                  + ": "
-                  + first.message()
-                  + ". No statement of the program was run."));
+              "line %s, column %s: %s. No statement of the program was run."
+                  .formatted(first.place().line(), first.place().column(), first.message())));
     }
   }
 

@@ -157,11 +157,9 @@ final class SqlSession {
     if (split.statements().size() > 1) {
       throw new RefusedException(
           ErrorCode.SQL_SEVERAL_STATEMENTS.message(
-              "the text contains "
-                  + split.statements().size()
-                  + " statements; send them one at a time (the SQL prompt does so with --dialect "
-                  + database.dialect().label()
-                  + ")"));
+              ("the text contains %s statements; send them one at a time (the SQL prompt does so"
+                      + " with --dialect %s)")
+                  .formatted(split.statements().size(), database.dialect().label())));
     }
     return split.statements().stream()
         .findFirst()

@@ -61,13 +61,9 @@ public final class DropIn extends JdbcDatabase {
     }
     throw new RefusedException(
         ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
-            "no driver for the data source "
-                + source
-                + ": put the jar of a JDBC driver for \"jdbc:"
-                + jdbc.split(":", -1)[1]
-                + ":\" into "
-                + source.drivers()
-                + ", or name one of duckdb, sqlite, postgresql, mysql, mariadb."));
+            ("no driver for the data source %s: put the jar of a JDBC driver for \"jdbc:%s:\""
+                    + " into %s, or name one of duckdb, sqlite, postgresql, mysql, mariadb.")
+                .formatted(source, jdbc.split(":", -1)[1], source.drivers())));
   }
 
   /** Those in the directory, and in the directories in it: a driver of many jars has one. */

@@ -141,10 +141,8 @@ public final class DuckDbs {
   private static RefusedException cannotOpen(String path, SQLException error) {
     return new RefusedException(
         ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-            "cannot open the DuckDB database "
-                + path
-                + ": "
-                + new DuckDbErrors().failure(error, "").message()));
+            "cannot open the DuckDB database %s: %s"
+                .formatted(path, new DuckDbErrors().failure(error, "").message())));
   }
 
   private void discard() {

@@ -148,10 +148,6 @@ public final class Attributes {
     return asBoolean(value(name)).orElseThrow();
   }
 
-  public boolean bool(String name, boolean fallback) {
-    return has(name) ? bool(name) : fallback;
-  }
-
   /** Any value as text, with commas between the items of a list. */
   public String text(String name) {
     return String.join(",", items(value(name)).stream().map(item -> text(name, item)).toList());

@@ -11,7 +11,6 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Decision.Reason;
 import dev.signalbox.server.raft.replica.Replica;
-import dev.signalbox.server.raft.replica.RunQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -286,7 +285,7 @@ final class Clients {
 
   private void readPage(Served server, Map<RunId, Run> before) {
     Replica now = server.node();
-    List<RunId> page = now.history().list(RunQuery.newest(PAGE));
+    List<RunId> page = now.history().ids(Long.MAX_VALUE, PAGE);
     for (int i = 0; i < page.size(); i++) {
       RunId id = page.get(i);
       Violation.unless(

@@ -3,7 +3,6 @@ package dev.signalbox.sim;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.Archive;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunSet;
 import dev.signalbox.server.store.history.History;
 import dev.signalbox.server.store.history.HistoryArchive;
@@ -194,8 +193,8 @@ final class SimArchive implements Archive {
   }
 
   @Override
-  public List<RunId> list(RunQuery query) {
-    return history.list(query);
+  public List<RunId> ids(long beforeId, int limit) {
+    return history.ids(beforeId, limit);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.signalbox.server.raft.leader.LeaderClock;
 import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
 import dev.signalbox.server.raft.log.Log.Origin;
+import dev.signalbox.server.raft.replica.Replay;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.StateApplier;
 import dev.signalbox.server.raft.replica.Wakeups;
@@ -78,10 +79,11 @@ final class SimMember implements Served {
     Worker worker =
         new Worker(context, new ToNode(), new LeaseDeadline(clock::nanos))
             .with(List.of("fake"), this::engine);
-    NodeClock clocks = new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos);
+    NodeClock clocks =
+        new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos, clock::nanos);
     StateApplier.Ports ports =
         new StateApplier.Ports(archive, worker, clocks, new Wakeups(), settings);
-    StateApplier loop = new StateApplier(ports);
+    StateApplier loop = new StateApplier(ports, Replay.DEFAULT);
     log = new MemberLog(this, shared, loop);
     node = new Replica(loop, log, new SimOthers(this, shared), life);
   }

@@ -10,6 +10,7 @@ import dev.signalbox.server.raft.leader.NodeClock;
 import dev.signalbox.server.raft.leader.NodeSettings;
 import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.raft.replica.LeaderPort;
+import dev.signalbox.server.raft.replica.Replay;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.RetentionClock;
 import dev.signalbox.server.raft.replica.StateApplier;
@@ -84,10 +85,11 @@ final class SimNode implements Served {
                   engines.add(engine);
                   return engine;
                 });
-    NodeClock clock = new NodeClock(new LeaderClock(world.wall(), world::nanos), world::nanos);
+    NodeClock clock =
+        new NodeClock(new LeaderClock(world.wall(), world::nanos), world::nanos, world::nanos);
     StateApplier.Ports ports =
         new StateApplier.Ports(archive, worker, clock, new Wakeups(), SETTINGS);
-    StateApplier loop = new StateApplier(ports);
+    StateApplier loop = new StateApplier(ports, Replay.DEFAULT);
     log = new SimLog(world, lasting.disk(), faults, bug, new SimLog.Parts(loop, checker));
     node = new Replica(loop, log, LeaderPort.NONE, life);
     RetentionClock.Seen seen = disk.clock;

@@ -121,7 +121,11 @@ final class LedCluster implements Log {
     proposer = proposer();
     leader =
         new Leader(
-            state, proposer, new NodeClock(clock, () -> nowMs * 1_000_000), SETTINGS, c -> {});
+            state,
+            proposer,
+            new NodeClock(clock, () -> nowMs * 1_000_000, () -> nowMs * 1_000_000),
+            SETTINGS,
+            c -> {});
     leader.begin(false);
     settle();
   }

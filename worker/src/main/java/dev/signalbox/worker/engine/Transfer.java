@@ -15,9 +15,6 @@ import java.util.Optional;
  */
 public record Transfer(
     TaskSpec task, Optional<Blob> largeAssets, FilePlan plan, boolean restricted) {
-  public Transfer(TaskSpec task, Optional<Blob> largeAssets, FilePlan plan) {
-    this(task, largeAssets, plan, false);
-  }
 
   /** Whether nothing needs to be moved. */
   public boolean isNone() {

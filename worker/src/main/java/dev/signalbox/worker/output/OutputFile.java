@@ -151,11 +151,8 @@ public final class OutputFile {
     if (dropped > 0) {
       appendNotice(
           ErrorCode.EXEC_OUTPUT_LIMIT.message(
-              "output was truncated at "
-                  + bytesMax
-                  + " bytes (output.max, sql.output-max): "
-                  + dropped
-                  + " bytes were dropped"),
+              "output was truncated at %s bytes (output.max, sql.output-max): %s bytes were dropped"
+                  .formatted(bytesMax, dropped)),
           dropped);
     }
   }

@@ -6,7 +6,7 @@ import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.supervisor.protocol.Message.Order;
 import java.util.Map;
 
-/** Says why an order cannot be carried out, and what to do. */
+/** Explains why a process cannot be started, and what to do. */
 final class SpawnProblems {
   static final String PATH_DEFAULT = "/usr/local/bin:/usr/bin:/bin";
 
@@ -14,7 +14,7 @@ final class SpawnProblems {
 
   private SpawnProblems() {}
 
-  /** What is wrong with the order itself; empty if nothing is. */
+  /** Validates the order. Returns the error, or empty text. */
   static String before(Order order) {
     for (String argument : order.argv()) {
       if (argument.indexOf('\0') >= 0) {
@@ -33,9 +33,8 @@ final class SpawnProblems {
     }
     if (!order.workdir().startsWith("/") || order.workdir().indexOf('\0') >= 0) {
       return ErrorCode.EXEC_NO_WORKDIR.message(
-          "the working directory '"
-              + order.workdir().replace('\0', '?')
-              + "' is not an absolute path; it must begin with '/'");
+          "the working directory '%s' is not an absolute path; it must begin with '/'"
+              .formatted(order.workdir().replace('\0', '?')));
     }
     ResourceLimits limits = order.limits();
     if (!limits.umask().matches("[0-7]{0,4}")
@@ -47,7 +46,7 @@ final class SpawnProblems {
     return "";
   }
 
-  /** What the system's refusal means. */
+  /** Explains the errno of a failed spawn. */
   static String after(Libc libc, int error, Order order) {
     String workdir = order.workdir();
     String program = order.argv().getFirst();
@@ -56,34 +55,28 @@ final class SpawnProblems {
       libc.close(directory);
     } else if (directory == -Libc.ENOENT || directory == -Libc.ENOTDIR) {
       return ErrorCode.EXEC_NO_WORKDIR.message(
-          "the working directory "
-              + workdir
-              + " does not exist on this worker; create it, or set another workdir. A registered job"
-              + " without a workdir runs in the directory that its file was applied from: apply it"
-              + " again from a permanent location");
+          ("the working directory %s does not exist on this worker; create it, or set another"
+                  + " workdir. A registered job without a workdir runs in the directory that its file was"
+                  + " applied from: apply it again from a permanent location")
+              .formatted(workdir));
     }
     return switch (error) {
       case Libc.ENOENT, Libc.ENOTDIR -> notFound(libc, program, order);
       case Libc.EACCES ->
           ErrorCode.EXEC_PERMISSION_DENIED.message(
-              "'"
-                  + program
-                  + "' cannot be executed (permission denied); check that it is a file with mode +x,"
-                  + " and that "
-                  + workdir
-                  + " is accessible");
+              ("'%s' cannot be executed (permission denied); check that it is a file with mode"
+                      + " +x, and that %s is accessible")
+                  .formatted(program, workdir));
       case Libc.ENOEXEC ->
           ErrorCode.EXEC_INVALID_FORMAT.message(
-              "'"
-                  + program
-                  + "' is not a valid executable for this machine; a script needs a first line like"
-                  + " #!/bin/sh");
+              ("'%s' is not a valid executable for this machine; a script needs a first line like"
+                      + " #!/bin/sh")
+                  .formatted(program));
       case E2BIG ->
           ErrorCode.EXEC_ARGUMENTS_TOO_LONG.message(
-              "the arguments and variables of '"
-                  + program
-                  + "' exceed the system's limit, usually 2 MiB in total and 128 KiB each; pass them"
-                  + " in a file or as the task's input");
+              ("the arguments and variables of '%s' exceed the system's limit, usually 2 MiB in"
+                      + " total and 128 KiB each; pass them in a file or as the task's input")
+                  .formatted(program));
       case Libc.EMFILE, Libc.EAGAIN, Libc.ENOMEM ->
           ErrorCode.EXEC_OUT_OF_RESOURCES.message(
               "the worker is out of processes, descriptors or memory (errno "
@@ -98,11 +91,8 @@ final class SpawnProblems {
   private static String notFound(Libc libc, String program, Order order) {
     if (program.indexOf('/') < 0) {
       return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
-          "there is no program '"
-              + program
-              + "' in PATH="
-              + order.env().getOrDefault("PATH", PATH_DEFAULT)
-              + "; install it on this worker or give its full path");
+          "there is no program '%s' in PATH=%s; install it on this worker or give its full path"
+              .formatted(program, order.env().getOrDefault("PATH", PATH_DEFAULT)));
     }
     int file =
         libc.open(
@@ -112,9 +102,8 @@ final class SpawnProblems {
     if (file >= 0) {
       libc.close(file);
       return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
-          "the interpreter named in the first line of '"
-              + program
-              + "' is missing, or that line ends with CRLF");
+          "the interpreter named in the first line of '%s' is missing, or that line ends with CRLF"
+              .formatted(program));
     }
     return ErrorCode.EXEC_PROGRAM_NOT_FOUND.message(
         "there is no program '" + program + "' on this worker");

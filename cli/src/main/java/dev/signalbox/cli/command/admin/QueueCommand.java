@@ -8,7 +8,6 @@ import dev.signalbox.api.v1.Queue;
 import dev.signalbox.api.v1.SetQueueRequest;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.NamespaceOption;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -73,11 +72,7 @@ public final class QueueCommand extends CommandGroup {
     var request = ListQueuesRequest.newBuilder().setNamespace(namespace.given(context));
     var method = LimitServiceGrpc.getListQueuesMethod();
     try (Session session = Session.open(context, target)) {
-      List<Queue> all =
-          Pages.all(
-              token -> session.call(method, request.setPageToken(token).build()),
-              ListQueuesResponse::getQueuesList,
-              ListQueuesResponse::getNextPageToken);
+      List<Queue> all = session.list(method, request.build(), ListQueuesResponse::getQueuesList);
       target.printer(context).list(all, "no queues", () -> text(all));
     }
   }

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.ListValuesResponse;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SharedValue;
 import dev.signalbox.cli.session.NamespaceOption;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -26,10 +25,7 @@ record SharedValues(ProcessContext context, NamespaceOption namespace, TargetOpt
   List<SharedValue> list(MethodDescriptor<ListValuesRequest, ListValuesResponse> method) {
     var request = ListValuesRequest.newBuilder().setNamespace(namespace.given(context));
     try (Session session = Session.open(context, target)) {
-      return Pages.all(
-          token -> session.call(method, request.setPageToken(token).build()),
-          ListValuesResponse::getValuesList,
-          ListValuesResponse::getNextPageToken);
+      return session.list(method, request.build(), ListValuesResponse::getValuesList);
     }
   }
 

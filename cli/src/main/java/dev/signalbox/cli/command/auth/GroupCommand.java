@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.ListGroupsRequest;
 import dev.signalbox.api.v1.ListGroupsResponse;
 import dev.signalbox.api.v1.SsoGrpc;
 import dev.signalbox.cli.session.CommandGroup;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -72,13 +71,10 @@ final class GroupCommand extends CommandGroup {
   void list(@Mixin TargetOptions target) {
     try (Session session = Session.open(context, target)) {
       List<GroupRoles> all =
-          Pages.all(
-              page ->
-                  session.call(
-                      SsoGrpc.getListGroupsMethod(),
-                      ListGroupsRequest.newBuilder().setPageToken(page).build()),
-              ListGroupsResponse::getGroupsList,
-              ListGroupsResponse::getNextPageToken);
+          session.list(
+              SsoGrpc.getListGroupsMethod(),
+              ListGroupsRequest.getDefaultInstance(),
+              ListGroupsResponse::getGroupsList);
       Table table = new Table("GROUP", "ROLES");
       all.forEach(each -> table.row(Cells.printable(each.getGroup()), roles(each)));
       target.printer(context).list(all, "no groups", () -> table.text(context.terminal()));

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.ListNodesResponse;
 import dev.signalbox.api.v1.NodeInfo;
 import dev.signalbox.api.v1.RevokeNodeRequest;
 import dev.signalbox.cli.session.CommandGroup;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -34,13 +33,10 @@ final class NodeCommand extends CommandGroup {
   void list(@Mixin TargetOptions target) {
     try (Session session = Session.open(context, target)) {
       List<NodeInfo> all =
-          Pages.all(
-              page ->
-                  session.call(
-                      AuthGrpc.getListNodesMethod(),
-                      ListNodesRequest.newBuilder().setPageToken(page).build()),
-              ListNodesResponse::getNodesList,
-              ListNodesResponse::getNextPageToken);
+          session.list(
+              AuthGrpc.getListNodesMethod(),
+              ListNodesRequest.getDefaultInstance(),
+              ListNodesResponse::getNodesList);
       target.printer(context).list(all, "no nodes", () -> text(all));
     }
   }

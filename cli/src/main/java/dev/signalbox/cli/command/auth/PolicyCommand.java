@@ -7,7 +7,6 @@ import dev.signalbox.api.v1.ListPoliciesResponse;
 import dev.signalbox.api.v1.PoliciesGrpc;
 import dev.signalbox.api.v1.Policy;
 import dev.signalbox.cli.session.CommandGroup;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -165,13 +164,10 @@ public final class PolicyCommand extends CommandGroup {
   }
 
   private static List<Policy> all(Session session) {
-    return Pages.all(
-        page ->
-            session.call(
-                PoliciesGrpc.getListPoliciesMethod(),
-                ListPoliciesRequest.newBuilder().setPageToken(page).build()),
-        ListPoliciesResponse::getPoliciesList,
-        ListPoliciesResponse::getNextPageToken);
+    return session.list(
+        PoliciesGrpc.getListPoliciesMethod(),
+        ListPoliciesRequest.getDefaultInstance(),
+        ListPoliciesResponse::getPoliciesList);
   }
 
   private void print(Policy policy, TargetOptions target) {

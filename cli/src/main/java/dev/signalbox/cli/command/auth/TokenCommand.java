@@ -9,7 +9,6 @@ import dev.signalbox.api.v1.RevokeTokenRequest;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.NamespaceOption;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -113,12 +112,11 @@ final class TokenCommand extends CommandGroup {
     var request = ListTokensRequest.newBuilder().setNamespace(namespace.given(context));
     try (Session session = Session.open(context, target)) {
       List<TokenInfo> all =
-          Pages.all(
-                  page ->
-                      session.call(
-                          AuthGrpc.getListTokensMethod(), request.setPageToken(page).build()),
-                  ListTokensResponse::getTokensList,
-                  ListTokensResponse::getNextPageToken)
+          session
+              .list(
+                  AuthGrpc.getListTokensMethod(),
+                  request.build(),
+                  ListTokensResponse::getTokensList)
               .stream()
               .sorted(Comparator.comparing(token -> Times.instant(token.getCreateTime())))
               .toList();

@@ -12,6 +12,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.connect.Credentials;
 import dev.signalbox.cli.connect.DirectChannels;
 import dev.signalbox.cli.connect.RemoteEndpoint;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.level.BuildVersion;
 import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.wire.doctor.ClockOffset;
@@ -147,7 +148,7 @@ final class ClusterCheck {
 
   private static Check rejected(String address, StatusRuntimeException e) {
     String cause = ConnectionProblem.of(e).cause();
-    if (cause.contains("cannot reach a leader")) {
+    if (cause.contains(FrozenText.NO_LEADER)) {
       // It has restarted without a quorum, so it could not replay its log.
       return Checks.failed(
           "quorum",

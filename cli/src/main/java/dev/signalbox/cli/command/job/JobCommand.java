@@ -16,7 +16,6 @@ import dev.signalbox.cli.render.JobText;
 import dev.signalbox.cli.session.CommandGroup;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.NamespaceOption;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
@@ -257,10 +256,8 @@ public final class JobCommand extends CommandGroup {
 
   private static List<KeptJob> all(Session session, String namespace) {
     var request = ListJobsRequest.newBuilder().setNamespace(namespace);
-    return Pages.all(
-        token -> session.jobs(stub -> stub.list(request.setPageToken(token).build())),
-        ListJobsResponse::getJobsList,
-        ListJobsResponse::getNextPageToken);
+    return session.list(
+        JobServiceGrpc.getListMethod(), request.build(), ListJobsResponse::getJobsList);
   }
 
   @Command(

@@ -12,11 +12,11 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.files.Archives;
+import dev.signalbox.files.ChunkedOutput;
 import dev.signalbox.files.FileProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -72,18 +72,7 @@ public final class RunFiles {
 
   /** Prints one file of an archive. */
   static void print(Session session, Terminal terminal, Blob archive, String path) {
-    OutputStream out =
-        new OutputStream() {
-          @Override
-          public void write(int b) {
-            write(new byte[] {(byte) b}, 0, 1);
-          }
-
-          @Override
-          public void write(byte[] bytes, int offset, int length) {
-            terminal.writeOut(Arrays.copyOfRange(bytes, offset, offset + length));
-          }
-        };
+    OutputStream out = new ChunkedOutput(terminal::writeOut);
     try {
       Archives.copy(new SessionBlobs(session).open(archive), path, out);
     } catch (IOException e) {

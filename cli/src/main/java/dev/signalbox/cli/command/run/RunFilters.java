@@ -3,8 +3,8 @@ package dev.signalbox.cli.command.run;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.ListResponse;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.session.NamespaceOption;
-import dev.signalbox.cli.session.Pages;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
@@ -75,10 +75,7 @@ final class RunFilters {
     if (since != null) {
       request.setCreatedAfter(Times.timestamp(ListCommand.since(context, since)));
     }
-    return Pages.all(
-        token -> session.call(stub -> stub.list(request.setPageToken(token).build())),
-        ListResponse::getRunsList,
-        ListResponse::getNextPageToken);
+    return session.list(SignalboxGrpc.getListMethod(), request.build(), ListResponse::getRunsList);
   }
 
   /** Does something for each run, also after it was refused for one; gives the exit code. */

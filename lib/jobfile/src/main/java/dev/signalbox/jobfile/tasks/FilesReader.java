@@ -63,9 +63,8 @@ final class FilesReader {
     if (!file.isEmpty() && bytes == null) {
       map.report(
           ErrorCode.JOB_INVALID_VALUE,
-          "names "
-              + Problems.quote(name)
-              + ", which is not an asset of the job; add it to \"assets\"");
+          "names %s, which is not an asset of the job; add it to \"assets\""
+              .formatted(Problems.quote(name)));
     } else if (bytes != null && bytes > FileSpec.SQL_FILE_BYTES_MAX) {
       map.report(
           ErrorCode.JOB_TOO_LARGE,

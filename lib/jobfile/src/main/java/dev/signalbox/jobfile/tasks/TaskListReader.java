@@ -125,10 +125,9 @@ public final class TaskListReader {
         problems.add(
             entry.key().place(),
             ErrorCode.JOB_TOO_LARGE,
-            "the tasks up to here have more than the "
-                + Bounds.SPEC_BYTES_MAX
-                + " bytes allowed, because \"defaults\" count once for each task; move shared"
-                + " values to an asset");
+            ("the tasks up to here have more than the %s bytes allowed, because \"defaults\""
+                    + " count once for each task; move shared values to an asset")
+                .formatted(Bounds.SPEC_BYTES_MAX));
         return List.of();
       }
     }

@@ -1,11 +1,9 @@
 package dev.signalbox.jobfile.template;
 
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.jobfile.template.TemplateResult.Status;
 import java.io.IOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -44,7 +42,7 @@ public final class TemplatePool {
     if (request.templates().isEmpty()) {
       return List.of();
     }
-    String key = hash(request);
+    String key = Hashes.sha256Hex(request.encode());
     List<TemplateResult> known = cached(key);
     if (known != null) {
       return known;
@@ -99,14 +97,5 @@ public final class TemplatePool {
 
   private static List<TemplateResult> unavailable(TemplateRequest request, String why) {
     return List.of(new TemplateResult(request.templates().getFirst(), Status.UNAVAILABLE, why));
-  }
-
-  private static String hash(TemplateRequest request) {
-    try {
-      return HexFormat.of()
-          .formatHex(MessageDigest.getInstance("SHA-256").digest(request.encode()));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
   }
 }

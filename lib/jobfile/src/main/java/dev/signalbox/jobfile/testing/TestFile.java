@@ -205,10 +205,9 @@ public final class TestFile {
         problems.add(
             node.place(),
             ErrorCode.JOB_INVALID_VALUE,
-            "an attempt of "
-                + Problems.quote(task)
-                + " must end with succeed, fail or lost, as in [fail after 5m, succeed], or set"
-                + " task outputs, as in {rows: 12}");
+            ("an attempt of %s must end with succeed, fail or lost, as in [fail after 5m,"
+                    + " succeed], or set task outputs, as in {rows: 12}")
+                .formatted(Problems.quote(task)));
         return ends;
       }
       ends.add(new End(state(end.group(1)), after.getAsLong(), Map.of()));
@@ -225,9 +224,8 @@ public final class TestFile {
         problems.add(
             entry.key().place(),
             ErrorCode.JOB_INVALID_VALUE,
-            "the outputs of "
-                + Problems.quote(task)
-                + " must be a map of names to strings, as in {rows: 12}");
+            "the outputs of %s must be a map of names to strings, as in {rows: 12}"
+                .formatted(Problems.quote(task)));
       }
     }
     return handedOn;

@@ -110,10 +110,9 @@ final class YamlTree {
       throw new Refused(
           place,
           ErrorCode.JOB_SYNTAX,
-          "the alias "
-              + Problems.quote("*" + name)
-              + " has no complete anchor before it in this document; define the anchor, or quote"
-              + " the value if it is text");
+          ("the alias %s has no complete anchor before it in this document; define the anchor, or"
+                  + " quote the value if it is text")
+              .formatted(Problems.quote("*" + name)));
     }
     hasAliases = true;
     count(place, anchor.nodes(), anchor.chars(), depth + anchor.height());
@@ -195,10 +194,9 @@ final class YamlTree {
       throw new Refused(
           place,
           ErrorCode.JOB_UNSUPPORTED_YAML,
-          "the tag "
-              + Problems.quote(tag.replace(STANDARD_TAG, "!!"))
-              + " is not supported; if the value starts with !, as a negated condition does, put"
-              + " the whole value in quotes");
+          ("the tag %s is not supported; if the value starts with !, as a negated condition does,"
+                  + " put the whole value in quotes")
+              .formatted(Problems.quote(tag.replace(STANDARD_TAG, "!!"))));
     }
   }
 }

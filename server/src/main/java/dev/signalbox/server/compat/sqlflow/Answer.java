@@ -287,10 +287,9 @@ final class Answer implements PageRule, AutoCloseable {
     if (!hasContent()) {
       throw new ServiceException(
           ErrorCode.SQLFLOW_ROW_TOO_LARGE,
-          "a row of "
-              + more
-              + " bytes is too large for a SQLFlow client; select fewer columns, or fetch it with"
-              + " another client");
+          ("a row of %s bytes is too large for a SQLFlow client; select fewer columns, or fetch"
+                  + " it with another client")
+              .formatted(more));
     }
     return false;
   }

@@ -16,7 +16,6 @@ import dev.signalbox.files.Download;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.server.ops.backup.BackupFile.Parts;
 import dev.signalbox.server.raft.replica.Replica;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.security.rotation.SecretKeys;
 import dev.signalbox.server.store.output.ClusterOutput;
 import dev.signalbox.server.store.output.OutputStore;
@@ -184,7 +183,7 @@ public record BackupSource(
   }
 
   private List<RunId> before(long id) {
-    return replica.history().list(RunQuery.newest(RUNS_PER_PAGE).before(id));
+    return replica.history().ids(id, RUNS_PER_PAGE);
   }
 
   private void writeOutputs(Parts parts, Run run) throws IOException {

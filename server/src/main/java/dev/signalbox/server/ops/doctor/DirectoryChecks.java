@@ -3,6 +3,7 @@ package dev.signalbox.server.ops.doctor;
 import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.server.platform.config.ConfigLoader;
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.wire.doctor.Checks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,8 +125,8 @@ final class DirectoryChecks {
                     path,
                     owner,
                     mode,
-                    String.join(" ", Processes.lines(path.resolve("raft/VERSION"))).strip(),
-                    String.join(" ", Processes.lines(path.resolve("condemned"))),
+                    String.join(" ", Disk.lines(path.resolve("raft/VERSION"))).strip(),
+                    String.join(" ", Disk.lines(path.resolve("condemned"))),
                     used ? foreign(path, owner) : Optional.empty())));
     Path started = path.resolve(ConfigLoader.LAST_ADDRESSES);
     if (Files.exists(started)) {
@@ -248,7 +249,7 @@ final class DirectoryChecks {
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
-    String pid = String.join("", Processes.lines(path.resolve("server.pid"))).strip();
+    String pid = String.join("", Disk.lines(path.resolve("server.pid"))).strip();
     return Optional.of(pid.matches("[0-9]{1,9}") ? Long.parseLong(pid) : 0);
   }
 

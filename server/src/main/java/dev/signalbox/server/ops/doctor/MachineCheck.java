@@ -8,6 +8,7 @@ import dev.signalbox.server.platform.config.ArmadaKeys;
 import dev.signalbox.server.platform.config.ConfigLoader;
 import dev.signalbox.server.platform.config.ConfigResult;
 import dev.signalbox.server.platform.config.ServerConfig;
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.platform.logging.LogProvider;
 import dev.signalbox.server.platform.logging.Logging;
 import dev.signalbox.server.platform.tls.BootstrapDirectory;
@@ -177,7 +178,7 @@ public final class MachineCheck {
 
   /** Without the configuration, the server's last address is the best guess. */
   private Address address(int line, Address ofConfig) {
-    List<String> last = Processes.lines(dataDir.resolve(ConfigLoader.LAST_ADDRESSES));
+    List<String> last = Disk.lines(dataDir.resolve(ConfigLoader.LAST_ADDRESSES));
     if (configured || last.size() != 2) {
       return ofConfig;
     }

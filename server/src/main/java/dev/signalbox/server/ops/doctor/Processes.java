@@ -1,5 +1,6 @@
 package dev.signalbox.server.ops.doctor;
 
+import dev.signalbox.server.platform.disk.Disk;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -24,12 +25,12 @@ final class Processes {
 
   /** Whether a signal such as SIGSTOP has suspended the process. */
   static boolean isStopped(long pid) {
-    return lines(PROC.resolve(pid + "/status")).stream()
+    return Disk.lines(PROC.resolve(pid + "/status")).stream()
         .anyMatch(line -> line.matches("State:\\s+T.*"));
   }
 
   static long openFilesMax(long pid) throws IOException {
-    return lines(PROC.resolve(pid + "/limits")).stream()
+    return Disk.lines(PROC.resolve(pid + "/limits")).stream()
         .filter(line -> line.matches("Max open files +[0-9]+ .*"))
         .map(line -> Long.parseLong(line.split(" +", -1)[3]))
         .findFirst()
@@ -41,7 +42,7 @@ final class Processes {
     Set<String> sockets = new TreeSet<>();
     String suffix = String.format(Locale.ROOT, ":%04X", port);
     for (String table : List.of("net/tcp", "net/tcp6")) {
-      for (String line : lines(PROC.resolve(table))) {
+      for (String line : Disk.lines(PROC.resolve(table))) {
         String[] fields = line.strip().split(" +", -1);
         if (fields.length > 9 && fields[1].endsWith(suffix) && fields[3].equals(LISTENING)) {
           sockets.add("socket:[" + fields[9] + "]");
@@ -77,15 +78,6 @@ final class Processes {
 
   /** Without the arguments, which may hold credentials. */
   static String describe(long pid) {
-    return "pid " + pid + " (" + String.join(" ", lines(PROC.resolve(pid + "/comm"))) + ")";
-  }
-
-  /** No lines if the file cannot be read. */
-  static List<String> lines(Path file) {
-    try {
-      return Files.readAllLines(file);
-    } catch (IOException e) {
-      return List.of();
-    }
+    return "pid " + pid + " (" + String.join(" ", Disk.lines(PROC.resolve(pid + "/comm"))) + ")";
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.server.platform.config;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.server.platform.config.Settings.Given;
+import dev.signalbox.server.platform.disk.Disk;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -106,7 +107,7 @@ public final class ConfigLoader {
     }
     if (!worker && joins(given)) {
       // One more server beside others, most likely. The others know where it was.
-      List<String> last = lines(dataDir(given).resolve(LAST_ADDRESSES));
+      List<String> last = Disk.lines(dataDir(given).resolve(LAST_ADDRESSES));
       boolean known = last.size() == 2;
       String grpc = known ? last.getFirst() : NEXT_GRPC;
       String http = known ? last.getLast() : NEXT_HTTP;
@@ -125,7 +126,7 @@ public final class ConfigLoader {
   /** Whether it joins others, or has done so before. */
   private static boolean joins(List<Given> given) {
     return given.stream().anyMatch(each -> each.key().equals("join") && !each.values().isEmpty())
-        || lines(dataDir(given).resolve(MEMBER)).stream().anyMatch(id -> !id.equals(FOUNDER));
+        || Disk.lines(dataDir(given).resolve(MEMBER)).stream().anyMatch(id -> !id.equals(FOUNDER));
   }
 
   private static Path dataDir(List<Given> given) {
@@ -139,14 +140,6 @@ public final class ConfigLoader {
     } catch (IllegalArgumentException e) {
       // It is refused in a moment.
       return Path.of("");
-    }
-  }
-
-  private static List<String> lines(Path file) {
-    try {
-      return Files.readAllLines(file);
-    } catch (IOException e) {
-      return List.of();
     }
   }
 
@@ -220,7 +213,7 @@ public final class ConfigLoader {
 
   /** A local server takes its last HTTP port again if it is free, so that links stay valid. */
   private static String localHttp(Path dataDir) {
-    List<String> last = lines(dataDir.resolve(LAST_ADDRESSES));
+    List<String> last = Disk.lines(dataDir.resolve(LAST_ADDRESSES));
     if (last.size() != 2 || !last.getLast().matches("127\\.0\\.0\\.1:[0-9]{5}")) {
       return ANY_PORT;
     }

@@ -7,9 +7,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** Durable writes, directory trees, and positional reads and writes. */
 public final class Disk {
@@ -53,13 +56,41 @@ public final class Disk {
     }
   }
 
-  /** Replaces a file of the directory atomically and durably. */
-  public static void replace(Path dir, String name, byte[] bytes) throws IOException {
-    Path fresh = dir.resolve(name + ".new");
-    Files.write(fresh, bytes);
-    sync(fresh);
-    Files.move(fresh, dir.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    sync(dir);
+  /** Replaces a file atomically and durably. Only its owner can read it. */
+  public static void replace(Path file, byte[] bytes) throws IOException {
+    replace(file, bytes, true);
+    sync(file.resolveSibling("."));
+  }
+
+  /** The same without a sync of the directory, and optionally without one of the content. */
+  public static void replace(Path file, byte[] bytes, boolean syncContent) throws IOException {
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(fresh);
+    Files.write(Files.createFile(fresh, mode("rw-------")), bytes);
+    if (syncContent) {
+      sync(fresh);
+    }
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Takes permissions such as {@code rwx------}. */
+  public static FileAttribute<?> mode(String permissions) {
+    return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+  }
+
+  public static int crc32(byte[] bytes, int count) {
+    CRC32 crc = new CRC32();
+    crc.update(bytes, 0, count);
+    return (int) crc.getValue();
+  }
+
+  /** No lines if the file cannot be read. */
+  public static List<String> lines(Path file) {
+    try {
+      return Files.readAllLines(file);
+    } catch (IOException e) {
+      return List.of();
+    }
   }
 
   /** Reads from the offset until the buffer is full or the file ends. */

@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.Credential;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -128,9 +129,9 @@ public record BootstrapDirectory(Path path) {
   }
 
   private void write(Map<String, String> files) throws IOException {
-    Files.createDirectories(path, PrivateFiles.DIRECTORY);
+    Files.createDirectories(path, Disk.mode("rwx------"));
     for (var file : files.entrySet()) {
-      PrivateFiles.write(path.resolve(file.getKey()), file.getValue());
+      Disk.replace(path.resolve(file.getKey()), file.getValue().getBytes(StandardCharsets.UTF_8));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.Credential;
 import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -84,8 +85,8 @@ public record TlsDirectory(Path dataDir) {
   }
 
   private void write(String name, String text) throws IOException {
-    Files.createDirectories(dataDir.resolve("tls"), PrivateFiles.DIRECTORY);
-    PrivateFiles.write(dataDir.resolve(name), text);
+    Files.createDirectories(dataDir.resolve("tls"), Disk.mode("rwx------"));
+    Disk.replace(dataDir.resolve(name), text.getBytes(StandardCharsets.UTF_8));
     Disk.sync(dataDir);
   }
 }

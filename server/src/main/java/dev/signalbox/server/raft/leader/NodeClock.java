@@ -11,10 +11,6 @@ import java.util.function.LongSupplier;
  * @param boot for the deadline of a lease on this machine. It must count a suspend.
  */
 public record NodeClock(LeaderClock leader, LongSupplier monotonic, LongSupplier boot) {
-  /** For a machine that is never suspended. */
-  public NodeClock(LeaderClock leader, LongSupplier monotonic) {
-    this(leader, monotonic, monotonic);
-  }
 
   public long nanos() {
     return monotonic.getAsLong();

@@ -3,8 +3,8 @@ package dev.signalbox.server.raft.log;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** An entry was not (or not surely) appended. */
-public final class LogException extends Exception {
+/** A log entry was not appended, or its outcome is unknown. */
+public final class LogException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** What the caller may conclude. */
@@ -28,11 +28,12 @@ public final class LogException extends Exception {
   }
 
   public LogException(Kind kind, String message, @Nullable Throwable cause) {
-    super(message, cause);
+    // No stack trace, because an overloaded server creates thousands of these.
+    super(message, cause, false, false);
     this.kind = kind;
   }
 
-  /** What a stage of the log failed with; anything else leaves open what has become of it. */
+  /** Unwraps the failure of a log operation. Any other failure means an unknown outcome. */
   public static LogException of(Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return cause instanceof LogException known

@@ -22,8 +22,8 @@ public interface Archive {
 
   Optional<Run> find(RunId run);
 
-  /** Newest id first. */
-  List<RunId> list(RunQuery query);
+  /** The runs below the id, newest first. */
+  List<RunId> ids(long beforeId, int limit);
 
   /** The runs that have been appended so far, for any filter. May read a disk. */
   RunSet snapshot();

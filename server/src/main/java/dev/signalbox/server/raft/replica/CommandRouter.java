@@ -14,10 +14,8 @@ import dev.signalbox.server.raft.log.Log.Origin;
 import dev.signalbox.server.raft.log.LogException;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /** Checks the limits of commands, and proposes them to this server's log or to the leader's. */
@@ -74,7 +72,7 @@ public final class CommandRouter implements Proposals {
 
   @Override
   public List<CompletionStage<Decision>> submitAll(List<Submission> submissions) {
-    Optional<StateUnavailable> refused = exceededLimit();
+    Optional<LogException> refused = exceededLimit();
     if (refused.isPresent()) {
       return Collections.nCopies(submissions.size(), CompletableFuture.failedFuture(refused.get()));
     }
@@ -82,21 +80,21 @@ public final class CommandRouter implements Proposals {
     return route(commands, Origin.CLIENT).stream().map(CommandRouter::forClient).toList();
   }
 
-  private Optional<StateUnavailable> exceededLimit() {
+  private Optional<LogException> exceededLimit() {
     if (applier.state().liveRuns() >= limits.liveRuns()) {
       return full(limits.liveRuns() + " live runs");
     }
     if (applier.state().liveBytes() >= limits.bytes()) {
       return full(limits.bytes() / MEBIBYTE + " MiB for live runs");
     }
-    return refusal().map(why -> new StateUnavailable(StateUnavailable.Kind.DISK_FULL, why));
+    return refusal().map(why -> new LogException(LogException.Kind.DISK_FULL, why));
   }
 
-  private static Optional<StateUnavailable> full(String what) {
+  private static Optional<LogException> full(String what) {
     String message =
         ErrorCode.LIVE_RUN_LIMIT.message(
             "the limit of " + what + " is reached; wait for some runs to end");
-    return Optional.of(new StateUnavailable(StateUnavailable.Kind.OVERLOADED, message));
+    return Optional.of(new LogException(LogException.Kind.OVERLOADED, message));
   }
 
   @Override
@@ -121,7 +119,7 @@ public final class CommandRouter implements Proposals {
                     + limits.bytes() / MEBIBYTE
                     + " MiB in total; delete some jobs");
         return CompletableFuture.failedFuture(
-            new StateUnavailable(StateUnavailable.Kind.OVERLOADED, message));
+            new LogException(LogException.Kind.OVERLOADED, message));
       }
     }
     return forClient(route(List.of(command), Origin.CLIENT).getFirst());
@@ -141,14 +139,6 @@ public final class CommandRouter implements Proposals {
   }
 
   private static CompletionStage<Decision> forClient(CompletionStage<Decision> stage) {
-    return stage.exceptionally(
-        failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-          throw cause instanceof LogException e
-              ? new StateUnavailable(
-                  StateUnavailable.Kind.valueOf(e.kind().name()),
-                  Objects.requireNonNullElse(e.getMessage(), e.kind().name()))
-              : new StateUnavailable(StateUnavailable.Kind.OUTCOME_UNKNOWN, "the log failed");
-        });
+    return stage.exceptionallyCompose(e -> CompletableFuture.failedStage(LogException.of(e)));
   }
 }

@@ -21,20 +21,13 @@ record LocalHistory(ReplicatedState replica, Archive archive) implements RunHist
   }
 
   @Override
-  public List<RunId> list(RunQuery query) {
+  public List<RunId> ids(long beforeId, int limit) {
     // Live runs first, so that a run that ends in between is found twice instead of not at all.
     TreeSet<RunId> found = new TreeSet<>(Comparator.reverseOrder());
-    for (Run run :
-        replica.state().runs().headMap(query.beforeId(), false).descendingMap().values()) {
-      if (found.size() == query.limit()) {
-        break;
-      }
-      if (query.matches(run)) {
-        found.add(run.id());
-      }
-    }
-    found.addAll(archive.list(query));
-    return found.stream().limit(query.limit()).toList();
+    var live = replica.state().runs().headMap(beforeId, false).descendingMap().values();
+    live.stream().limit(limit).forEach(run -> found.add(run.id()));
+    found.addAll(archive.ids(beforeId, limit));
+    return found.stream().limit(limit).toList();
   }
 
   @Override

@@ -6,13 +6,14 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.server.raft.leader.Proposer;
+import dev.signalbox.server.raft.log.LogException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Changes the replicated state for a client. Thread-safe. A stage completes when its command is
- * durable, or fails with {@link StateUnavailable}. Its dependents must not block.
+ * durable, or fails with {@link LogException}. Its dependents must not block.
  */
 public interface Proposals {
   /** The largest command that fits into a log entry. */

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * @param contradiction receives each difference from the history, and stops the log by throwing
  */
 public record Replay(FeatureLevel first, Consumer<String> contradiction) {
-  static final Replay DEFAULT =
+  public static final Replay DEFAULT =
       new Replay(
           FeatureLevel.L2,
           difference -> {

@@ -46,7 +46,7 @@ final class ReplayCheck {
 
   /** Walks history and live runs together, newest first, so the smaller one bounds the cost. */
   private void checkUnfinished(State state) {
-    List<RunId> page = before(Long.MAX_VALUE);
+    List<RunId> page = archive.ids(Long.MAX_VALUE, PAGE);
     while (!page.isEmpty()) {
       for (RunId id : page) {
         Optional<Run> live = state.run(id);
@@ -62,12 +62,8 @@ final class ReplayCheck {
         }
       }
       Long next = state.runs().lowerKey(page.getLast().value());
-      page = next == null ? List.of() : before(next + 1);
+      page = next == null ? List.of() : archive.ids(next + 1, PAGE);
     }
-  }
-
-  private List<RunId> before(long id) {
-    return archive.list(RunQuery.newest(PAGE).before(id));
   }
 
   private static String summary(Run run) {

@@ -42,7 +42,7 @@ public interface ReplicatedState {
     return state().levels();
   }
 
-  /** A run from memory, without a lock or a wait; empty if it is not live. */
+  /** Returns a queued or running run from memory. Never blocks. */
   Optional<Run> live(RunId run);
 
   /** The last log entry that is applied here. */

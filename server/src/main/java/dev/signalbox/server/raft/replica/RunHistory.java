@@ -12,8 +12,16 @@ import java.util.Optional;
 public interface RunHistory {
   Optional<Run> find(RunId run);
 
-  /** Newest first. Only ids, because a page of runs with large programs may not fit into memory. */
-  List<RunId> list(RunQuery query);
+  /** This server's runs below the id, newest first. It needs no index, so it is always quick. */
+  List<RunId> ids(long beforeId, int limit);
+
+  /**
+   * Newest first. Only ids, because a page of runs with large programs may not fit into memory. If
+   * another server supplies them, some may not match the filter.
+   */
+  default List<RunId> list(RunFilter filter, long beforeId, int limit) {
+    return search().list(filter, beforeId, limit).stream().map(row -> new RunId(row.id())).toList();
+  }
 
   /** Whether this server has all runs that retention has left. */
   boolean isComplete();

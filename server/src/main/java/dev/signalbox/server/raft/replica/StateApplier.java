@@ -70,10 +70,6 @@ public final class StateApplier implements Applier {
   private volatile BiConsumer<Command.LoseWorker, Decision.Accepted> losses = (_, _) -> {};
   private volatile BiConsumer<State, Decision.Accepted> appliedAsLeader = (_, _) -> {};
 
-  public StateApplier(Ports ports) {
-    this(ports, Replay.DEFAULT);
-  }
-
   public StateApplier(Ports ports, Replay replay) {
     this.ports = ports;
     first = replay.first();
@@ -169,11 +165,11 @@ public final class StateApplier implements Applier {
   @Override
   public synchronized SnapshotWriter snapshot(long index) {
     SnapshotWriter file = StateFile.writerOf(StateCodec.copy(state));
-    // So that the archive knows that nothing is missing up to here, though no run ended lately.
+    // Advances the archive's index, even if no run has ended since its last append.
     ports.archive().append(state.index(), List.of());
     return dir -> {
       file.write(dir);
-      // After a snapshot the log forgets how the runs of before have ended.
+      // The log is truncated after a snapshot, so the finished runs must be durable first.
       ports.archive().flush();
     };
   }
@@ -184,12 +180,10 @@ public final class StateApplier implements Applier {
     if (archived > state.index()) {
       throw new IllegalStateException(
           ErrorCode.HISTORY_AHEAD_OF_LOG.message(
-              "history/ has runs up to entry "
-                  + archived
-                  + " of the log, and the log in raft/ ends at "
-                  + state.index()
-                  + ": a part of it is missing. Restore the whole data directory from one backup, or"
-                  + " begin anew with an empty one"));
+              ("history/ has runs up to entry %s of the log, and the log in raft/ ends at %s: a"
+                      + " part of it is missing. Restore the whole data directory from one backup, or"
+                      + " begin anew with an empty one")
+                  .formatted(archived, state.index())));
     }
     leads = true;
     if (proposer != null) {
@@ -350,7 +344,7 @@ public final class StateApplier implements Applier {
     return now != null;
   }
 
-  /** Whether the log has been read to its end, and this node leads. */
+  /** Whether this server is the leader, and has applied the whole log. */
   public boolean leadingNow() {
     return leader != null;
   }

@@ -19,6 +19,13 @@ public record NameFilter(@Nullable Set<String> namespaces, String exact, String 
     search = search.toLowerCase(Locale.ROOT);
   }
 
+  /** Takes a full name, a namespace with a final slash, or empty text for any name. */
+  public static NameFilter parse(String text) {
+    return text.endsWith("/")
+        ? new NameFilter(Set.of(text.substring(0, text.length() - 1)), "", "")
+        : new NameFilter(null, text, "");
+  }
+
   /** Whether the namespace alone decides. */
   public boolean ignoresName() {
     return exact.isEmpty() && search.isEmpty();

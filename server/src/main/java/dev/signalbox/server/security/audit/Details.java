@@ -7,6 +7,7 @@ import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.Grant;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobSpec;
+import dev.signalbox.core.job.Bounds;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -166,10 +167,6 @@ final class Details {
   }
 
   static String cut(String text) {
-    if (text.length() <= TEXT_CHARS_MAX) {
-      return text;
-    }
-    int end = TEXT_CHARS_MAX - (Character.isLowSurrogate(text.charAt(TEXT_CHARS_MAX - 1)) ? 2 : 1);
-    return text.substring(0, end) + "…";
+    return Bounds.cut(text, TEXT_CHARS_MAX);
   }
 }

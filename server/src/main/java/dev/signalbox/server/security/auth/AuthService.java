@@ -17,7 +17,6 @@ import dev.signalbox.server.platform.tls.CertificateAuthority;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
-import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.wire.ClusterTrust;
 import java.io.IOException;
@@ -107,17 +106,12 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
   }
 
   private ListNodesResponse listNodes(ListNodesRequest request) {
-    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    List<NodeIdentity> found =
-        store
-            .now()
-            .all(NodeIdentity.KIND)
-            .filter(each -> each.id().compareTo(request.getPageToken()) > 0)
-            .limit(size + 1L)
-            .toList();
+    var page =
+        store.page(
+            NodeIdentity.KIND, request.getPageSize(), request.getPageToken(), AuthService::info);
     return ListNodesResponse.newBuilder()
-        .addAllNodes(found.stream().limit(size).map(AuthService::info).toList())
-        .setNextPageToken(found.size() > size ? found.get(size - 1).id() : "")
+        .addAllNodes(page.items())
+        .setNextPageToken(page.nextToken())
         .build();
   }
 

@@ -9,8 +9,10 @@ import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.AuthErrors;
+import dev.signalbox.server.service.common.ListQueries;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Reads and changes the replicated security settings. */
@@ -49,6 +51,19 @@ public record AuthStore(ReplicatedState replica, Proposals proposals) {
         throw ApiErrors.rejected(rejected);
       }
     }
+  }
+
+  /** A page of records, and the token of the next one; empty after the last page. */
+  public record Page<T>(List<T> items, String nextToken) {}
+
+  /** Lists one kind of record in the order of their keys, each converted to its message. */
+  public <T extends AuthRecord, M> Page<M> page(
+      AuthRecord.Kind<T> kind, int pageSize, String token, Function<T, M> message) {
+    int size = ListQueries.pageSize(pageSize, ListQueries.PAGE_MAX);
+    List<T> found =
+        now().all(kind).filter(each -> each.key().compareTo(token) > 0).limit(size + 1L).toList();
+    String next = found.size() > size ? found.get(size - 1).key() : "";
+    return new Page<>(found.stream().limit(size).map(message).toList(), next);
   }
 
   /** Throws unless {@code auth init} has run. */

@@ -2,6 +2,7 @@ package dev.signalbox.server.security.auth;
 
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.server.platform.tls.NodeName;
 import dev.signalbox.server.platform.tls.Pem;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -94,6 +95,7 @@ public record NodeCheck(AuthStore store, NodeSecurity node, Supplier<Optional<St
   static String revoked(NodeName name) {
     return "the identity of "
         + name
-        + " was revoked; join again with a new data directory and a new --join-token";
+        + FrozenText.REVOKED
+        + "; join again with a new data directory and a new --join-token";
   }
 }

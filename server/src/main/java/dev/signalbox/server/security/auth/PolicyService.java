@@ -18,7 +18,6 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
-import dev.signalbox.server.service.common.ListQueries;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,17 +65,12 @@ public record PolicyService(AuthStore store) {
   }
 
   private ListPoliciesResponse list(ListPoliciesRequest request) {
-    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    List<NamespacePolicy> found =
-        store
-            .now()
-            .all(NamespacePolicy.KIND)
-            .filter(each -> each.namespace().compareTo(request.getPageToken()) > 0)
-            .limit(size + 1L)
-            .toList();
+    var page =
+        store.page(
+            NamespacePolicy.KIND, request.getPageSize(), request.getPageToken(), this::message);
     return ListPoliciesResponse.newBuilder()
-        .addAllPolicies(found.stream().limit(size).map(this::message).toList())
-        .setNextPageToken(found.size() > size ? found.get(size - 1).namespace() : "")
+        .addAllPolicies(page.items())
+        .setNextPageToken(page.nextToken())
         .build();
   }
 

@@ -8,9 +8,7 @@ import dev.signalbox.core.auth.GroupBinding;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.AuthErrors;
 import dev.signalbox.server.security.auth.AuthStore;
-import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.wire.GrantMessages;
-import java.util.List;
 import java.util.Optional;
 
 /** The API calls for the roles of groups. */
@@ -36,17 +34,12 @@ record GroupCalls(AuthStore store) {
   }
 
   ListGroupsResponse list(ListGroupsRequest request) {
-    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
-    List<GroupBinding> found =
-        store
-            .now()
-            .all(GroupBinding.KIND)
-            .filter(each -> each.group().compareTo(request.getPageToken()) > 0)
-            .limit(size + 1L)
-            .toList();
+    var page =
+        store.page(
+            GroupBinding.KIND, request.getPageSize(), request.getPageToken(), GroupCalls::message);
     return ListGroupsResponse.newBuilder()
-        .addAllGroups(found.stream().limit(size).map(GroupCalls::message).toList())
-        .setNextPageToken(found.size() > size ? found.get(size - 1).group() : "")
+        .addAllGroups(page.items())
+        .setNextPageToken(page.nextToken())
         .build();
   }
 

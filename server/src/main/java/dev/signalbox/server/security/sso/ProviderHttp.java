@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.sso;
 
+import com.google.common.base.Throwables;
 import com.nimbusds.oauth2.sdk.http.HTTPRequest;
 import com.nimbusds.oauth2.sdk.http.HTTPResponse;
 import dev.signalbox.server.platform.tls.Pem;
@@ -132,10 +133,7 @@ final class ProviderHttp {
           + certificate.get()
           + "); a private CA needs: signalbox auth sso set --issuer-ca-cert FILE";
     }
-    Throwable root = failure;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    Throwable root = Throwables.getRootCause(failure);
     if (root instanceof UnresolvedAddressException) {
       return "its host name does not resolve";
     }

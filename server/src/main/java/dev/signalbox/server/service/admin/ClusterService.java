@@ -93,32 +93,27 @@ public record ClusterService(
   }
 
   public ClusterInfo removeServer(Caller caller, RemoveServerRequest request) {
-    // Released clients expect a conflict for every error of this call.
-    admin
-        .remove(request.getId())
-        .ifPresent(
-            error -> {
-              throw ServiceException.of(ErrorCode.Status.CONFLICT, error);
-            });
+    try {
+      admin.remove(request.getId());
+    } catch (ServiceException e) {
+      // Released clients expect a conflict for every error of this call.
+      throw e.withStatus(ErrorCode.Status.CONFLICT);
+    }
     return describe(caller);
   }
 
   public ClusterInfo finalizeUpgrade(Caller caller) {
-    return after(caller, admin.finalizeUpgrade());
+    admin.finalizeUpgrade();
+    return describe(caller);
   }
 
   public ClusterInfo drain(Caller caller, DrainRequest request, boolean drained) {
-    return after(caller, admin.drain(request.getId(), drained));
+    admin.drain(request.getId(), drained);
+    return describe(caller);
   }
 
   public ClusterInfo transferLeader(Caller caller, TransferLeaderRequest request) {
-    return after(caller, admin.transferLeader(request.getId()));
-  }
-
-  private ClusterInfo after(Caller caller, Optional<String> error) {
-    if (error.isPresent()) {
-      throw ServiceException.of(error.get());
-    }
+    admin.transferLeader(request.getId());
     return describe(caller);
   }
 }

@@ -1,7 +1,7 @@
 package dev.signalbox.server.service.alert;
 
 import dev.signalbox.core.alert.Digest;
-import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.error.FrozenText;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -151,7 +151,7 @@ final class Delivery {
         error,
         AlertText.message(channel, digest, "").text().replace('\n', ' '));
     finished = true;
-    error = accepted ? "" : Outbox.DROPPED + error;
+    error = accepted ? "" : FrozenText.DROPPED_ALERT + error;
   }
 
   private String id() {

@@ -55,12 +55,6 @@ public final class Receivers {
   private final Supplier<String> uiUrl;
   private @Nullable HttpClient http;
 
-  /** Receivers whose messages have no links. */
-  public Receivers(
-      SortedMap<String, AlertConfig> configs, UnaryOperator<@Nullable String> environment) {
-    this(configs, environment, () -> "");
-  }
-
   /**
    * @param environment gives a variable's value, null if it is not set
    * @param uiUrl the web UI's address with a final slash, or empty text

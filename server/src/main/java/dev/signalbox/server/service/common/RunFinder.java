@@ -7,11 +7,14 @@ import dev.signalbox.core.token.Token;
 import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.raft.replica.RunHistory;
-import dev.signalbox.server.raft.replica.RunQuery;
+import dev.signalbox.server.raft.search.NameFilter;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.TimeRange;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the run that a caller names by its id, a token or its job. A run that the caller may not
@@ -46,14 +49,15 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
         .orElse(known);
   }
 
-  /** May read a disk if it is a job's name. */
+  /** Parses a run's id, token or job name. A job name may need a read from the disk. */
   public RunReference reference(Caller caller, String text) {
     return RunReference.parse(
         text,
         tokens,
         job -> {
           Roles.require(caller, Role.VIEWER, job);
-          return history.list(RunQuery.latestOf(job)).stream().findFirst();
+          var filter = RunFilter.of(NameFilter.parse(job), Set.of(), TimeRange.ALL);
+          return history.list(filter, Long.MAX_VALUE, 1).stream().findFirst();
         });
   }
 

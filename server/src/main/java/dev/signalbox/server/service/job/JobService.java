@@ -332,10 +332,8 @@ public record JobService(
     if (!Assets.areWhole(whole.spec())) {
       throw new ServiceException(
           ErrorCode.ASSETS_DISCARDED,
-          "the files of run "
-              + run.id()
-              + " have expired with that version of its job; run the job as it is"
-              + " now");
+          "the files of run %s have expired with that version of its job; run the job as it is now"
+              .formatted(run.id()));
     }
     return whole;
   }

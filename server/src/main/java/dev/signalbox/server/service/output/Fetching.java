@@ -79,10 +79,10 @@ public final class Fetching {
   }
 
   /**
-   * One page.
+   * Fetches one page.
    *
-   * @param rules gives one for each page that is filled
-   * @param turn when a page is filled
+   * @param rules supplies the rule for each attempt to fill the page
+   * @param turn limits how many pages are filled at the same time
    */
   public FetchResponse fetch(
       FetchRequest request,
@@ -117,9 +117,9 @@ public final class Fetching {
   /**
    * How the pages of one call are filled.
    *
-   * @param room given how long a row may be that is longer than a frame
-   * @param longRowDeadlineNs until when such a row waits for its turn; without one the page is
-   *     empty, and the client asks again
+   * @param room returns the page's limits, given the size allowed for a multi-frame row
+   * @param longRowDeadlineNs how long such a row waits for memory; after that the page is empty,
+   *     and the client asks again
    */
   private record Filling(
       IntFunction<FetchPage.Room> room, CpuPermits turn, Presence client, long longRowDeadlineNs) {}
@@ -134,7 +134,7 @@ public final class Fetching {
     }
     FetchPage.Filled whole = how.turn().take(() -> fill(run, token, how.room().apply(longRow)));
     if (whole.responses().isEmpty()) {
-      // It is still being written.
+      // The row is still being written, so its memory is released.
       how.client().served();
     }
     return whole;

@@ -15,7 +15,6 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
-import dev.signalbox.server.rpc.OutputUnavailableException;
 import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.RunFinder;
@@ -81,19 +80,15 @@ public final class LogReading {
     if (!names.contains(task)) {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,
-          "run "
-              + run.id()
-              + " has no task "
-              + Quoting.quote(task)
-              + "."
-              + Nearest.hint(task, names));
+          "run %s has no task %s.%s"
+              .formatted(run.id(), Quoting.quote(task), Nearest.hint(task, names)));
     }
     return names.indexOf(task);
   }
 
   /**
-   * What comes next; an empty list says only that there was nothing for a while. Waits for more if
-   * asked to follow.
+   * Returns the next chunks, and waits for them if the request follows the log. An empty list means
+   * that the wait has timed out.
    *
    * @return empty at the end
    */
@@ -149,9 +144,7 @@ public final class LogReading {
             .sorted(Comparator.comparingInt(Place::ordinal))
             .filter(place -> output.isAway(run.id(), place.task(), place.attempt()))
             .flatMap(
-                place ->
-                    chunk(new Frame.Notice(OutputUnavailableException.MORE_ELSEWHERE, 0), place)
-                        .stream())
+                place -> chunk(new Frame.Notice(OutputSource.MORE_ELSEWHERE, 0), place).stream())
             .toList());
   }
 
@@ -189,7 +182,7 @@ public final class LogReading {
         continue;
       }
       open.put(place.ordinal(), place.at(frames.getLast().next()));
-      // Frames of other kinds are passed over, however many there are.
+      // A slice without log frames yields no chunks, so the loop continues.
       List<LogChunk> chunks =
           frames.stream().flatMap(frame -> chunk(frame.frame(), place).stream()).toList();
       if (!chunks.isEmpty()) {

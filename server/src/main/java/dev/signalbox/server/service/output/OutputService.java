@@ -22,7 +22,6 @@ import dev.signalbox.server.rpc.CallContext;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Handler;
 import dev.signalbox.server.rpc.OperationTable;
-import dev.signalbox.server.rpc.OutputUnavailableException;
 import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.RunFinder;
@@ -205,7 +204,7 @@ final class OutputService {
             ? ListResultsResponse.getDefaultInstance()
             : output.queries().query(query(target).setResults(from).build()).getResults();
     if (page.getResultsCount() == 0 && !page.getWarning().isEmpty()) {
-      boolean away = page.getWarning().equals(OutputUnavailableException.MORE_ELSEWHERE);
+      boolean away = ErrorCode.OUTPUT_UNAVAILABLE.isCodeOf(page.getWarning());
       throw ServiceException.of(
           away ? ErrorCode.Status.UNAVAILABLE : ErrorCode.Status.NOT_FOUND, page.getWarning());
     }

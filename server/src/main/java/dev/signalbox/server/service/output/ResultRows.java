@@ -8,7 +8,6 @@ import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.server.rpc.OutputUnavailableException;
 import dev.signalbox.server.rpc.Presence;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.store.output.FrameCursor;
@@ -146,9 +145,8 @@ public final class ResultRows {
     // This client's previous row has been sent.
     client.served();
     if (!longRows.take(total, client, System.nanoTime() + MEMORY_WAIT_MAX.toNanos())) {
-      throw new OutputUnavailableException(
-          ErrorCode.OUTPUT_UNAVAILABLE.message(
-              "the server is busy with other large rows; try again"));
+      throw new ServiceException(
+          ErrorCode.OUTPUT_UNAVAILABLE, "the server is busy with other large rows; try again");
     }
     ByteBuffer row = ByteBuffer.allocate(total);
     do {

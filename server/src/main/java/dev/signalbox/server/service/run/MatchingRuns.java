@@ -2,18 +2,14 @@ package dev.signalbox.server.service.run;
 
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.replica.RunHistory;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ListQueries;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Reads the runs that match a filter one by one, newest first. May read a disk. */
 final class MatchingRuns {
@@ -75,34 +71,6 @@ final class MatchingRuns {
   }
 
   private List<RunId> batch() {
-    return history.isComplete() ? fromIndex() : fromOtherServers();
-  }
-
-  private List<RunId> fromIndex() {
-    return history.search().list(filter, position, batchSize).stream()
-        .map(row -> new RunId(row.id()))
-        .toList();
-  }
-
-  /** Uses only the filters that servers of every release understand. */
-  private List<RunId> fromOtherServers() {
-    RunQuery query =
-        new RunQuery(
-            filter.late() ? Set.of(RunState.QUEUED, RunState.RUNNING) : filter.states(),
-            filter.names().exact(),
-            filter.queue(),
-            Math.max(0, filter.created().fromMs()),
-            filter.created().beforeMs(),
-            position,
-            batchSize);
-    Set<String> namespaces = filter.names().namespaces();
-    if (namespaces == null || !query.name().isEmpty()) {
-      return history.list(query);
-    }
-    return namespaces.stream()
-        .flatMap(namespace -> history.list(query.in(namespace)).stream())
-        .sorted(Comparator.reverseOrder())
-        .limit(batchSize)
-        .toList();
+    return history.list(filter, position, batchSize);
   }
 }

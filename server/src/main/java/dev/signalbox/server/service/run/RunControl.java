@@ -147,10 +147,9 @@ public record RunControl(
     }
     throw new ServiceException(
         ErrorCode.ARGO_NO_WORKFLOW,
-        "this server has no workflow for "
-            + run.id()
-            + ": only a run that has started on Argo can be suspended. `job pause` holds back the"
-            + " next runs of a job");
+        ("this server has no workflow for %s: only a run that has started on Argo can be"
+                + " suspended. `job pause` holds back the next runs of a job")
+            .formatted(run.id()));
   }
 
   /** Who decided something, and why, as a run keeps it. */

@@ -17,10 +17,6 @@ public final class NamespaceSecrets {
 
   private final SecretSeal seal;
 
-  public NamespaceSecrets(byte[] clusterKey) {
-    this(new SecretSeal(clusterKey));
-  }
-
   public NamespaceSecrets(SecretSeal ofCluster) {
     seal = ofCluster.forUse("signalbox secrets of namespaces");
   }

@@ -63,8 +63,6 @@ public final class ClusterBlobs implements BlobPort {
         request -> stub(member, READ_MS_MAX).read(request));
   }
 
-  // ---- writing -------------------------------------------------------------------------------
-
   @Override
   public Progress write(Blob blob, Progress at, byte[] data) throws IOException {
     boolean probe = at.server().isEmpty() && data.length == 0 && !store.has(blob);
@@ -168,8 +166,6 @@ public final class ClusterBlobs implements BlobPort {
   public void forgetFinished() {
     finishing.values().removeIf(FutureTask::isDone);
   }
-
-  // ---- reading -------------------------------------------------------------------------------
 
   @Override
   public byte[] read(Blob blob, long offset, int bytesMax) throws IOException {

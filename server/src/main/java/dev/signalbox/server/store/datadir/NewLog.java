@@ -7,7 +7,6 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.raft.log.ratis.OfflineLog;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.replica.StateFile;
 import dev.signalbox.server.store.history.HistoryArchive;
 import java.io.IOException;
@@ -32,7 +31,7 @@ public record NewLog(DataDir dataDir, HistoryArchive history) {
   }
 
   private Recovery.Recorded recorded() {
-    long lastRun = history.list(RunQuery.newest(1)).stream().mapToLong(RunId::value).sum();
+    long lastRun = history.ids(Long.MAX_VALUE, 1).stream().mapToLong(RunId::value).sum();
     return new Recovery.Recorded(history.durableIndex(), lastRun);
   }
 

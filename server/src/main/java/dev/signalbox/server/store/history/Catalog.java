@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32;
 
 /**
  * The list of sealed segments, in a small file, so that a start with hundreds of them opens none.
@@ -62,8 +61,8 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
       segment.info.write(out);
       out.varint(segment.bytes).zigzag(segment.reportedBeforeMs).varint(segment.reportedRuns);
     }
-    out.i32(crc(out.array(), out.size()));
-    Disk.replace(dir, FILE, out.toByteArray());
+    out.i32(Disk.crc32(out.array(), out.size()));
+    Disk.replace(dir.resolve(FILE), out.toByteArray());
   }
 
   /**
@@ -77,7 +76,7 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
     if (in.i32() != MAGIC || in.count(Integer.MAX_VALUE) != FORMAT) {
       throw new MalformedException("not a catalog of format " + FORMAT);
     }
-    if (new ByteReader(bytes, bytes.length - 4, 4).i32() != crc(bytes, bytes.length - 4)) {
+    if (new ByteReader(bytes, bytes.length - 4, 4).i32() != Disk.crc32(bytes, bytes.length - 4)) {
       throw new MalformedException("a catalog with a wrong checksum");
     }
     long hiddenBeforeMs = in.zigzag();
@@ -87,11 +86,5 @@ record Catalog(List<Sealed> sealed, long hiddenBeforeMs) {
       sealed.add(new Sealed(info, in.varint(), in.zigzag(), in.varint()));
     }
     return new Catalog(sealed, hiddenBeforeMs);
-  }
-
-  private static int crc(byte[] bytes, int count) {
-    CRC32 crc = new CRC32();
-    crc.update(bytes, 0, count);
-    return (int) crc.getValue();
   }
 }

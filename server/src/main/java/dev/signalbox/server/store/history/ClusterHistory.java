@@ -12,19 +12,18 @@ import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.cluster.MembersCalls;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.raft.replica.RunHistory;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.RunSearch;
 import dev.signalbox.server.raft.search.RunTally;
 import dev.signalbox.server.rpc.OperationTable;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Finds runs on this server, and asks the others while it lacks runs that ended before it joined.
@@ -54,10 +53,14 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
   }
 
   @Override
-  public List<RunId> list(RunQuery query) {
-    return isComplete()
-        ? local.list(query)
-        : listElsewhere(query).orElseGet(() -> local.list(query));
+  public List<RunId> ids(long beforeId, int limit) {
+    return local.ids(beforeId, limit);
+  }
+
+  @Override
+  public List<RunId> list(RunFilter filter, long beforeId, int limit) {
+    return (isComplete() ? Optional.<List<RunId>>empty() : listElsewhere(filter, beforeId, limit))
+        .orElseGet(() -> local.list(filter, beforeId, limit));
   }
 
   @Override
@@ -77,31 +80,26 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
   }
 
   /** Empty if no server with a complete history responds. */
-  public Optional<List<RunId>> listElsewhere(RunQuery query) {
-    ListRequest request =
-        ListRequest.newBuilder()
-            .addAllStates(query.states().stream().map(RunState::ordinal).toList())
-            .setName(query.name())
-            .setQueue(query.queue())
-            .setCreatedAfterMs(query.createdAfterMs())
-            .setCreatedBeforeMs(query.createdBeforeMs())
-            .setBeforeId(query.beforeId())
-            .setLimit(query.limit())
-            .build();
+  public Optional<List<RunId>> listElsewhere(RunFilter filter, long beforeId, int limit) {
     return firstOf(
         member -> {
-          ListResponse answer = member.list(request);
-          return answer.getWhole()
-              ? Optional.of(answer.getRunsList().stream().map(RunId::new).toList())
-              : Optional.empty();
+          TreeSet<RunId> found = new TreeSet<>(Comparator.reverseOrder());
+          for (ListRequest request : FilterMessages.lists(filter, beforeId, limit)) {
+            ListResponse answer = member.list(request);
+            if (!answer.getWhole()) {
+              return Optional.empty();
+            }
+            answer.getRunsList().forEach(id -> found.add(new RunId(id)));
+          }
+          return Optional.of(found.stream().limit(limit).toList());
         });
   }
 
   private boolean countElsewhere(RunFilter filter, RunTally into) {
-    CountRequest request = CountMessages.request(filter, into);
+    CountRequest request = FilterMessages.request(filter, into);
     Optional<CountResponse> answer =
         firstOf(member -> Optional.of(member.count(request)).filter(CountResponse::getComplete));
-    answer.ifPresent(counts -> CountMessages.add(counts, into));
+    answer.ifPresent(counts -> FilterMessages.add(counts, into));
     return answer.isPresent();
   }
 
@@ -123,28 +121,19 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
     }
     RunTally tally =
         new RunTally(request.getSinceMs(), request.getBucketMs(), request.getBuckets());
-    search().count(CountMessages.filter(request), tally);
-    return CountMessages.response(tally);
+    search().count(FilterMessages.filter(request), tally);
+    return FilterMessages.response(tally);
   }
 
   private ListResponse answer(ListRequest request) {
     if (!isComplete()) {
       return ListResponse.getDefaultInstance();
     }
-    RunQuery query =
-        new RunQuery(
-            request.getStatesList().stream()
-                .map(ordinal -> RunState.values()[ordinal])
-                .collect(Collectors.toSet()),
-            request.getName(),
-            request.getQueue(),
-            request.getCreatedAfterMs(),
-            request.getCreatedBeforeMs(),
-            request.getBeforeId(),
-            request.getLimit());
+    List<RunId> runs =
+        local.list(FilterMessages.filter(request), request.getBeforeId(), request.getLimit());
     return ListResponse.newBuilder()
         .setWhole(true)
-        .addAllRuns(local.list(query).stream().map(RunId::value).toList())
+        .addAllRuns(runs.stream().map(RunId::value).toList())
         .build();
   }
 }

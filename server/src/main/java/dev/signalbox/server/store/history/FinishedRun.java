@@ -1,11 +1,9 @@
 package dev.signalbox.server.store.history;
 
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.server.raft.replica.RunQuery;
 import java.util.Arrays;
 
 /**
- * A run that has ended. A light row, as lists give it, has an empty body.
+ * A run that has ended.
  *
  * @param id the run's number; a run comes once
  * @param name the job's name
@@ -27,25 +25,9 @@ public record FinishedRun(
     byte[] body) {
   static final byte[] NOTHING = {};
 
-  /** A run without a summary. */
-  public FinishedRun(
-      long id, String name, String queue, int state, long createdMs, long endedMs, byte[] body) {
-    this(id, name, queue, state, createdMs, endedMs, NOTHING, body);
-  }
-
   /** About what it takes in memory. */
   long bytes() {
     return 200L + name.length() + queue.length() + summary.length + body.length;
-  }
-
-  FinishedRun light() {
-    return body.length == 0
-        ? this
-        : new FinishedRun(id, name, queue, state, createdMs, endedMs, summary, NOTHING);
-  }
-
-  boolean matches(RunQuery query) {
-    return id < query.beforeId() && query.matches(RunState.values()[state], name, queue, createdMs);
   }
 
   /** The same if it ended then or later, else as if it had ended then. */

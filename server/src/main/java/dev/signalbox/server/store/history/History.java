@@ -2,7 +2,6 @@ package dev.signalbox.server.store.history;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSet;
 import dev.signalbox.server.store.history.Catalog.Sealed;
@@ -14,9 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -196,34 +195,25 @@ public final class History implements AutoCloseable {
     return holders;
   }
 
-  /** Light rows that match, the newest id first; less than the limit means there are no more. */
-  public List<FinishedRun> list(RunQuery query) {
-    NavigableMap<Long, FinishedRun> found = new TreeMap<>(Comparator.reverseOrder());
+  /** The ids below the bound, highest first. Fewer than the limit mean that there are no more. */
+  public List<Long> ids(long beforeId, int limit) {
+    NavigableSet<Long> found = new TreeSet<>(Comparator.reverseOrder());
     Catalog catalog = segments.view().catalog();
-    long hiddenBeforeMs = catalog.hiddenBeforeMs();
-    for (FinishedRun run :
-        writer.pending().headMap(query.beforeId(), false).descendingMap().values()) {
-      if (run.endedMs() >= hiddenBeforeMs && run.matches(query)) {
-        found.put(run.id(), run.light());
-        if (found.size() >= query.limit()) {
-          break;
-        }
-      }
-    }
-    for (Candidate candidate : candidates(query, hiddenBeforeMs)) {
-      long aboveId = found.size() >= query.limit() ? found.lastKey() : Long.MIN_VALUE;
-      if (candidate.idBound <= aboveId) {
+    writer.pending().headMap(beforeId, false).descendingMap().values().stream()
+        .filter(run -> run.endedMs() >= catalog.hiddenBeforeMs())
+        .limit(limit)
+        .forEach(run -> found.add(run.id()));
+    for (Candidate candidate : candidates(beforeId)) {
+      if (found.size() == limit && candidate.idBound <= found.last()) {
         break;
       }
       long fromMs = catalog.hiddenBeforeMs(candidate.key.number());
-      List<FinishedRun> rows =
-          read(candidate.key, List.of(), reader -> reader.list(query, aboveId, fromMs));
-      rows.forEach(run -> found.put(run.id(), run));
-      while (found.size() > query.limit()) {
-        found.pollLastEntry();
+      found.addAll(read(candidate.key, List.of(), reader -> reader.ids(beforeId, fromMs, limit)));
+      while (found.size() > limit) {
+        found.pollLast();
       }
     }
-    return List.copyOf(found.values());
+    return List.copyOf(found);
   }
 
   /** The runs as they are now, for any filter. Builds the indexes that a query needs. */
@@ -260,20 +250,15 @@ public final class History implements AutoCloseable {
   /** A segment that may have matches; none of its ids in question is greater than the bound. */
   private record Candidate(Readers.Key key, long idBound) {}
 
-  private List<Candidate> candidates(RunQuery query, long hiddenBeforeMs) {
+  private List<Candidate> candidates(long beforeId) {
     Segments.View view = segments.view();
     List<Candidate> candidates = new ArrayList<>();
     if (view.open() >= 0) {
       candidates.add(new Candidate(new Readers.Key(view.open(), false), Long.MAX_VALUE));
     }
     for (Sealed segment : view.catalog().sealed()) {
-      SegmentInfo info = segment.info();
-      long bound = info.idBoundBelow(query.beforeId());
-      boolean inTime =
-          info.created().max() >= query.createdAfterMs()
-              && info.created().min() < query.createdBeforeMs()
-              && info.ended().max() >= hiddenBeforeMs;
-      if (bound >= 0 && inTime) {
+      long bound = segment.info().idBoundBelow(beforeId);
+      if (bound >= 0 && segment.info().ended().max() >= view.catalog().hiddenBeforeMs()) {
         candidates.add(new Candidate(new Readers.Key(segment.number(), true), bound));
       }
     }

@@ -5,7 +5,6 @@ import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.raft.replica.Archive;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunSet;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -61,8 +60,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   }
 
   @Override
-  public List<RunId> list(RunQuery query) {
-    return history.list(query).stream().map(row -> new RunId(row.id())).toList();
+  public List<RunId> ids(long beforeId, int limit) {
+    return history.ids(beforeId, limit).stream().map(RunId::new).toList();
   }
 
   @Override

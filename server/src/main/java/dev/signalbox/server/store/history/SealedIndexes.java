@@ -18,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import java.util.zip.CRC32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,7 +93,7 @@ final class SealedIndexes {
       int end = bytes.length - Integer.BYTES;
       if (end < header.length
           || !Arrays.equals(bytes, 0, header.length, header, 0, header.length)
-          || ByteBuffer.wrap(bytes).getInt(end) != crc(bytes, end)
+          || ByteBuffer.wrap(bytes).getInt(end) != Disk.crc32(bytes, end)
           || Files.size(segments.file(segment.number())) != segment.bytes()) {
         return Optional.empty();
       }
@@ -114,9 +113,9 @@ final class SealedIndexes {
     if (rows.size() == segment.info().runs()) {
       byte[] header = header(segment);
       ByteBuffer out = ByteBuffer.allocate(header.length + index.length + Integer.BYTES);
-      out.put(header).put(index).putInt(crc(out.array(), out.position()));
+      out.put(header).put(index).putInt(Disk.crc32(out.array(), out.position()));
       try {
-        Disk.replace(segments.dir(), file(segment).getFileName().toString(), out.array());
+        Disk.replace(file(segment), out.array());
       } catch (IOException e) {
         LOG.warn("event=history-index-not-written file={} reason=\"{}\"", file(segment), e + "");
       }
@@ -134,11 +133,5 @@ final class SealedIndexes {
   private Path file(Sealed segment) {
     Path data = segments.file(segment.number());
     return data.resolveSibling(data.getFileName() + SUFFIX);
-  }
-
-  private static int crc(byte[] bytes, int count) {
-    CRC32 crc = new CRC32();
-    crc.update(bytes, 0, count);
-    return (int) crc.getValue();
   }
 }

@@ -1,9 +1,6 @@
 package dev.signalbox.server.store.history;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
-import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.server.raft.replica.RunQuery;
 import dev.signalbox.server.raft.search.RunRow;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -22,9 +19,6 @@ import org.slf4j.LoggerFactory;
 /** Reads one segment through a connection of its own. For one thread at a time. */
 final class SegmentReader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
-  private static final String LIGHT =
-      "SELECT id, name, queue, state, created_ms, ended_ms, summary FROM run WHERE id < ? AND id >"
-          + " ? AND ended_ms >= ?";
 
   private final Connection connection;
   private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -47,71 +41,10 @@ final class SegmentReader implements AutoCloseable {
     }
   }
 
-  /** Light rows that match, newest id first, only ids greater than the given one. */
-  List<FinishedRun> list(RunQuery query, long aboveId, long endedFromMs) throws SQLException {
-    List<FinishedRun> found = new ArrayList<>();
-    if (query.states().isEmpty()) {
-      list(query, -1, new Bounds(aboveId, endedFromMs), found);
-    }
-    // One state at a time, since an index gives the order only for a single value.
-    for (RunState state : query.states()) {
-      list(query, state.ordinal(), new Bounds(aboveId, endedFromMs), found);
-    }
-    return found;
-  }
-
-  private record Bounds(long aboveId, long endedFromMs) {}
-
-  /** A condition of SQL that lets through what {@link FullName#matches} does. */
-  private record NameFilter(String sql, String value) {
-    static NameFilter of(String filter) {
-      if (!filter.endsWith("/")) {
-        return new NameFilter("name = ?", filter);
-      }
-      // No name has a sign that means something in a pattern. The subquery makes SQLite use the
-      // index
-      // of names: it would otherwise read every row to find a namespace with few runs.
-      return filter.equals(FullName.DEFAULT + "/")
-          ? new NameFilter("name NOT GLOB ?", "*/*")
-          : new NameFilter("id IN (SELECT id FROM run WHERE name GLOB ?)", filter + "*");
-    }
-  }
-
-  private void list(RunQuery query, int state, Bounds bounds, List<FinishedRun> into)
-      throws SQLException {
-    boolean anyTime = query.createdAfterMs() == 0 && query.createdBeforeMs() == Long.MAX_VALUE;
-    NameFilter name = NameFilter.of(query.name());
-    String sql =
-        LIGHT
-            + (state < 0 ? "" : " AND state = ?")
-            + (query.name().isEmpty() ? "" : " AND " + name.sql())
-            + (query.queue().isEmpty() ? "" : " AND queue = ?")
-            + (anyTime ? "" : " AND created_ms >= ? AND created_ms < ?")
-            + " ORDER BY id DESC LIMIT ?";
-    PreparedStatement statement = prepare(sql);
-    int at = 1;
-    statement.setLong(at++, query.beforeId());
-    statement.setLong(at++, bounds.aboveId);
-    statement.setLong(at++, bounds.endedFromMs);
-    if (state >= 0) {
-      statement.setInt(at++, state);
-    }
-    if (!query.name().isEmpty()) {
-      statement.setString(at++, name.value());
-    }
-    if (!query.queue().isEmpty()) {
-      statement.setString(at++, query.queue());
-    }
-    if (!anyTime) {
-      statement.setLong(at++, query.createdAfterMs());
-      statement.setLong(at++, query.createdBeforeMs());
-    }
-    statement.setInt(at, query.limit());
-    try (ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        into.add(run(rows, FinishedRun.NOTHING));
-      }
-    }
+  /** The ids below the bound, highest first. */
+  List<Long> ids(long beforeId, long endedFromMs, int limit) throws SQLException {
+    String query = "SELECT id FROM run WHERE id < ? AND ended_ms >= ? ORDER BY id DESC LIMIT ?";
+    return ids(query, beforeId, endedFromMs, limit).boxed().toList();
   }
 
   /** All runs by id, including expired ones. Reads a body only if the run has no summary. */
@@ -141,10 +74,14 @@ final class SegmentReader implements AutoCloseable {
 
   /** Ids of runs that ended in the span of time, the end left out. */
   long[] endedBetween(long fromMs, long beforeMs, int limit) throws SQLException {
-    PreparedStatement statement =
-        prepare("SELECT id FROM run WHERE ended_ms >= ? AND ended_ms < ? ORDER BY id LIMIT ?");
-    statement.setLong(1, fromMs);
-    statement.setLong(2, beforeMs);
+    String query = "SELECT id FROM run WHERE ended_ms >= ? AND ended_ms < ? ORDER BY id LIMIT ?";
+    return ids(query, fromMs, beforeMs, limit).toArray();
+  }
+
+  private LongStream ids(String query, long first, long second, int limit) throws SQLException {
+    PreparedStatement statement = prepare(query);
+    statement.setLong(1, first);
+    statement.setLong(2, second);
     statement.setInt(3, limit);
     LongStream.Builder ids = LongStream.builder();
     try (ResultSet rows = statement.executeQuery()) {
@@ -152,7 +89,7 @@ final class SegmentReader implements AutoCloseable {
         ids.add(rows.getLong(1));
       }
     }
-    return ids.build().toArray();
+    return ids.build();
   }
 
   private static FinishedRun run(ResultSet row, byte[] body) throws SQLException {

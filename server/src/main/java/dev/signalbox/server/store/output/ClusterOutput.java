@@ -24,7 +24,7 @@ import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.replica.Replica;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.OperationTable;
-import dev.signalbox.server.rpc.OutputUnavailableException;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.store.output.OutputCopies.Output;
 import dev.signalbox.server.store.output.OutputCopies.Piece;
 import io.grpc.StatusRuntimeException;
@@ -98,8 +98,6 @@ public final class ClusterOutput implements OutputSource {
         request -> KeepOutputResponse.newBuilder().setMore(!keep(request)).build());
   }
 
-  // ---- for readers here ----------------------------------------------------------------------
-
   @Override
   public List<Located> read(RunId run, int task, int attempt, long offset, int bytesMax) {
     return store(run, task, attempt, offset + bytesMax).read(run, task, attempt, offset, bytesMax);
@@ -142,7 +140,7 @@ public final class ClusterOutput implements OutputSource {
     }
     if (!known.get().state().terminal()
         && replica.workers().find(known.get().worker()).isPresent()) {
-      // Its worker sends it here.
+      // The worker streams the output to this server.
       return parts;
     }
     try {
@@ -153,10 +151,9 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /** During a replay, the state can have an earlier form of a run than the reader has seen. */
-  private static OutputUnavailableException replayed(RunId run) {
-    return new OutputUnavailableException(
-        ErrorCode.OUTPUT_UNAVAILABLE.message(
-            "this server is catching up with " + run + "; fetch again"));
+  private static ServiceException replayed(RunId run) {
+    return new ServiceException(
+        ErrorCode.OUTPUT_UNAVAILABLE, "this server is catching up with " + run + "; fetch again");
   }
 
   @Override
@@ -190,17 +187,17 @@ public final class ClusterOutput implements OutputSource {
           output, until, (offset, bytesMax) -> elsewhere(output, attempt, offset, bytesMax));
     } catch (IOException e) {
       // Usually the disk is full. Clients move to another server after this code.
-      throw new OutputUnavailableException(
-          ErrorCode.OUTPUT_UNAVAILABLE.message(
-              "this server cannot store a copy of the output of %s (%s); ask another server, or free disk space"
-                  .formatted(output.run(), e.getMessage())));
+      throw new ServiceException(
+          ErrorCode.OUTPUT_UNAVAILABLE,
+          "this server cannot store a copy of the output of %s (%s); ask another server, or free disk space"
+              .formatted(output.run(), e.getMessage()));
     }
   }
 
   /**
    * Makes sure that all outputs of a run's attempts that have ended are here.
    *
-   * @throws OutputUnavailableException if one is on a server that does not answer
+   * @throws ServiceException if one is on a server that does not answer
    */
   public void fetchEnded(Run run) {
     for (int task = 0; task < run.tasks().size(); task++) {
@@ -222,7 +219,7 @@ public final class ClusterOutput implements OutputSource {
     }
   }
 
-  /** No server has an output that there was once. */
+  /** All servers have responded, and none has the output. */
   private static final class OutputGone extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -277,14 +274,11 @@ public final class ClusterOutput implements OutputSource {
     throw away(output.run(), holder);
   }
 
-  static OutputUnavailableException away(RunId run, String holder) {
-    return new OutputUnavailableException(
-        ErrorCode.OUTPUT_UNAVAILABLE.message(
-            "the output of "
-                + run
-                + " is on a server that is not responding (worker "
-                + holder
-                + "); fetch again when it is back"));
+  static ServiceException away(RunId run, String holder) {
+    return new ServiceException(
+        ErrorCode.OUTPUT_UNAVAILABLE,
+        "the output of %s is on a server that is not responding (worker %s); fetch again when it is back"
+            .formatted(run, holder));
   }
 
   /**
@@ -311,18 +305,16 @@ public final class ClusterOutput implements OutputSource {
     return true;
   }
 
-  /** Deletes all that is here of the runs, see {@link OutputStore#delete}. */
+  /** Deletes this server's outputs of the runs. See {@link OutputStore#delete}. */
   public void delete(long[] runs, long oldestLive) throws IOException {
     this.runs.clear();
     own.delete(runs, oldestLive);
     parts.delete(runs, oldestLive);
   }
 
-  // ---- for other members ---------------------------------------------------------------------
-
   private ReadOutputResponse read(ReadOutputRequest request) throws IOException {
     RunId run = new RunId(request.getRun());
-    // The run first: if its attempt has ended in it, all of the output is there.
+    // The run is read first, so the output of an attempt that has ended is complete.
     Optional<Attempt> known =
         runs.find(run).flatMap(found -> attempt(found, request.getTask(), request.getAttempt()));
     boolean ranHere = known.filter(a -> a.worker().value().equals(self)).isPresent();
@@ -368,9 +360,9 @@ public final class ClusterOutput implements OutputSource {
   }
 
   /**
-   * Fetches more of a copy of an output that has ended, but whose end nobody knows yet.
+   * Copies the next part of a complete output, before the attempt's end is reported.
    *
-   * @return whether it is whole
+   * @return whether the copy is complete
    */
   private boolean keep(KeepOutputRequest request) throws IOException {
     Output output =
@@ -400,13 +392,11 @@ public final class ClusterOutput implements OutputSource {
     return store == own;
   }
 
-  // ---- for workers ---------------------------------------------------------------------------
-
   /**
-   * Takes a piece of what an attempt has written whose worker is connected here. After the last one
-   * the loss of one machine loses nothing of it.
+   * Stores a piece of output from a worker that is connected here. The last piece is acknowledged
+   * only when a second server has a copy.
    *
-   * @return how much of it is here; empty if nobody waits for it any more
+   * @return the stored size; empty if the attempt is no longer live
    */
   public OptionalLong take(AttemptKey key, long offset, byte[] data, boolean last)
       throws IOException {

@@ -9,7 +9,6 @@ import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.replica.AttachedWorkers;
-import dev.signalbox.server.rpc.OutputUnavailableException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -108,7 +107,7 @@ final class ClusterQueries implements OutputQueries {
     // A separate worker may be connected to any server.
     boolean separateWorker = others.group().members().find(request.getWorker()).isEmpty();
     if (search.workerUnreachable || (search.unreachable && separateWorker)) {
-      partial.setNotice(OutputUnavailableException.MORE_ELSEWHERE);
+      partial.setNotice(OutputSource.MORE_ELSEWHERE);
     } else if (wasCopied && search.longestBytes > 0 && !search.olderRelease) {
       partial.setNotice(
           ErrorCode.OUTPUT_LOST.message("the rest of the output is lost; no server has all of it"));

@@ -2,7 +2,7 @@ package dev.signalbox.server.store.output;
 
 import dev.signalbox.api.members.v1.QueryOutputRequest;
 import dev.signalbox.api.members.v1.QueryOutputResponse;
-import dev.signalbox.server.rpc.OutputUnavailableException;
+import dev.signalbox.server.rpc.ServiceException;
 import java.io.IOException;
 
 /** Answers a query about an output on the server that has the file, without copying the file. */
@@ -11,7 +11,7 @@ public interface OutputQueries {
   /**
    * May read a disk, and wait for another server.
    *
-   * @throws OutputUnavailableException if the attempt has ended, and its output is unreachable
+   * @throws ServiceException if the attempt has ended, and its output is unreachable
    */
   QueryOutputResponse query(QueryOutputRequest request) throws IOException;
 }

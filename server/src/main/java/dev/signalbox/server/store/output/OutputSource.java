@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.output;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.run.RunId;
 import java.util.List;
@@ -7,6 +8,11 @@ import java.util.Optional;
 
 /** Reads the frames that attempts have written, finished or still growing. May read a disk. */
 public interface OutputSource {
+  /** The notice that ends a log whose rest may be unreachable. */
+  String MORE_ELSEWHERE =
+      ErrorCode.OUTPUT_UNAVAILABLE.message(
+          "more output may be on a server that is not responding; retry when it is back");
+
   /**
    * The frames that are there to their end, from an offset on. What is damaged comes as a {@link
    * Frame.Notice}. Nothing for an attempt that has no output.

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.server.rpc.Gate;
 import dev.signalbox.server.rpc.InboundBytes;
@@ -151,7 +152,8 @@ final class Bodies {
     Descriptor message = into.getDescriptorForType();
     Optional<String> problem = strict.problem(json, message);
     if (problem.isPresent()) {
-      throw bad("the body is not a valid " + message.getName() + ": " + cut(problem.get()));
+      throw bad(
+          "the body is not a valid " + message.getName() + ": " + Bounds.cut(problem.get(), 300));
     }
     try {
       JsonFormat.parser().merge(json, into);
@@ -176,7 +178,7 @@ final class Bodies {
     }
     // The first line says what; the next ones would advertise the parser.
     String first = problem.lines().findFirst().orElse("").replaceAll("([a-z]+\\.)+\\w+: ", "");
-    return "the body is not a valid " + message.getName() + ": " + cut(first) + hint;
+    return "the body is not a valid " + message.getName() + ": " + Bounds.cut(first, 300) + hint;
   }
 
   private static @Nullable Descriptor find(Descriptors.FileDescriptor file, String message) {
@@ -186,10 +188,6 @@ final class Bodies {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
-  }
-
-  private static String cut(String text) {
-    return text.length() <= 300 ? text : text.substring(0, 299) + "…";
   }
 
   private static ServiceException bad(String text) {

@@ -145,9 +145,8 @@ final class Router {
     if (others.isEmpty()) {
       return new ServiceException(
           ErrorCode.HTTP_NOT_FOUND,
-          "no route matches "
-              + Quoting.quote(exchange.path())
-              + "; /openapi.json lists the routes");
+          "no route matches %s; /openapi.json lists the routes"
+              .formatted(Quoting.quote(exchange.path())));
     }
     List<String> methods = others.stream().map(Route::method).sorted().toList();
     exchange.setHeader("Allow", String.join(", ", methods));

@@ -45,10 +45,11 @@ public final class StateApplierTest {
   private final OwnWorker worker = new OwnWorker();
   private final ManualTimers timers = new ManualTimers();
   private final NodeClock clock =
-      new NodeClock(new LeaderClock(InstantSource.system(), timers::nanos), timers::nanos);
+      new NodeClock(
+          new LeaderClock(InstantSource.system(), timers::nanos), timers::nanos, timers::nanos);
   private final StateApplier.Ports ports =
       new StateApplier.Ports(new NoRuns(), worker, clock, new Wakeups(), SETTINGS);
-  private final StateApplier applier = new StateApplier(ports);
+  private final StateApplier applier = new StateApplier(ports, Replay.DEFAULT);
   private final QuickLog log = new QuickLog();
   private final Replica replica = new Replica(applier, log, LeaderPort.NONE, timers);
 
@@ -258,7 +259,7 @@ public final class StateApplierTest {
     }
 
     @Override
-    public List<RunId> list(RunQuery query) {
+    public List<RunId> ids(long beforeId, int limit) {
       return List.of();
     }
 

@@ -57,7 +57,7 @@ class KeyRotationRoundTest {
 
   @Test
   void theNextLeaderReencryptsWhatItCanRead() throws Exception {
-    set(Kind.SECRET, "db", new NamespaceSecrets(CLUSTER_KEY).seal("db", "value"));
+    set(Kind.SECRET, "db", new NamespaceSecrets(new SecretSeal(CLUSTER_KEY)).seal("db", "value"));
     set(Kind.SECRET, "damaged", "sealed:damaged:AAAA");
     set(Kind.VARIABLE, "plain", "some text");
     commitKeyFor("n1");

@@ -10,6 +10,7 @@ import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
@@ -50,11 +51,13 @@ final class ValueServiceTest {
     set("team-a/db", "geheim und lang");
     assertThat(kept("team-a/db")).doesNotContain("geheim");
     TaskSecrets sealed = new TaskSecrets("team-a", Map.of("db", kept("team-a/db")));
-    assertThat(new NamespaceSecrets(new byte[32]).open(sealed).values())
+    assertThat(new NamespaceSecrets(new SecretSeal(new byte[32])).open(sealed).values())
         .containsExactly(Map.entry("db", "geheim und lang"));
-    assertThat(new NamespaceSecrets(new byte[] {1}).open(sealed).values()).isEmpty();
+    assertThat(new NamespaceSecrets(new SecretSeal(new byte[] {1})).open(sealed).values())
+        .isEmpty();
     TaskSecrets elsewhere = new TaskSecrets("team-b", sealed.values());
-    assertThat(new NamespaceSecrets(new byte[32]).open(elsewhere).values()).isEmpty();
+    assertThat(new NamespaceSecrets(new SecretSeal(new byte[32])).open(elsewhere).values())
+        .isEmpty();
   }
 
   @Test

@@ -34,7 +34,8 @@ class AlertSenderTest {
     AlertChannel ops = new AlertChannel("ops", AlertEvent.USUAL, List.of(), false, 1_000);
     Member member =
         new Member(true, alone, Alerts.NONE.configured(List.of(ops)), new ArrayList<>());
-    new AlertSender(new Receivers(new TreeMap<>(), name -> null), member, Runnable::run, () -> 0)
+    new AlertSender(
+            new Receivers(new TreeMap<>(), name -> null, () -> ""), member, Runnable::run, () -> 0)
         .round();
     return member.reported();
   }

@@ -30,7 +30,7 @@ final class SendingFixture implements AlertSender.Port {
   SendingFixture(AlertConfig.Kind kind, String url, String... to) {
     MailConfig mail = new MailConfig("jobs@example.org", List.of(to), "", "");
     AlertConfig config = new AlertConfig(OPS, kind, url, "", mail);
-    receivers = new Receivers(new TreeMap<>(Map.of("ops", config)), name -> null);
+    receivers = new Receivers(new TreeMap<>(Map.of("ops", config)), name -> null, () -> "");
     sender = newSender();
   }
 

@@ -2,15 +2,12 @@ package dev.signalbox.server.store.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.server.raft.replica.RunQuery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,10 +22,6 @@ class HistoryModelTest {
   private final TreeMap<Long, FinishedRun> model = new TreeMap<>();
   private final List<Long> idsFree = new ArrayList<>();
   private static final List<String> NAMES = List.of("job0", "job1", "t/job1", "t/job2", "t0/job");
-
-  /** As jobs are asked for: all, one, or those of a namespace. */
-  private static final List<String> FILTERS =
-      List.of("", "", "job1", "t/job1", "t/", "t0/", "default/", "none/");
 
   private long nextId = 1;
   private long index;
@@ -58,7 +51,7 @@ class HistoryModelTest {
     history.flush(Duration.ofSeconds(20));
     while (history.expire(hiddenBeforeMs, ids -> {})) {}
     assertThat(history.count()).as("seed %s", seed).isEqualTo(visible().size());
-    checkAll(history, RunQuery.newest(31));
+    checkAll(history, Long.MAX_VALUE, 31);
     history.close();
   }
 
@@ -119,43 +112,19 @@ class HistoryModelTest {
   }
 
   private void checkPages(History history, Random random) {
-    Set<RunState> states =
-        switch (random.nextInt(3)) {
-          case 0 -> Set.of(RunState.FAILED);
-          case 1 -> Set.of(RunState.SUCCEEDED, RunState.CANCELLED);
-          default -> Set.of();
-        };
-    long after = random.nextLong(nextId * 2 + 1);
-    boolean anyTime = random.nextBoolean();
-    checkAll(
-        history,
-        new RunQuery(
-            states,
-            FILTERS.get(random.nextInt(FILTERS.size())),
-            random.nextBoolean() ? "" : "queue1",
-            anyTime ? 0 : after,
-            anyTime ? Long.MAX_VALUE : after + random.nextLong(nextId + 1),
-            random.nextBoolean() ? Long.MAX_VALUE : random.nextLong(nextId + 1),
-            5 + random.nextInt(100)));
+    long beforeId = random.nextBoolean() ? Long.MAX_VALUE : random.nextLong(nextId + 1);
+    checkAll(history, beforeId, 5 + random.nextInt(100));
   }
 
-  private void checkAll(History history, RunQuery query) {
-    List<FinishedRun> expected =
-        visible().descendingMap().values().stream()
-            .filter(run -> run.matches(query))
-            .map(FinishedRun::light)
-            .toList();
-    List<FinishedRun> found = new ArrayList<>();
-    RunQuery page = query;
-    while (true) {
-      List<FinishedRun> rows = history.list(page);
-      assertThat(rows).hasSizeLessThanOrEqualTo(query.limit());
-      found.addAll(rows);
-      if (rows.size() < query.limit()) {
-        break;
-      }
-      page = page.before(rows.getLast().id());
-    }
-    assertThat(found).as("%s", query).isEqualTo(expected);
+  private void checkAll(History history, long beforeId, int limit) {
+    List<Long> found = new ArrayList<>();
+    List<Long> page;
+    do {
+      page = history.ids(found.isEmpty() ? beforeId : found.getLast(), limit);
+      assertThat(page).hasSizeLessThanOrEqualTo(limit);
+      found.addAll(page);
+    } while (page.size() == limit);
+    assertThat(found)
+        .containsExactlyElementsOf(visible().headMap(beforeId, false).descendingKeySet());
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.server.platform.disk.Disk;
-import dev.signalbox.server.raft.replica.RunQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +38,8 @@ class HistoryTest {
   }
 
   static FinishedRun run(long id) {
-    return new FinishedRun(id, "job", "default", 2, id, id * 10, ("run " + id).getBytes(UTF_8));
+    return new FinishedRun(
+        id, "job", "default", 2, id, id * 10, FinishedRun.NOTHING, ("run " + id).getBytes(UTF_8));
   }
 
   private static List<FinishedRun> runs(long from, long to) {
@@ -55,7 +55,7 @@ class HistoryTest {
   }
 
   private static List<Long> ids(History history) {
-    return history.list(RunQuery.newest(100_000)).stream().map(FinishedRun::id).toList();
+    return history.ids(Long.MAX_VALUE, 100_000);
   }
 
   private static List<Long> downFrom(long to, long from) {
@@ -131,8 +131,7 @@ class HistoryTest {
       history.append(1_000, List.of(run(3)));
       fill(history, 1_001, 1_200);
       assertThat(history.find(3)).contains(run(3));
-      List<FinishedRun> last = history.list(RunQuery.newest(5).before(13));
-      assertThat(last).extracting(FinishedRun::id).containsExactly(12L, 11L, 3L);
+      assertThat(history.ids(13, 5)).containsExactly(12L, 11L, 3L);
     }
   }
 
@@ -288,10 +287,7 @@ class HistoryTest {
       if (there > 0 && history.find(id).isEmpty()) {
         assertThat(id).as("missed though appended").isLessThan(expiredBelow.get());
       }
-      List<Long> page =
-          history.list(RunQuery.newest(50).before(there + 1)).stream()
-              .map(FinishedRun::id)
-              .toList();
+      List<Long> page = history.ids(there + 1, 50);
       assertThat(page).isEqualTo(there == 0 ? List.of() : downFrom(there, Math.max(1, there - 49)));
       reads++;
     }

@@ -1,13 +1,10 @@
 package dev.signalbox.server.store.history;
 
-import dev.signalbox.core.run.RunState;
-import dev.signalbox.server.raft.replica.RunQuery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 
 /** Not a test: prints how long things take. Arguments: a directory and how many runs to write. */
 final class HistoryTiming {
@@ -58,24 +55,10 @@ final class HistoryTiming {
       }
     }
     at = lap("20,000 random finds", at);
-    history.list(RunQuery.newest(50));
+    history.ids(Long.MAX_VALUE, 50);
     at = lap("newest 50", at);
-    history.list(RunQuery.newest(50).before(count / 3));
-    at = lap("50 in the middle", at);
-    RunQuery rare =
-        new RunQuery(Set.of(RunState.FAILED), "", "", 0, Long.MAX_VALUE, Long.MAX_VALUE, 50);
-    at = lap("50 of a rare state: " + history.list(rare).size(), at);
-    RunQuery none = new RunQuery(Set.of(), "none", "", 0, Long.MAX_VALUE, Long.MAX_VALUE, 50);
-    at = lap("a name that is not there: " + history.list(none).size(), at);
-    for (String namespace : List.of("team7", "rare", "absent", "default")) {
-      at =
-          lap(
-              "50 of namespace "
-                  + namespace
-                  + ": "
-                  + history.list(RunQuery.newest(50).in(namespace)).size(),
-              at);
-    }
+    history.ids(count / 3, 50);
+    lap("50 in the middle", at);
   }
 
   private static FinishedRun run(long id) {
@@ -83,7 +66,8 @@ final class HistoryTiming {
     new Random(id).nextBytes(body);
     int state = id % 50_000 == 7 ? 3 : 2;
     String namespace = id % 20_000 == 3 ? "rare" : "team" + id % 100;
-    return new FinishedRun(id, namespace + "/job" + id % 20, "default", state, id, id + 5, body);
+    return new FinishedRun(
+        id, namespace + "/job" + id % 20, "default", state, id, id + 5, FinishedRun.NOTHING, body);
   }
 
   private static long lap(String what, long since) {

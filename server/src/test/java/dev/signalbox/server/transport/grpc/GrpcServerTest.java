@@ -28,7 +28,7 @@ import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.server.raft.replica.StateUnavailable;
+import dev.signalbox.server.raft.log.LogException;
 import dev.signalbox.server.rpc.Gate;
 import dev.signalbox.server.rpc.InboundBytes;
 import dev.signalbox.server.rpc.ServiceLimits;
@@ -206,12 +206,11 @@ final class GrpcServerTest extends GrpcFixture {
     assertThat(client.run(once).getExisting()).isTrue();
     RunRequest other = request("k").toBuilder().setRequestId("a").build();
     assertRefused(Status.Code.ALREADY_EXISTS, "SB-REQUEST-409", () -> client.run(other));
-    engine.submitFailure =
-        new StateUnavailable(StateUnavailable.Kind.DISK_FULL, "SB-DISK-507: no space");
+    engine.submitFailure = new LogException(LogException.Kind.DISK_FULL, "SB-DISK-507: no space");
     assertRefused(
         Status.Code.RESOURCE_EXHAUSTED, "SB-DISK-507: no space", () -> client.run(request("j")));
     engine.submitFailure =
-        new StateUnavailable(StateUnavailable.Kind.OVERLOADED, "SB-LIMIT-429: 3 runs are live");
+        new LogException(LogException.Kind.OVERLOADED, "SB-LIMIT-429: 3 runs are live");
     assertRefused(
         Status.Code.RESOURCE_EXHAUSTED, "SB-LIMIT-429: 3 runs", () -> client.run(request("j")));
     engine.submitFailure = new IllegalStateException("secret");

@@ -150,9 +150,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
       return new Step.Never(
           Outcome.lost(
               ErrorCode.CONTAINER_OUTPUT_LOST.message(
-                  "step "
-                      + step.name()
-                      + " has succeeded, but its pod was removed before its output was read")));
+                  "step %s has succeeded, but its pod was removed before its output was read"
+                      .formatted(step.name()))));
     }
     if (node.has("hostNodeName") || step.isWithdrawn() || workflow.isShutDown()) {
       return new Step.Never(

@@ -52,7 +52,7 @@ final class ContainerAttempt {
       Map<AttemptKey, List<String>> secrets,
       Map<AttemptKey, Workspace> workspaces) {}
 
-  /** How it ended, and what there is of its output. */
+  /** The attempt's outcome, and the size of its output. */
   private record End(Outcome outcome, long outputBytes, long endedMs) {
     static End now(Outcome outcome) {
       return new End(outcome, 0, System.currentTimeMillis());
@@ -115,7 +115,7 @@ final class ContainerAttempt {
     return this;
   }
 
-  /** Leaves the container alone. */
+  /** Stops watching. The container keeps running. */
   void close() {
     thread.close();
   }
@@ -224,7 +224,7 @@ final class ContainerAttempt {
     return state.running() ? follow() : read(found);
   }
 
-  /** Reads what a container writes that was started before. */
+  /** Follows the log of a container that is already running. */
   private End follow() throws IOException, InterruptedException {
     try (HttpExchange log = tools.docker().logs(container, true);
         OutputWriter writer = writer()) {
@@ -246,7 +246,7 @@ final class ContainerAttempt {
     }
   }
 
-  /** Whether the container was made just now, and so cannot have run. */
+  /** Creates the container if needed. Returns whether it is new, and so cannot have run. */
   private boolean make() throws IOException, CannotRunException {
     if (maker.isEmpty()) {
       return false;
@@ -294,7 +294,7 @@ final class ContainerAttempt {
     }
   }
 
-  /** Reads what a container writes from its beginning on. */
+  /** Reads the output of a container that was attached before its start. */
   private End attend(HttpExchange output) throws IOException, InterruptedException {
     try (OutputWriter writer = writer()) {
       copy(output, writer);
@@ -355,9 +355,8 @@ final class ContainerAttempt {
       outcome =
           Outcome.lost(
               ErrorCode.CONTAINER_REMOVED.message(
-                  "the container "
-                      + container
-                      + " no longer exists: it was removed, or its worker's lease expired"));
+                  "the container %s no longer exists: it was removed, or its worker's lease expired"
+                      .formatted(container)));
     }
     Optional<ContainerFiles> files = files();
     if (files.isPresent() && Collected.appliesTo(outcome)) {

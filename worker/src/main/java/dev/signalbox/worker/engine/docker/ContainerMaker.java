@@ -65,11 +65,9 @@ record ContainerMaker(
       if (asked.pull() != Pull.MISSING) {
         throw new CannotRunException(
             ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
-                "the image "
-                    + asked.image()
-                    + " is not on this worker, and pull is \""
-                    + asked.pull().word()
-                    + "\"; pull the image on the worker, or set pull: missing"));
+                ("the image %s is not on this worker, and pull is \"%s\"; pull the image on the"
+                        + " worker, or set pull: missing")
+                    .formatted(asked.image(), asked.pull().word())));
       }
     }
     pull(asked.image());
@@ -113,12 +111,9 @@ record ContainerMaker(
     }
     throw new CannotRunException(
         ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
-            "the image "
-                + image
-                + " cannot be pulled: "
-                + String.join("; ", problems.reversed())
-                + "; check the image name, the credentials, and that this worker can reach the"
-                + " registry"));
+            ("the image %s cannot be pulled: %s; check the image name, the credentials, and that"
+                    + " this worker can reach the registry")
+                .formatted(image, String.join("; ", problems.reversed()))));
   }
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {

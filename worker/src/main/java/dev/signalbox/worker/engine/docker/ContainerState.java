@@ -77,9 +77,8 @@ record ContainerState(
           exitCode,
           0,
           ErrorCode.CONTAINER_OUT_OF_MEMORY.message(
-              "out of memory: the container needed more than "
-                  + limit
-                  + "; increase container.memory"));
+              "out of memory: the container needed more than %s; increase container.memory"
+                  .formatted(limit)));
     }
     Outcome outcome = Outcome.exited(exitCode);
     return exitCode == 0 ? outcome : outcome.because(lastError);

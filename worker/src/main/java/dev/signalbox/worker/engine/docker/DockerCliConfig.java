@@ -5,14 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.signalbox.files.Download;
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.worker.engine.container.CredentialProgram;
 import dev.signalbox.worker.engine.container.RegistryLogin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +50,7 @@ public final class DockerCliConfig {
     if (context.isEmpty() || context.equals("default")) {
       return Optional.empty();
     }
-    String id = HexFormat.of().formatHex(Download.sha256().digest(context.getBytes(UTF_8)));
+    String id = Hashes.sha256Hex(context.getBytes(UTF_8));
     String source = "the Docker context \"" + context + "\"";
     JsonNode endpoint =
         read(directory.resolve("contexts/meta/" + id + "/meta.json")).at("/Endpoints/docker");

@@ -34,16 +34,16 @@ import org.slf4j.LoggerFactory;
 final class PodAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(PodAttempt.class);
 
-  /** Tries of a call that is forbidden: half a minute. */
+  /** How often a forbidden call is tried, which takes half a minute. */
   private static final int REFUSALS_MAX = 25;
 
-  /** Between two looks for the pod of a step; far less than a pod takes to start. */
+  /** The interval between polls for a step's pod, which is far less than a pod's start-up. */
   private static final long STEP_POLL_MS = 200;
 
   /** How long a step is waited for that may have been given up unnoticed. */
   private static final Duration UNKNOWN_STEP_MAX = Duration.ofMinutes(30);
 
-  /** A pod that takes longer to start says so, though Kubernetes gives no reason. */
+  /** After this time a pod is reported as waiting, even if Kubernetes gives no reason. */
   private static final long WAITS_MS = 5_000;
 
   /**
@@ -122,7 +122,7 @@ final class PodAttempt {
     return this;
   }
 
-  /** Leaves the pods alone. */
+  /** Stops watching. The pods keep running. */
   void close() {
     thread.close();
   }
@@ -188,7 +188,7 @@ final class PodAttempt {
         if (refused.isPresent() && ++refusals == REFUSALS_MAX) {
           return refused.get();
         }
-        // A client that is closed throws, too.
+        // Closing the client also causes these exceptions.
         if (!thread.isClosed()) {
           reportedReason = "";
           thread.awaitEngine("Kubernetes", cause(e), e, backoff);
@@ -211,9 +211,8 @@ final class PodAttempt {
       return Optional.of(
           Outcome.lost(
               ErrorCode.CONTAINER_FORBIDDEN.message(
-                  "the account lacks a permission listed in"
-                      + " docs/kubernetes-role.yaml: "
-                      + Pods.words(e))));
+                  "the account lacks a permission listed in docs/kubernetes-role.yaml: %s"
+                      .formatted(Pods.words(e)))));
     }
     // A pod that exists keeps running, and is worth waiting for.
     return Pods.lacksCredentials(e) && specs.isPresent() && adoption.isEmpty()
@@ -318,7 +317,7 @@ final class PodAttempt {
         outcome = end.message().addTo(outcome, tools.secrets(key));
       }
       outcome = files.isPresent() ? files.get().addTo(outcome) : outcome;
-      // One that has ended before it was deleted was faster than the stop.
+      // A pod that ended before its deletion keeps its own outcome.
       return end.deleted() ? unlessStopped(outcome) : outcome;
     } finally {
       files.ifPresent(PodFiles::close);
@@ -353,14 +352,14 @@ final class PodAttempt {
       if (now.phase() != Phase.WAITS) {
         return now;
       }
-      // It may have been made just after the stop.
+      // The pod may have been created just after the stop.
       stopIfAsked();
       long nowNs = System.nanoTime();
       deadline.check(now, Duration.ofNanos(nowNs - sinceNs));
       if (!now.waits().isEmpty()) {
         waits(now.waits(), output);
       } else if ((nowNs - sinceNs) / 1_000_000 > WAITS_MS) {
-        // Not in its output, which must not depend on how fast a node is.
+        // Not written to the output, which must not depend on a node's speed.
         tools
             .listener()
             .waiting(

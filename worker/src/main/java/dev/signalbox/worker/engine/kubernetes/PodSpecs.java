@@ -437,11 +437,9 @@ public record PodSpecs(
     if (bytes > SECRET_BYTES_MAX) {
       throw new CannotRunException(
           ErrorCode.CONTAINER_SECRET_TOO_LARGE.message(
-              "the task's program, files and secrets total "
-                  + bytes
-                  + " bytes (SQL compressed), and the limit of Kubernetes is "
-                  + SECRET_BYTES_MAX
-                  + ": split the task, or put files into the image or a volume"));
+              ("the task's program, files and secrets total %s bytes (SQL compressed), and the"
+                      + " limit of Kubernetes is %s: split the task, or put files into the image or a volume")
+                  .formatted(bytes, SECRET_BYTES_MAX)));
     }
     data.forEach((key, value) -> secret.addToData(key, Base64.getEncoder().encodeToString(value)));
     return data.isEmpty() ? Optional.empty() : Optional.of(secret.build());

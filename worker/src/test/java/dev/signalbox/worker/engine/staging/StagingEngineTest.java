@@ -101,7 +101,7 @@ class StagingEngineTest {
                   return new Recording();
                 })
             .apply(new Recording());
-    staging.expect(KEY, new Transfer(TASK, assets, FilePlan.NONE));
+    staging.expect(KEY, new Transfer(TASK, assets, FilePlan.NONE, false));
     engine.complete(staging);
     return staging;
   }

@@ -46,7 +46,7 @@ final class GroupFile {
       keep(Files.readAllBytes(file));
     } else if (Files.exists(copy) && isWhole(copy)) {
       LOG.warn("event=group_file_mended file={}", file);
-      Disk.replace(ratisDir, FILE, Files.readAllBytes(copy));
+      Disk.replace(ratisDir.resolve(FILE), Files.readAllBytes(copy));
     } else if (logBegins()) {
       // Its first entry says who founded the group.
       Files.delete(file);
@@ -88,7 +88,7 @@ final class GroupFile {
 
   private void keep(byte[] bytes) throws IOException {
     if (!Files.exists(copy) || !Arrays.equals(Files.readAllBytes(copy), bytes)) {
-      Disk.replace(ownDir, COPY, bytes);
+      Disk.replace(ownDir.resolve(COPY), bytes);
     }
   }
 

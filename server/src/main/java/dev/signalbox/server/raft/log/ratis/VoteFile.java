@@ -2,9 +2,9 @@ package dev.signalbox.server.raft.log.ratis;
 
 import dev.signalbox.server.platform.disk.Disk;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,12 +46,8 @@ final class VoteFile {
 
   /** Records a term in which this member has not voted. */
   static void write(Path dir, long term) throws IOException {
-    Path file = dir.resolve(NAME);
-    Path whole = dir.resolve(NAME + ".mended");
-    Files.writeString(whole, "term=" + term + "\nvotedFor=\n");
-    Disk.sync(whole);
-    Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
-    Disk.sync(dir);
+    String text = "term=" + term + "\nvotedFor=\n";
+    Disk.replace(dir.resolve(NAME), text.getBytes(StandardCharsets.UTF_8));
   }
 
   static boolean exists(Path dir) {

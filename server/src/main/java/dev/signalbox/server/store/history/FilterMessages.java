@@ -2,6 +2,7 @@ package dev.signalbox.server.store.history;
 
 import dev.signalbox.api.members.v1.CountRequest;
 import dev.signalbox.api.members.v1.CountResponse;
+import dev.signalbox.api.members.v1.ListRequest;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.search.NameFilter;
@@ -13,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Converts a count of runs to and from the messages between servers. */
-final class CountMessages {
-  private CountMessages() {}
+/** Converts lists and counts of runs to and from the messages between servers. */
+final class FilterMessages {
+  private FilterMessages() {}
 
   static CountRequest request(RunFilter filter, RunTally tally) {
     Set<String> namespaces = filter.names().namespaces();
@@ -54,6 +55,33 @@ final class CountMessages {
         new TimeRange(request.getCreatedAfterMs(), request.getCreatedBeforeMs()),
         new TimeRange(request.getEndedAfterMs(), request.getEndedBeforeMs()),
         request.getLate());
+  }
+
+  /** One request for each namespace, with only the filters that every release understands. */
+  static List<ListRequest> lists(RunFilter filter, long beforeId, int limit) {
+    Set<RunState> states =
+        filter.late() ? Set.of(RunState.QUEUED, RunState.RUNNING) : filter.states();
+    ListRequest.Builder request =
+        ListRequest.newBuilder()
+            .addAllStates(states.stream().map(RunState::ordinal).toList())
+            .setName(filter.names().exact())
+            .setQueue(filter.queue())
+            .setCreatedAfterMs(Math.max(0, filter.created().fromMs()))
+            .setCreatedBeforeMs(filter.created().beforeMs())
+            .setBeforeId(beforeId)
+            .setLimit(limit);
+    Set<String> namespaces = filter.names().namespaces();
+    return namespaces == null || !request.getName().isEmpty()
+        ? List.of(request.build())
+        : namespaces.stream().map(namespace -> request.setName(namespace + "/").build()).toList();
+  }
+
+  static RunFilter filter(ListRequest request) {
+    var names = NameFilter.parse(request.getName());
+    var states = values(request.getStatesList(), RunState.values());
+    var created = new TimeRange(request.getCreatedAfterMs(), request.getCreatedBeforeMs());
+    return new RunFilter(
+        names, states, Set.of(), request.getQueue(), 0, "", created, TimeRange.ALL, false);
   }
 
   static CountResponse response(RunTally tally) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class CountMessagesTest {
+class FilterMessagesTest {
   @Test
   void aFilterArrivesUnchanged() {
     RunFilter full =
@@ -29,7 +29,7 @@ class CountMessagesTest {
     RunFilter noNamespace = RunFilter.of(new NameFilter(Set.of(), "", ""), Set.of(), TimeRange.ALL);
 
     for (RunFilter filter : List.of(full, noNamespace, RunFilter.ALL)) {
-      assertThat(CountMessages.filter(CountMessages.request(filter, RunTally.total())))
+      assertThat(FilterMessages.filter(FilterMessages.request(filter, RunTally.total())))
           .isEqualTo(filter);
     }
   }
@@ -42,7 +42,7 @@ class CountMessagesTest {
     sent.addLate(6);
     RunTally received = new RunTally(0, 10, 3);
 
-    CountMessages.add(CountMessages.response(sent), received);
+    FilterMessages.add(FilterMessages.response(sent), received);
 
     assertThat(received).usingRecursiveComparison().isEqualTo(sent);
   }

@@ -1,0 +1,27 @@
+package dev.signalbox.core.error;
+
+/**
+ * Parts of messages that stand in for a field, because releases store or send them without one.
+ * Other releases look for these exact words, so they belong to the data format and the protocol.
+ */
+public final class FrozenText {
+  /** Begins the error of a server without a leader. Its code has other causes too. */
+  public static final String NO_LEADER = "this server cannot reach a leader";
+
+  /** Begins the error with which a new server answers a join. */
+  public static final String NEW_SERVER = "this server is new, and looks for a cluster: ";
+
+  /** Follows the id of a server or worker whose identity is revoked. */
+  public static final String REVOKED = " was revoked";
+
+  /** Begins the message of a task that is skipped because of another task. */
+  public static final String NEEDS = "needs ";
+
+  /** Begins the message of a late run. */
+  public static final String LATE = "late: ";
+
+  /** Begins the error of an alert that its sender has given up. */
+  public static final String DROPPED_ALERT = "dropped the last message: ";
+
+  private FrozenText() {}
+}
