@@ -131,7 +131,7 @@ class OptimizeTest {
             .as(error.getKey())
             .contains("SB-SOLVER-" + error.getValue());
       }
-      assertThat(session.ask("select n from plan").all(Frame.Rows.class).getFirst().rows())
+      assertThat(session.ask("select n from plan").rows())
           .containsExactly(List.of(new Value.Int(1)), List.of(new Value.Int(1)));
     } finally {
       session.process.destroyForcibly().waitFor();

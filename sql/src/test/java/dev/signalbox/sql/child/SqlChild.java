@@ -57,6 +57,11 @@ public final class SqlChild {
       return all(Frame.Head.class).getFirst().columns().stream().map(Frame.Column::type).toList();
     }
 
+    /** All rows. A timer flushes frames, so even a small result can have several. */
+    public List<List<Value>> rows() {
+      return all(Frame.Rows.class).stream().flatMap(frame -> frame.rows().stream()).toList();
+    }
+
     /** The rows of one statement, as the frames' order assigns them. */
     public List<List<Value>> rows(int statement) {
       List<List<Value>> rows = new ArrayList<>();
