@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import javax.net.SocketFactory;
 
 /**
  * One HTTP/1.1 keep-alive connection. The JDK's client would take a large share of the cores from
@@ -17,21 +18,29 @@ final class HttpConnection implements Closeable {
   private static final int TIMEOUT_MS = 60_000;
 
   private final String address;
+  private final String authorization;
   private final Socket socket;
   private final InputStream in;
 
-  /** The address is {@code host:port}. */
-  HttpConnection(String address) throws IOException {
-    this.address = address;
+  /**
+   * @param address {@code host:port}
+   * @param token empty for none
+   */
+  record Endpoint(String address, SocketFactory sockets, String token) {}
+
+  HttpConnection(Endpoint endpoint) throws IOException {
+    address = endpoint.address();
+    authorization =
+        endpoint.token().isEmpty() ? "" : "\r\nAuthorization: Bearer " + endpoint.token();
     URI uri = URI.create("http://" + address);
-    socket = new Socket(uri.getHost(), uri.getPort());
+    socket = endpoint.sockets().createSocket(uri.getHost(), uri.getPort());
     socket.setTcpNoDelay(true);
     socket.setSoTimeout(TIMEOUT_MS);
     in = new BufferedInputStream(socket.getInputStream());
   }
 
-  /** A POST of JSON in ASCII to a server's {@code host:port}. */
-  record Post(String address, String path, String body) {}
+  /** A POST of JSON in ASCII. */
+  record Post(Endpoint endpoint, String path, String body) {}
 
   String post(String path, String json) throws IOException {
     return call("POST", path, json);
@@ -45,7 +54,7 @@ final class HttpConnection implements Closeable {
   private String call(String method, String path, String json) throws IOException {
     String request =
         method
-            + (" " + path + " HTTP/1.1\r\nHost: " + address)
+            + (" " + path + " HTTP/1.1\r\nHost: " + address + authorization)
             + ("\r\nContent-Type: application/json\r\nContent-Length: " + json.length())
             + ("\r\n\r\n" + json);
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

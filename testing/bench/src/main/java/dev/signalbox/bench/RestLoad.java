@@ -18,17 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 record RestLoad(Scheduler scheduler, StartSignals signals) {
   private static final int CALLERS = 8;
 
-  /**
-   * @param perSecond runs divided by the time from the first submission to the last start
-   * @param cpuMs per run, of all the scheduler's processes
-   */
-  record Throughput(double perSecond, double cpuMs) {}
-
   /** Sorted times from submission to start. Each submission waits for the previous start. */
   double[] latenciesMs(int runs) throws IOException, InterruptedException {
     HttpConnection.Post post = scheduler.submission(0);
     double[] ms = new double[runs];
-    try (HttpConnection connection = new HttpConnection(post.address())) {
+    try (HttpConnection connection = new HttpConnection(post.endpoint())) {
       for (int i = 0; i < runs; i++) {
         long beganNs = System.nanoTime();
         connection.post(post.path(), post.body());
@@ -39,30 +33,32 @@ record RestLoad(Scheduler scheduler, StartSignals signals) {
     return ms;
   }
 
-  /** Eight callers each submit the next run when their previous submission has been answered. */
-  Throughput throughput(int runs) throws InterruptedException, ExecutionException {
+  /**
+   * Eight callers each submit the next run when their previous submission has been answered. The
+   * time runs from the first submission to the last start.
+   */
+  double runsPerSecond(int runs) throws InterruptedException, ExecutionException {
     AtomicInteger next = new AtomicInteger();
     Callable<Object> caller = Executors.callable(() -> submit(next, runs));
-    double beforeMs = Cpu.usedMs(scheduler.processes());
+
     long beganNs = System.nanoTime();
     try (ExecutorService callers = Executors.newFixedThreadPool(CALLERS)) {
       for (Future<Object> each : callers.invokeAll(Collections.nCopies(CALLERS, caller))) {
         each.get();
       }
     }
-    double seconds = (signals.await(runs) - beganNs) / 1e9;
-    return new Throughput(runs / seconds, (Cpu.usedMs(scheduler.processes()) - beforeMs) / runs);
+    return runs / ((signals.await(runs) - beganNs) / 1e9);
   }
 
   private void submit(AtomicInteger next, int runs) {
-    Map<String, HttpConnection> connections = new HashMap<>();
+    Map<HttpConnection.Endpoint, HttpConnection> connections = new HashMap<>();
     try (Closer closer = Closer.create()) {
       for (int i = next.getAndIncrement(); i < runs; i = next.getAndIncrement()) {
         HttpConnection.Post post = scheduler.submission(i);
-        HttpConnection connection = connections.get(post.address());
+        HttpConnection connection = connections.get(post.endpoint());
         if (connection == null) {
-          connection = closer.register(new HttpConnection(post.address()));
-          connections.put(post.address(), connection);
+          connection = closer.register(new HttpConnection(post.endpoint()));
+          connections.put(post.endpoint(), connection);
         }
         connection.post(post.path(), post.body());
       }

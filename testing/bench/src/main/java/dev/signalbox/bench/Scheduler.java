@@ -11,7 +11,7 @@ interface Scheduler extends AutoCloseable {
     Scheduler start(int servers, List<String> command) throws Exception;
   }
 
-  /** The request for run number {@code index} of a load. That for run 0 goes to the leader. */
+  /** The request for run number {@code index} of a load. */
   HttpConnection.Post submission(int index);
 
   /** The servers and their long-lived helper processes, without the tasks. */

@@ -1,32 +1,91 @@
 package dev.signalbox.bench;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
-/** Signalbox with default settings. Submissions go to all servers in turn. */
+/**
+ * A secured Signalbox cluster with default settings: TLS between the servers and to the client,
+ * which has a token with the role runner. Submissions go to all servers in turn.
+ */
 final class SignalboxScheduler implements Scheduler {
+  private final Path bootstrap = BenchServer.newDataDir();
   private final List<BenchServer> servers = new ArrayList<>();
   private final List<HttpConnection.Post> submissions = new ArrayList<>();
 
-  private SignalboxScheduler() {}
+  private SignalboxScheduler() throws IOException {}
 
-  static Scheduler start(int count, List<String> command) throws IOException {
+  static Scheduler start(int count, List<String> command) throws Exception {
+    SignalboxScheduler cluster = new SignalboxScheduler();
+    Path credentials = cluster.bootstrap.resolve("servers");
+    signalbox("auth bootstrap " + credentials);
+    // The client's TLS code loads while the servers start.
+    SocketFactory tls = trusting(credentials.resolve("ca.crt"));
+    List<String> addresses =
+        BenchCluster.freePorts(count).stream().map(port -> "127.0.0.1:" + port).toList();
+    List<Callable<BenchServer>> starts = new ArrayList<>();
+    for (String address : addresses) {
+      String options =
+          "--bootstrap %s --listen %s --join %s"
+              .formatted(credentials, address, String.join(",", addresses));
+      starts.add(() -> BenchServer.start(BenchServer.newDataDir(), options.split(" ", -1)));
+    }
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      threads.invokeAll(starts).forEach(server -> cluster.servers.add(server.resultNow()));
+    }
+    Path dataDir = cluster.servers.getFirst().dataDir();
+    signalbox("namespace policy set default --user server --data-dir " + dataDir);
+    String token =
+        signalbox(
+            "auth token create --name bench --role runner --namespace default --data-dir "
+                + dataDir);
     String body =
         """
         {"spec":{"name":"start","tasks":[{"name":"t","command":{"argv":["%s"]}}]}}"""
             .formatted(String.join("\",\"", command));
-    SignalboxScheduler started = new SignalboxScheduler();
-    for (int i = 0; i < count; i++) {
-      BenchServer server =
-          i == 0
-              ? BenchServer.start(BenchServer.newDataDir())
-              : BenchServer.start(
-                  BenchServer.newDataDir(), "--join", started.servers.getFirst().address());
-      started.servers.add(server);
-      started.submissions.add(new HttpConnection.Post(server.httpAddress(), "/v1/runs", body));
+    for (BenchServer server : cluster.servers) {
+      var endpoint = new HttpConnection.Endpoint(server.httpAddress(), tls, token);
+      cluster.submissions.add(new HttpConnection.Post(endpoint, "/v1/runs", body));
     }
-    return started;
+    return cluster;
+  }
+
+  /** Runs a command, and returns its output. */
+  private static String signalbox(String arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
+    command.addFirst(BenchServer.root().resolve("bin/signalbox").toString());
+    Process process = new ProcessBuilder(command).redirectError(BenchServer.log()).start();
+    String output = process.inputReader().readAllAsString().strip();
+    if (process.waitFor() != 0) {
+      throw new IOException("signalbox " + arguments + " failed; see " + BenchServer.log().file());
+    }
+    return output;
+  }
+
+  private static SocketFactory trusting(Path ca) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    try (InputStream in = Files.newInputStream(ca)) {
+      store.setCertificateEntry(
+          "ca", CertificateFactory.getInstance("X.509").generateCertificate(in));
+    }
+    var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context.getSocketFactory();
   }
 
   @Override
@@ -41,11 +100,10 @@ final class SignalboxScheduler implements Scheduler {
 
   @Override
   public void close() throws IOException {
-    for (BenchServer server : servers) {
-      BenchServer.processesOf(server.dataDir()).forEach(ProcessHandle::destroyForcibly);
-    }
+    processes().forEach(ProcessHandle::destroyForcibly);
     for (BenchServer server : servers) {
       server.close();
     }
+    BenchServer.delete(bootstrap);
   }
 }

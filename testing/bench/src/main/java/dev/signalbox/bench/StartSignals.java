@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * same for every scheduler, and waiting for it needs no polling.
  */
 final class StartSignals implements AutoCloseable {
-  private static final int TIMEOUT_SECONDS = 120;
+  private static final int TIMEOUT_SECONDS = 300;
 
   private final Path directory = BenchServer.newDataDir();
   private final Path script = directory.resolve("start.sh");

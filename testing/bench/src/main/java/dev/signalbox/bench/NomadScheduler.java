@@ -1,0 +1,139 @@
+package dev.signalbox.bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.SocketFactory;
+
+/**
+ * Nomad on loopback, without TLS or ACLs. Each agent is a server and a client. Submissions dispatch
+ * a parameterized batch job through all agents in turn.
+ */
+final class NomadScheduler implements Scheduler {
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
+
+  /** The allowlist omits the fingerprinters that would contact cloud metadata services. */
+  private static final String CONFIG =
+      """
+      name = "n%d"
+      data_dir = "%s"
+      bind_addr = "127.0.0.1"
+      disable_update_check = true
+      log_level = "warn"
+      ports { http = %d rpc = %d serf = %d }
+      advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }
+      consul { auto_advertise = false server_auto_join = false client_auto_join = false }
+      server {
+        enabled = true
+        bootstrap_expect = %d
+        server_join { retry_join = ["127.0.0.1:%d"] retry_interval = "1s" }
+      }
+      client {
+        enabled = true
+        network_interface = "lo"
+        cpu_total_compute = 100000
+        gc_max_allocs = 5000
+        gc_disk_usage_threshold = 99
+        options = {
+          "driver.allowlist" = "raw_exec"
+          "fingerprint.allowlist" = "arch,cpu,host,memory,network,nomad,signal,storage"
+        }
+      }
+      plugin "raw_exec" { config { enabled = true } }
+      """;
+
+  private static final String JOB =
+      """
+      {"Job":{"ID":"start","Type":"batch","ParameterizedJob":{},"TaskGroups":[{"Name":"g",
+       "EphemeralDisk":{"SizeMB":10},"Tasks":[{"Name":"t","Driver":"raw_exec",
+       "Config":{"command":"%s","args":["%s"]},"Resources":{"CPU":1,"MemoryMB":16},
+       "LogConfig":{"MaxFiles":1,"MaxFileSizeMB":1}}]}]}}""";
+
+  private final Path directory = BenchServer.newDataDir();
+  private final List<Process> agents = new ArrayList<>();
+  private final List<HttpConnection.Post> submissions = new ArrayList<>();
+
+  private NomadScheduler() throws IOException {}
+
+  /** Empty unless {@code SIGNALBOX_BENCH_NOMAD} has the path of the program. */
+  static Optional<Launcher> find() {
+    return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"))
+        .map(program -> (servers, command) -> start(program, servers, command));
+  }
+
+  private static Scheduler start(String program, int servers, List<String> command)
+      throws IOException, InterruptedException {
+    NomadScheduler nomad = new NomadScheduler();
+    try {
+      List<Integer> ports = BenchCluster.freePorts(3 * servers);
+      for (int i = 0; i < servers; i++) {
+        nomad.spawn(program, ports);
+      }
+      try (HttpConnection ready = nomad.awaitClients()) {
+        ready.post("/v1/jobs", JOB.formatted(command.get(0), command.get(1)));
+      }
+      return nomad;
+    } catch (IOException | InterruptedException e) {
+      nomad.close();
+      throw e;
+    }
+  }
+
+  /** Each agent has three ports: for HTTP, RPC and gossip. */
+  private void spawn(String program, List<Integer> ports) throws IOException {
+    int index = agents.size();
+    List<Integer> own = ports.subList(3 * index, 3 * index + 3);
+    Path data = directory.resolve("n" + index);
+    Path config = directory.resolve(index + ".hcl");
+    int servers = ports.size() / 3;
+    Files.writeString(
+        config,
+        CONFIG.formatted(index, data, own.get(0), own.get(1), own.get(2), servers, ports.get(2)));
+    var endpoint =
+        new HttpConnection.Endpoint("127.0.0.1:" + own.get(0), SocketFactory.getDefault(), "");
+    submissions.add(new HttpConnection.Post(endpoint, "/v1/job/start/dispatch", "{}"));
+    var builder = new ProcessBuilder(program, "agent", "-config", config.toString());
+    agents.add(builder.redirectErrorStream(true).redirectOutput(BenchServer.log()).start());
+  }
+
+  private HttpConnection awaitClients() throws IOException, InterruptedException {
+    HttpConnection.Endpoint first = submission(0).endpoint();
+    long deadlineNs = System.nanoTime() + READY_TIMEOUT.toNanos();
+    while (System.nanoTime() < deadlineNs) {
+      try (HttpConnection connection = new HttpConnection(first)) {
+        if (connection.get("/v1/nodes").split("\"Status\":\"ready\"", -1).length > agents.size()) {
+          return new HttpConnection(first);
+        }
+      } catch (IOException e) {
+        // The agent is not listening yet, or has no leader.
+      }
+      Thread.sleep(100);
+    }
+    throw new IOException("Nomad did not become ready; see " + BenchServer.log().file());
+  }
+
+  @Override
+  public HttpConnection.Post submission(int index) {
+    return submissions.get(index % submissions.size());
+  }
+
+  /** The agents alone. The helper processes that Nomad starts for each task end with it. */
+  @Override
+  public List<ProcessHandle> processes() {
+    return agents.stream().map(Process::toHandle).toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (Process agent : agents) {
+      List<ProcessHandle> helpers = agent.descendants().toList();
+      agent.destroyForcibly().onExit().join();
+      helpers.forEach(ProcessHandle::destroyForcibly);
+    }
+    BenchServer.delete(directory);
+  }
+}
