@@ -6,7 +6,6 @@ import dev.signalbox.server.platform.tls.BootstrapDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,11 +16,7 @@ final class BootstrapProgram {
 
   /** The arguments are those after {@code auth bootstrap}. */
   static int run(List<String> arguments) {
-    List<String> rest = new ArrayList<>();
-    for (String argument : arguments) {
-      rest.addAll(
-          List.of(argument.startsWith("--") ? argument.split("=", 2) : new String[] {argument}));
-    }
+    List<String> rest = Main.splitOptions(arguments);
     int at = rest.indexOf("--workers");
     Optional<String> workers = Optional.empty();
     if (at >= 0 && at + 1 < rest.size()) {

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * {@code signalbox server}. Exit codes: 0 stopped, 1 failed, 2 bad arguments or configuration, 5
@@ -61,6 +63,13 @@ public final class Main {
     } else if (config instanceof ConfigResult.Loaded loaded) {
       Logging.level(loaded.config().logLevel().name());
     }
+  }
+
+  /** A new list in which each {@code --key=value} is two arguments. */
+  static List<String> splitOptions(List<String> arguments) {
+    return arguments.stream()
+        .flatMap(each -> Stream.of(each.split("=", each.startsWith("--") ? 2 : 1)))
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /** Reports why the program exits, and returns the exit code. */

@@ -11,6 +11,7 @@ import dev.signalbox.server.ops.backup.BackupFile;
 import dev.signalbox.server.ops.backup.Unpacking;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.StartException;
+import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.platform.logging.LogProvider;
 import dev.signalbox.server.platform.logging.Logging;
 import dev.signalbox.server.raft.log.ratis.OfflineLog;
@@ -24,12 +25,10 @@ import dev.signalbox.server.store.history.HistoryArchive;
 import dev.signalbox.server.store.history.HistoryConfig;
 import dev.signalbox.server.store.output.OutputStore;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,11 +55,7 @@ final class RecoveryProgram {
     LogProvider.use();
     Logging.level("WARN");
     boolean restore = arguments.getFirst().equals("restore");
-    List<String> rest = new ArrayList<>();
-    for (String argument : arguments.subList(restore ? 1 : 2, arguments.size())) {
-      rest.addAll(
-          List.of(argument.startsWith("--") ? argument.split("=", 2) : new String[] {argument}));
-    }
+    List<String> rest = Main.splitOptions(arguments.subList(restore ? 1 : 2, arguments.size()));
     boolean confirmed = !restore && rest.remove("--confirm");
     int at = rest.indexOf("--data-dir");
     if (at < 0 || at + 1 == rest.size() || rest.size() != (restore ? 3 : 2) || rest.contains("")) {
@@ -110,7 +105,9 @@ final class RecoveryProgram {
                   dataDir.defaultDatabase())
               .unpack(backup);
       writeKeys(unpacked, dataDir);
-      syncAll(dataDir.root());
+      // The restored files must be durable before the directory counts as complete.
+      Disk.syncTree(dataDir.dir("output"));
+      Disk.syncTree(dataDir.dir("duckdb"));
       String summary =
           "Restored %d finished runs.\n".formatted(history.count())
               + (unpacked.hasOutputs() ? "" : "The backup has no logs or results.\n")
@@ -191,18 +188,5 @@ final class RecoveryProgram {
             ? ""
             : "This server has no default database, so it starts an empty one.\n")
         + (history.lacksRuns() ? "Runs that ended before this server joined may be lost.\n" : "");
-  }
-
-  /** The restored files must be durable before the directory counts as complete. */
-  private static void syncAll(Path root) throws IOException {
-    for (String name : List.of("output", "duckdb")) {
-      try (Stream<Path> paths = Files.walk(root.resolve(name))) {
-        for (var each = paths.iterator(); each.hasNext(); ) {
-          try (FileChannel channel = FileChannel.open(each.next())) {
-            channel.force(true);
-          }
-        }
-      }
-    }
   }
 }

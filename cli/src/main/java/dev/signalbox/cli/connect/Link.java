@@ -221,9 +221,9 @@ public final class Link implements AutoCloseable {
     if (address.isUnresolved()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          ErrorCode.CLI_UNREACHABLE.message(
-              "cannot resolve the host of %s; check --server or SIGNALBOX_SERVER"
-                  .formatted(endpoint.describe())));
+          ErrorCode.CLI_UNREACHABLE,
+          "cannot resolve the host of %s; check --server or SIGNALBOX_SERVER"
+              .formatted(endpoint.describe()));
     }
     ManagedChannel fresh = channels.open(address, endpoint.credentials());
     try {

@@ -48,9 +48,9 @@ public final class LauncherStarter implements NodeStarter {
     if (launcher.isEmpty()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          ErrorCode.LOCAL_SERVER_NO_LAUNCHER.message(
-              "cannot start a local server because this program was not started by"
-                  + " the signalbox script; use that script, or specify a server with --server"));
+          ErrorCode.LOCAL_SERVER_NO_LAUNCHER,
+          "cannot start a local server because this program was not started by"
+              + " the signalbox script; use that script, or specify a server with --server");
     }
     try {
       checkOwner(dataDir);
@@ -81,9 +81,9 @@ public final class LauncherStarter implements NodeStarter {
     if (conflict.isPresent()) {
       throw new CliException(
           ExitCode.UNREACHABLE,
-          ErrorCode.DATA_DIR_UNUSABLE.message(
-              "no server is running on %s, and this command cannot start one: %s"
-                  .formatted(dataDir, conflict.get())));
+          ErrorCode.DATA_DIR_UNUSABLE,
+          "no server is running on %s, and this command cannot start one: %s"
+              .formatted(dataDir, conflict.get()));
     }
   }
 

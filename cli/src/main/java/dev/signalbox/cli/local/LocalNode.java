@@ -79,9 +79,9 @@ public final class LocalNode implements Endpoint {
       // It would run without its configuration, at an address that its clients do not know.
       throw new CliException(
           ExitCode.UNREACHABLE,
-          ErrorCode.CLUSTER_SERVER_STOPPED.message(
-              "the secured server of %s is not running; start it with signalbox server, or use --server"
-                  .formatted(dataDir)));
+          ErrorCode.CLUSTER_SERVER_STOPPED,
+          "the secured server of %s is not running; start it with signalbox server, or use --server"
+              .formatted(dataDir));
     }
     long startedAt = System.nanoTime();
     StartedNode node = starter.start(dataDir);
@@ -136,9 +136,9 @@ public final class LocalNode implements Endpoint {
   private CliException notReady() {
     return new CliException(
         ExitCode.UNREACHABLE,
-        ErrorCode.LOCAL_SERVER_TIMEOUT.message(
-            "the local server in %s is not ready after %s s; see %s"
-                .formatted(dataDir, READY_TIME.toSeconds(), starter.log(dataDir))));
+        ErrorCode.LOCAL_SERVER_TIMEOUT,
+        "the local server in %s is not ready after %s s; see %s"
+            .formatted(dataDir, READY_TIME.toSeconds(), starter.log(dataDir)));
   }
 
   private CliException ended(StartedNode node) {

@@ -77,10 +77,10 @@ public final class Session implements AutoCloseable {
       // one.
       throw new CliException(
           ExitCode.UNREACHABLE,
-          ErrorCode.CLUSTER_SERVER_STOPPED.message(
-              "no server has run on "
-                  + dataDir
-                  + " yet; start it first, or use --server. For a single new server, run: signalbox auth init"));
+          ErrorCode.CLUSTER_SERVER_STOPPED,
+          "no server has run on "
+              + dataDir
+              + " yet; start it first, or use --server. For a single new server, run: signalbox auth init");
     }
     LocalNode node = new LocalNode(dataDir, context.nodes(), notices);
     named += options.dataDir == null ? "" : "--data-dir " + quoted(dataDir.toString()) + " ";

@@ -212,10 +212,8 @@ public final class InputFile {
     if (text.indexOf('\0') >= 0) {
       throw CliException.usage(
           ErrorCode.CLI_FILE_TYPE,
-          shownName
-              + " contains a NUL character in line "
-              + text.substring(0, text.indexOf('\0') + 1).lines().count()
-              + "; remove it");
+          "%s contains a NUL character in line %s; remove it"
+              .formatted(shownName, text.substring(0, text.indexOf('\0') + 1).lines().count()));
     }
     return text;
   }

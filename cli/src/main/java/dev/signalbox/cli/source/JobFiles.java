@@ -143,12 +143,8 @@ public final class JobFiles {
           if (other != null) {
             problems.add(
                 ErrorCode.JOB_DUPLICATE.message(
-                    other
-                        + " and "
-                        + shown
-                        + " both define the job \""
-                        + job
-                        + "\"; give one of them a different \"name\""));
+                    "%s and %s both define the job \"%s\"; give one of them a different \"name\""
+                        .formatted(other, shown, job)));
           }
         }
       }

@@ -14,6 +14,10 @@ public final class CliException extends RuntimeException {
     this(exitCode, message, null);
   }
 
+  public CliException(int exitCode, ErrorCode code, String text) {
+    this(exitCode, code.message(text), null);
+  }
+
   public CliException(int exitCode, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.exitCode = exitCode;

@@ -17,8 +17,8 @@ public record Adoption(int number, long startedMs) {
   /** The end of an attempt whose pod is left to the next one. */
   public static Outcome handedOver(WorkerId from) {
     return Outcome.lost(
-        ErrorCode.CONTAINER_ADOPTED.message(
-            "worker " + from + " is gone; the next attempt adopts its pod"));
+        ErrorCode.CONTAINER_ADOPTED,
+        "worker " + from + " is gone; the next attempt adopts its pod");
   }
 
   public static boolean isHandedOver(Attempt attempt) {

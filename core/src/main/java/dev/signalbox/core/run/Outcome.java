@@ -91,4 +91,12 @@ public record Outcome(
   public static Outcome lost(String message) {
     return new Outcome(AttemptState.LOST, -1, 0, message);
   }
+
+  public static Outcome failed(ErrorCode code, String text) {
+    return failed(code.message(text));
+  }
+
+  public static Outcome lost(ErrorCode code, String text) {
+    return lost(code.message(text));
+  }
 }

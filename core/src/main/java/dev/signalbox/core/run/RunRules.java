@@ -187,7 +187,7 @@ public final class RunRules {
             + limit
             + ": write what is long to a file, and hand on its name";
     return Outcome.failed(
-        ErrorCode.TASK_OUTPUTS_TOO_LARGE.message(context.level().wording(current, earlier)));
+        ErrorCode.TASK_OUTPUTS_TOO_LARGE, context.level().wording(current, earlier));
   }
 
   private void retry(int task, double random) {

@@ -1,6 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -36,15 +35,6 @@ public sealed interface Effect {
       }
       default -> Optional.empty();
     };
-  }
-
-  /** The effects that are due for all live attempts. */
-  static List<Effect> due(State state) {
-    List<Effect> effects = new ArrayList<>();
-    for (WorkerSlots worker : state.workers()) {
-      effects.addAll(due(state, worker.id()));
-    }
-    return effects;
   }
 
   /** The effects that are due for the live attempts of one worker. */

@@ -208,11 +208,6 @@ public final class State {
     return Reasons.lacking(run, lines);
   }
 
-  /** What a run waits for; nothing if it is not live. */
-  public List<Reason> why(RunId id) {
-    return run(id).map(run -> Reasons.of(this, run, _ -> true)).orElse(List.of());
-  }
-
   /** Whether a worker could take something now, if it were let. */
   public boolean placeable() {
     return place(lines.workers().stream().map(WorkerSlots::id).toList()).isPresent();

@@ -69,7 +69,7 @@ class JobLimitsTest {
     submit(1, "x");
     submit(1, "x");
     fill();
-    assertThat(story.state.why(new RunId(2)))
+    assertThat(story.why(new RunId(2)))
         .containsExactly(
             waits("waits for r1: the concurrency limit is 1 for job job and key \"x\""));
   }

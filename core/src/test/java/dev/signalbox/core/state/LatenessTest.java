@@ -38,7 +38,7 @@ class LatenessTest {
     assertThat(story.run(RUN).isLate()).isFalse();
     story.pass(1);
     assertThat(story.run(RUN).message()).isEqualTo("late: it was expected to take 10s");
-    assertThat(story.state.why(RUN).getFirst().text()).startsWith("late: ");
+    assertThat(story.why(RUN).getFirst().text()).startsWith("late: ");
     assertThat(story.pass(60_000).events()).isEmpty();
     story.ended(RUN, 0, AttemptState.SUCCEEDED);
     assertThat(story.run(RUN).message()).startsWith("late: ");

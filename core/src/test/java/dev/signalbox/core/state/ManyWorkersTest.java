@@ -55,7 +55,7 @@ class ManyWorkersTest {
   private static Command anyCommand(State state, Random random) {
     WorkerId worker = id(random.nextInt(12));
     List<String> labels = random.nextInt(3) == 0 ? List.of("gpu") : List.of();
-    List<Effect> live = Effect.due(state);
+    List<Effect> live = Story.due(state);
     int kind = random.nextInt(20);
     if (kind < 3) {
       return new Command.RegisterWorker(worker, random.nextInt(5), labels);

@@ -50,11 +50,11 @@ class PodsTest {
     RunId run = placed(POD);
     Command waiting = new Command.ReportWaiting(story.key(run, 0), "no node");
     story.accept(waiting);
-    assertThat(story.state.why(run).getFirst().text())
+    assertThat(story.why(run).getFirst().text())
         .isEqualTo("has not started yet on worker w1: no node");
     story.started(run, 0);
     story.accept(waiting);
-    assertThat(story.state.why(run).getFirst().text()).isEqualTo("runs on worker w1");
+    assertThat(story.why(run).getFirst().text()).isEqualTo("runs on worker w1");
   }
 
   @Test

@@ -13,9 +13,7 @@ class ReasonsTest {
   private final Story story = Story.withSlots(1);
 
   private List<String> why(RunId run) {
-    return story.state.why(run).stream()
-        .map(reason -> reason.task() + ": " + reason.text())
-        .toList();
+    return story.why(run).stream().map(reason -> reason.task() + ": " + reason.text()).toList();
   }
 
   @Test
@@ -49,6 +47,6 @@ class ReasonsTest {
     assertThat(why(run))
         .containsExactly(
             "a: waits for a retry, after: exit code 1; attempt 2 of 3", "b: waits for a");
-    assertThat(story.state.why(run).getFirst().untilMs()).isEqualTo(Story.START_MS + 60_000);
+    assertThat(story.why(run).getFirst().untilMs()).isEqualTo(Story.START_MS + 60_000);
   }
 }

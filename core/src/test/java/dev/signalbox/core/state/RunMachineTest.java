@@ -327,7 +327,7 @@ class RunMachineTest {
     story.assign(stopping, 0);
     story.started(stopping, 0);
     Effect stop = story.cancel(stopping).effects().getFirst();
-    assertThat(Effect.due(story.state))
+    assertThat(Story.due(story.state))
         .containsExactly(new Effect.StartAttempt(story.key(assigned, 0), 0, Story.WORKER), stop);
   }
 }

@@ -185,4 +185,16 @@ final class Story {
     }
     return String.join(" ", words);
   }
+
+  /** What a run waits for; nothing if it is not live. */
+  List<Reason> why(RunId id) {
+    return state.run(id).map(run -> Reasons.of(state, run, _ -> true)).orElse(List.of());
+  }
+
+  /** The effects that are due for all live attempts. */
+  static List<Effect> due(State state) {
+    return state.workers().stream()
+        .flatMap(worker -> Effect.due(state, worker.id()).stream())
+        .toList();
+  }
 }

@@ -90,7 +90,7 @@ class WaitForTest {
         story.submit(
             Submission.of(JobSpec.of("j", TaskSpec.of("w", url))).withParams(Map.of("host", "h")));
     place();
-    assertThat(story.state.why(run))
+    assertThat(story.why(run))
         .singleElement()
         .extracting(Reason::text)
         .isEqualTo(

@@ -59,13 +59,6 @@ public record Label(String column, String typeName, Label.Type type, List<String
     return best;
   }
 
-  /** The prediction for a row, given a predictor's scores. */
-  public Value predicted(float[] scores, int row) {
-    return classifies()
-        ? classValue(bestClass(scores, row))
-        : new Value.Real(Double.parseDouble(Float.toString(scores[row])));
-  }
-
   /**
    * The labels of a batch as class numbers or values, with NaN for a missing label.
    *

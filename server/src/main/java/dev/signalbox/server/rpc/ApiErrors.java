@@ -42,14 +42,6 @@ public final class ApiErrors {
             .formatted(Quoting.quote(text)));
   }
 
-  /** A task was marked after its run had ended. */
-  public static ServiceException ended(RunId run) {
-    return new ServiceException(
-        ErrorCode.TASK_NOT_MARKABLE,
-        "run %s has ended, so its tasks cannot be marked; to run them again, use `signalbox retry`"
-            .formatted(run));
-  }
-
   public static ServiceException noRunOf(String job) {
     return new ServiceException(
         ErrorCode.RUN_NOT_FOUND,
@@ -76,22 +68,15 @@ public final class ApiErrors {
             .formatted(Quoting.quote(id)));
   }
 
-  public static ServiceException noSuchAlertChannel(String name, String hint) {
-    return new ServiceException(
-        ErrorCode.ALERT_CHANNEL_NOT_FOUND,
-        "alert channel %s does not exist.%s Define it with alerts.NAME.url in the server's configuration"
-            .formatted(Quoting.quote(name), hint));
-  }
-
-  public static ServiceException noInput(RunId run) {
-    return new ServiceException(
-        ErrorCode.INPUT_NOT_ACCEPTED,
-        "the task of run " + run + " does not accept input; to send input, submit it with `input`");
-  }
-
   /** A request that is malformed, or exceeds a limit. */
   public static ServiceException badRequest(String text) {
     return new ServiceException(ErrorCode.REQUEST_INVALID, text);
+  }
+
+  public static void rejectIfAny(List<Problem> problems) {
+    if (!problems.isEmpty()) {
+      throw badSpec(problems);
+    }
   }
 
   public static ServiceException badSpec(List<Problem> problems) {
@@ -131,13 +116,6 @@ public final class ApiErrors {
   public static ServiceException badDocuments(List<ServiceException> problems) {
     String text = problems.stream().map(ServiceException::text).collect(Collectors.joining("; "));
     return new ServiceException(problems.getFirst().code(), ErrorCode.Status.INVALID, text);
-  }
-
-  public static ServiceException tooManyWaiting(int max) {
-    return new ServiceException(
-        ErrorCode.TOO_MANY_FETCHES,
-        "the limit of %s waiting fetches is reached; fetch without `wait`, or retry later"
-            .formatted(max));
   }
 
   public static ServiceException tooMuchUnderWay() {

@@ -4,6 +4,7 @@ import dev.signalbox.server.platform.disk.Disk;
 import dev.signalbox.server.platform.runtime.Ticker;
 import dev.signalbox.server.raft.replica.RetentionClock;
 import dev.signalbox.server.raft.replica.RetentionClock.Seen;
+import dev.signalbox.worker.posix.BootClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,17 +43,7 @@ public final class Retention implements AutoCloseable {
     this.file = file;
     this.keptMs = kept.toMillis();
     this.expiry = expiry;
-    this.clock = new RetentionClock(InstantSource.system(), Retention::upNs, kept, read(file));
-  }
-
-  /** Since the machine has started, with the time that it slept. */
-  private static long upNs() {
-    try {
-      String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
-      return (long) (Double.parseDouble(seconds) * 1e9);
-    } catch (IOException e) {
-      return System.nanoTime();
-    }
+    this.clock = new RetentionClock(InstantSource.system(), BootClock::nanos, kept, read(file));
   }
 
   public void begin() {

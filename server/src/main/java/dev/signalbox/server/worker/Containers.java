@@ -20,7 +20,6 @@ import dev.signalbox.worker.session.Worker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -120,6 +119,6 @@ public final class Containers {
 
   /** Tells clusters apart that share a daemon, and gives nothing away of the key it is made of. */
   private static String cluster(byte[] key) {
-    return HexFormat.of().formatHex(Hashes.sha256().digest(key)).substring(0, CLUSTER_CHARS);
+    return Hashes.sha256Hex(key).substring(0, CLUSTER_CHARS);
   }
 }

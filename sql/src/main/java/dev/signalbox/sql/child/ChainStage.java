@@ -51,7 +51,7 @@ final class ChainStage {
     boolean exchanges = stage.kind() != RunStage.Kind.SQL;
     if (before + (exchanges ? 1 : 0) > runs.size()) {
       throw new RefusedException(
-          ErrorCode.SQL_INVALID_INPUT.message(RunStage.VARIABLE + " does not fit the program."));
+          ErrorCode.SQL_INVALID_INPUT, RunStage.VARIABLE + " does not fit the program.");
     }
     if (exchanges) {
       return new OrderRunner.Range(runs.get(before), runs.get(before));

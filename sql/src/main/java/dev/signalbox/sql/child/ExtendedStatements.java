@@ -94,10 +94,10 @@ final class ExtendedStatements {
       return Extension.load();
     } catch (ReflectiveOperationException | LinkageError e) {
       throw new RefusedException(
-          ErrorCode.SQL_EXTENDED_UNAVAILABLE.message(
-              "this installation cannot run extended statements such as TO TRAIN, because"
-                  + " it lacks the ml module. Install a complete package or image. "
-                  + NOTHING_RAN));
+          ErrorCode.SQL_EXTENDED_UNAVAILABLE,
+          "this installation cannot run extended statements such as TO TRAIN, because"
+              + " it lacks the ml module. Install a complete package or image. "
+              + NOTHING_RAN);
     }
   }
 

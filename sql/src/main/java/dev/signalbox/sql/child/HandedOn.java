@@ -60,7 +60,7 @@ final class HandedOn {
       Files.write(Path.of(file), lines);
     } catch (IOException e) {
       throw new RefusedException(
-          ErrorCode.TASK_OUTPUTS_INVALID.message("cannot write the task's outputs: " + e));
+          ErrorCode.TASK_OUTPUTS_INVALID, "cannot write the task's outputs: " + e);
     }
   }
 }

@@ -129,9 +129,9 @@ final class OrderRunner {
     if (dialect == Dialect.POSTGRES && !program.defects().isEmpty()) {
       Defect first = program.defects().getFirst();
       throw new RefusedException(
-          ErrorCode.SQL_SYNTAX.message(
-              "line %s, column %s: %s. No statement of the program was run."
-                  .formatted(first.place().line(), first.place().column(), first.message())));
+          ErrorCode.SQL_SYNTAX,
+          "line %s, column %s: %s. No statement of the program was run."
+              .formatted(first.place().line(), first.place().column(), first.message()));
     }
   }
 

@@ -142,9 +142,9 @@ public final class SqlProgram {
       return order.withProgram(text.startsWith("\ufeff") ? text.substring(1) : text);
     } catch (CharacterCodingException e) {
       throw new RefusedException(
-          ErrorCode.SQL_INVALID_INPUT.message(
-              "the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
-                  + " MySQL or MariaDB is text if it was made with --hex-blob"));
+          ErrorCode.SQL_INVALID_INPUT,
+          "the SQL file is not UTF-8 text; convert it, for example with iconv. A dump of"
+              + " MySQL or MariaDB is text if it was made with --hex-blob");
     }
   }
 

@@ -156,10 +156,10 @@ final class SqlSession {
     OrderRunner.rejectUnrunnable(split, database.dialect());
     if (split.statements().size() > 1) {
       throw new RefusedException(
-          ErrorCode.SQL_SEVERAL_STATEMENTS.message(
-              ("the text contains %s statements; send them one at a time (the SQL prompt does so"
-                      + " with --dialect %s)")
-                  .formatted(split.statements().size(), database.dialect().label())));
+          ErrorCode.SQL_SEVERAL_STATEMENTS,
+          ("the text contains %s statements; send them one at a time (the SQL prompt does so"
+                  + " with --dialect %s)")
+              .formatted(split.statements().size(), database.dialect().label()));
     }
     return split.statements().stream()
         .findFirst()

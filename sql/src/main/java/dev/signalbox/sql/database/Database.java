@@ -192,8 +192,8 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
     }
     if (!Datasource.isUrl(source.url())) {
       throw new RefusedException(
-          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
-              "there is no data source \"" + source.url() + "\" in the server's config."));
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
+          "there is no data source \"" + source.url() + "\" in the server's config.");
     }
     SourceUrl url = source.parts();
     try {
@@ -206,8 +206,8 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
       };
     } catch (SQLException e) {
       throw new RefusedException(
-          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-              "cannot connect to the data source " + source + ": " + e.getMessage()));
+          ErrorCode.SQL_DATABASE_UNAVAILABLE,
+          "cannot connect to the data source " + source + ": " + e.getMessage());
     }
   }
 }

@@ -60,10 +60,10 @@ public final class DropIn extends JdbcDatabase {
       }
     }
     throw new RefusedException(
-        ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
-            ("no driver for the data source %s: put the jar of a JDBC driver for \"jdbc:%s:\""
-                    + " into %s, or name one of duckdb, sqlite, postgresql, mysql, mariadb.")
-                .formatted(source, jdbc.split(":", -1)[1], source.drivers())));
+        ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
+        ("no driver for the data source %s: put the jar of a JDBC driver for \"jdbc:%s:\""
+                + " into %s, or name one of duckdb, sqlite, postgresql, mysql, mariadb.")
+            .formatted(source, jdbc.split(":", -1)[1], source.drivers()));
   }
 
   /** Those in the directory, and in the directories in it: a driver of many jars has one. */
@@ -75,8 +75,7 @@ public final class DropIn extends JdbcDatabase {
       }
     } catch (IOException e) {
       throw new RefusedException(
-          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-              "cannot read the drivers in " + directory + ": " + e));
+          ErrorCode.SQL_DATABASE_UNAVAILABLE, "cannot read the drivers in " + directory + ": " + e);
     }
     return jars.toArray(URL[]::new);
   }

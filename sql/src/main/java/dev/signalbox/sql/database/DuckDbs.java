@@ -48,8 +48,8 @@ public final class DuckDbs {
       return DatabaseLock.acquire(Path.of(path + ".lock"), readOnly, terminal);
     } catch (IOException e) {
       throw new RefusedException(
-          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-              "cannot lock the database " + path + ": " + e + ". Is its disk writable?"));
+          ErrorCode.SQL_DATABASE_UNAVAILABLE,
+          "cannot lock the database " + path + ": " + e + ". Is its disk writable?");
     }
   }
 
@@ -84,8 +84,8 @@ public final class DuckDbs {
       throw cannotOpen(":memory:", e);
     } catch (IOException e) {
       throw new RefusedException(
-          ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-              "cannot create a spill directory next to " + beside + ": " + e));
+          ErrorCode.SQL_DATABASE_UNAVAILABLE,
+          "cannot create a spill directory next to " + beside + ": " + e);
     }
   }
 
@@ -128,8 +128,8 @@ public final class DuckDbs {
         }
       } catch (IOException e) {
         throw new RefusedException(
-            ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-                "cannot create a spill directory for " + path + ": " + e));
+            ErrorCode.SQL_DATABASE_UNAVAILABLE,
+            "cannot create a spill directory for " + path + ": " + e);
       }
       if (waitedMs == LOCKED_SILENT_MS) {
         terminal.line("waiting for another process that has this database open (" + path + ")");
@@ -140,9 +140,9 @@ public final class DuckDbs {
 
   private static RefusedException cannotOpen(String path, SQLException error) {
     return new RefusedException(
-        ErrorCode.SQL_DATABASE_UNAVAILABLE.message(
-            "cannot open the DuckDB database %s: %s"
-                .formatted(path, new DuckDbErrors().failure(error, "").message())));
+        ErrorCode.SQL_DATABASE_UNAVAILABLE,
+        "cannot open the DuckDB database %s: %s"
+            .formatted(path, new DuckDbErrors().failure(error, "").message()));
   }
 
   private void discard() {

@@ -100,9 +100,9 @@ public record SourceUrl(
     int end = place.indexOf(')');
     if (end < 0) {
       throw new RefusedException(
-          ErrorCode.SQL_INVALID_INPUT.message(
-              "the data source's URL has \"tcp(\" without \")\": write"
-                  + " mysql://USER:PASSWORD@tcp(HOST:PORT)/DATABASE"));
+          ErrorCode.SQL_INVALID_INPUT,
+          "the data source's URL has \"tcp(\" without \")\": write"
+              + " mysql://USER:PASSWORD@tcp(HOST:PORT)/DATABASE");
     }
     return place.substring("tcp(".length(), end) + place.substring(end + 1);
   }

@@ -88,6 +88,6 @@ final class UrlOptions {
 
   static RefusedException refused(String problem) {
     return new RefusedException(
-        ErrorCode.SQL_INVALID_INPUT.message("the data source's URL " + problem + "."));
+        ErrorCode.SQL_INVALID_INPUT, "the data source's URL " + problem + ".");
   }
 }

@@ -35,8 +35,8 @@ public final class Workdir {
     }
     if (Native.change(directory) != 0) {
       throw new RefusedException(
-          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND.message(
-              "cannot change to the working directory " + directory));
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
+          "cannot change to the working directory " + directory);
     }
     current = directory;
   }

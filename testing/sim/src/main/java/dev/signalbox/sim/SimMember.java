@@ -62,7 +62,7 @@ final class SimMember implements Served {
     settings =
         new NodeSettings(
             new WorkerId(name(machine.number())),
-            SimNode.SETTINGS.slots(),
+            SimNode.SETTINGS.worker().slots(),
             new NodeSettings.Limits(100_000, 100_000, Long.MAX_VALUE),
             shared.bug() == Bug.LEASE_MARGIN_NEGATIVE ? Duration.ofMillis(500) : LEASE,
             SimNode.SETTINGS.queues());

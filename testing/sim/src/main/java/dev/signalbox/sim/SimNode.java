@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** One life of a node, from its start to its crash: the real loop and worker, wired to fakes. */
 final class SimNode implements Served {
@@ -75,7 +76,10 @@ final class SimNode implements Served {
             (key, task) -> output.file(key.run(), task, key.number()),
             life::order,
             (what, delayMs) -> life.later(delayMs, what),
-            world::fraction);
+            world::fraction,
+            (_, _) -> CompletableFuture.completedStage(null),
+            UnaryOperator.identity(),
+            WorkerContext.Compiling.NOTHING);
     Worker worker =
         new Worker(context, new Wire(), new LeaseDeadline(world::nanos))
             .with(

@@ -361,8 +361,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private static Outcome noPlace(Held attempt) {
     return Outcome.failed(
-        ErrorCode.ENGINE_NOT_FOUND.message(
-            "this worker cannot run tasks of kind " + kind(attempt)));
+        ErrorCode.ENGINE_NOT_FOUND, "this worker cannot run tasks of kind " + kind(attempt));
   }
 
   private static Engine.StopReason reason(StopCause cause) {

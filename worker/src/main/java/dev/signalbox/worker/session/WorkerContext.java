@@ -31,17 +31,6 @@ public record WorkerContext(
     Copies copies,
     UnaryOperator<TaskSecrets> opening,
     Compiling compiling) {
-  /** With outputs that have no copy. */
-  public WorkerContext(OutputFiles files, Executor orders, Later later, DoubleSupplier random) {
-    this(
-        files,
-        orders,
-        later,
-        random,
-        (key, bytes) -> CompletableFuture.completedStage(null),
-        UnaryOperator.identity(),
-        Compiling.NOTHING);
-  }
 
   /** Makes of a job's assets what a task finds. That may take a second. */
   @FunctionalInterface

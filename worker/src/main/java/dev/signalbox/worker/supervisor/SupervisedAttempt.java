@@ -151,8 +151,7 @@ final class SupervisedAttempt {
     boolean lost = pipes.stream().anyMatch(PipeReader::lost);
     if (lost && ofProcess.state() == AttemptState.SUCCEEDED) {
       return Outcome.failed(
-          ErrorCode.EXEC_OUTPUT_LIMIT.message(
-              "some results could not be stored; see the task's log"));
+          ErrorCode.EXEC_OUTPUT_LIMIT, "some results could not be stored; see the task's log");
     }
     String error = file == null ? "" : file.lastError();
     return ofProcess.state() == AttemptState.FAILED && ofProcess.exitCode() > 0

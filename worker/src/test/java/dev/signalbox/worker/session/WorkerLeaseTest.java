@@ -25,6 +25,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Renewals overtake the queue of orders, so each order must keep its own lease. */
@@ -34,7 +35,14 @@ final class WorkerLeaseTest {
   private final List<AttemptOrder> orders = new ArrayList<>();
   private final Worker worker =
       new Worker(
-              new WorkerContext((_, _) -> Path.of("output"), queue::add, (_, _) -> {}, () -> 0),
+              new WorkerContext(
+                  (_, _) -> Path.of("output"),
+                  queue::add,
+                  (_, _) -> {},
+                  () -> 0,
+                  (_, _) -> CompletableFuture.completedStage(null),
+                  UnaryOperator.identity(),
+                  WorkerContext.Compiling.NOTHING),
               new NoReports(),
               new LeaseDeadline(nowNs::get))
           .with(List.of("script"), _ -> new Recording());

@@ -97,8 +97,8 @@ public final class AuditCommand extends CommandGroup {
       if (!allowIncomplete) {
         throw new CliException(
             ExitCode.UNREACHABLE,
-            ErrorCode.AUDIT_EXPORT_INCOMPLETE.message(
-                problem + ". Try again, or add --allow-incomplete"));
+            ErrorCode.AUDIT_EXPORT_INCOMPLETE,
+            problem + ". Try again, or add --allow-incomplete");
       }
       Session.say(context, problem);
     }

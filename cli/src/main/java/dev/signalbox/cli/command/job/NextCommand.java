@@ -118,9 +118,8 @@ public final class NextCommand extends ClientCommand {
         () ->
             CliException.usage(
                 ErrorCode.CLI_INVALID_VALUE,
-                option
-                    + " must be a date such as 2026-01-31, or a time such as"
-                    + " 2026-01-31T12:00:00Z"));
+                "%s must be a date such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z"
+                    .formatted(option)));
   }
 
   private void note(String text) {

@@ -1,9 +1,7 @@
 package dev.signalbox.server.compat.armada;
 
 import dev.signalbox.armada.Peers;
-import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.OtherServers;
-import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
 import io.grpc.Channel;
 import java.util.Comparator;
@@ -20,22 +18,20 @@ import java.util.concurrent.TimeUnit;
 public final class ArmadaPeers implements Peers {
   private static final long GONE_NS = TimeUnit.SECONDS.toNanos(20);
 
-  private final String self;
-  private final Group group;
-  private final MemberChannels channels;
+  private final OtherServers others;
 
   /** When each could not be asked last. */
   private final Map<String, Long> gone = new ConcurrentHashMap<>();
 
   public ArmadaPeers(OtherServers others) {
-    this.self = others.self();
-    this.group = others.group();
-    this.channels = others.channels();
+    this.others = others;
   }
 
   @Override
   public Optional<Peer> follower(String queue, String jobSet) {
-    return group
+    String self = others.self();
+    return others
+        .group()
         .members()
         .all()
         .filter(member -> member.id().equals(self) || !isGone(member))
@@ -44,17 +40,15 @@ public final class ArmadaPeers implements Peers {
         .map(
             member ->
                 new Peer(
-                    channels.channel(member.address()),
+                    others.channels().channel(member.address()),
                     () -> gone.put(member.id(), System.nanoTime())));
   }
 
   @Override
   public List<Channel> all() {
-    return group
-        .members()
-        .all()
-        .filter(member -> !member.id().equals(self) && !member.address().isEmpty())
-        .map(member -> channels.channel(member.address()))
+    return others.all().stream()
+        .filter(member -> !member.address().isEmpty())
+        .map(member -> others.channels().channel(member.address()))
         .toList();
   }
 

@@ -6,7 +6,6 @@ import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.api.v1.MaintenanceGrpc;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.server.cluster.MemberChannels;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.replica.Replica;
@@ -29,17 +28,13 @@ import java.util.function.Predicate;
 public final class Backups {
   private static final String WRITER = "a SQL program that writes to the default database";
 
-  private final String self;
-  private final Group group;
-  private final MemberChannels channels;
+  private final OtherServers others;
   private final BackupSource source;
   private final Replica replica;
   private final Semaphore turn = new Semaphore(1);
 
   public Backups(OtherServers others, BackupSource source) {
-    this.self = others.self();
-    this.group = others.group();
-    this.channels = others.channels();
+    this.others = others;
     this.source = source;
     this.replica = source.replica();
   }
@@ -73,10 +68,11 @@ public final class Backups {
       return;
     }
     if (!replica.history().isComplete()) {
-      throw rejected(self + " is still fetching earlier runs; try again later");
+      throw rejected(others.self() + " is still fetching earlier runs; try again later");
     }
     if (!turn.tryAcquire()) {
-      throw rejected("another backup is running on " + self + "; try again when it has ended");
+      throw rejected(
+          "another backup is running on " + others.self() + "; try again when it has ended");
     }
     try {
       Pieces out = new Pieces(piece -> send(client, BackupChunk.newBuilder().setData(piece)));
@@ -102,10 +98,10 @@ public final class Backups {
     Group.Member holder =
         replica.workerStatuses(0).stream()
             .filter(worker -> worker.labels().contains(Labels.DEFAULT_DATABASE))
-            .flatMap(worker -> group.members().find(worker.id().value()).stream())
+            .flatMap(worker -> others.group().members().find(worker.id().value()).stream())
             .findFirst()
             .orElseThrow(() -> withoutDatabase("no running server has the default database"));
-    return holder.id().equals(self) ? Optional.empty() : Optional.of(holder);
+    return holder.id().equals(others.self()) ? Optional.empty() : Optional.of(holder);
   }
 
   private void relay(Group.Member holder, BackupRequest request, Predicate<BackupChunk> client) {
@@ -113,7 +109,7 @@ public final class Backups {
     try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
       call.run(
           () -> {
-            Channel channel = channels.channel(holder.address());
+            Channel channel = others.channels().channel(holder.address());
             // Releases without authentication have only the users' call.
             Iterator<BackupChunk> chunks =
                 replica.state().auth().authority().isPresent()

@@ -45,9 +45,4 @@ public record NodeSettings(
   public WorkerId workerId() {
     return worker.worker();
   }
-
-  /** How many attempts it runs at a time. */
-  public int slots() {
-    return worker.slots();
-  }
 }

@@ -132,9 +132,8 @@ public record AuthService(AuthStore store, ClusterAdmin admin, NodeSecurity node
             .orElseThrow(
                 () ->
                     AuthErrors.notFound(
-                        "node "
-                            + Quoting.quote(id)
-                            + " does not exist; see: signalbox auth node list")));
+                        "node %s does not exist; see: signalbox auth node list"
+                            .formatted(Quoting.quote(id)))));
   }
 
   private boolean isUp(ClusterInfo.Member member) {

@@ -74,9 +74,8 @@ public record Tokens(AuthStore store) {
 
   static ServiceException notFound(String id) {
     return AuthErrors.notFound(
-        "token "
-            + Quoting.quote(id)
-            + " does not exist. Give a token by its id, not its name; see: signalbox auth token list");
+        "token %s does not exist. Give a token by its id, not its name; see: signalbox auth token list"
+            .formatted(Quoting.quote(id)));
   }
 
   public TokenInfo info(ApiToken token) {

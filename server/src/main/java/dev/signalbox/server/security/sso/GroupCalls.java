@@ -51,9 +51,8 @@ record GroupCalls(AuthStore store) {
             .orElseThrow(
                 () ->
                     AuthErrors.notFound(
-                        "group "
-                            + Quoting.quote(group)
-                            + " has no roles; see: signalbox auth group list"));
+                        "group %s has no roles; see: signalbox auth group list"
+                            .formatted(Quoting.quote(group))));
     store.update(GroupBinding.KIND, group, _ -> Optional.empty());
     return message(binding);
   }

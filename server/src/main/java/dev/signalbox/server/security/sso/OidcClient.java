@@ -122,9 +122,8 @@ final class OidcClient {
             .findFirst();
     if (insecure.isPresent()) {
       throw SsoErrors.misconfigured(
-          "the identity provider's endpoint "
-              + SsoErrors.shown(insecure.get().toString())
-              + " does not use https");
+          "the identity provider's endpoint %s does not use https"
+              .formatted(SsoErrors.shown(insecure.get().toString())));
     }
     return found;
   }

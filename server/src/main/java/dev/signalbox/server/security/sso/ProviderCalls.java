@@ -133,9 +133,8 @@ record ProviderCalls(AuthStore store, Providers providers) {
   private static String word(String text, String what) {
     if (!WORD.matcher(text).matches()) {
       throw SsoErrors.invalid(
-          what
-              + " must have 1 to 256 ASCII characters without spaces, unlike "
-              + Quoting.quote(text));
+          "%s must have 1 to 256 ASCII characters without spaces, unlike %s"
+              .formatted(what, Quoting.quote(text)));
     }
     return text;
   }

@@ -8,12 +8,14 @@ import dev.signalbox.api.v1.TestAlertChannelRequest;
 import dev.signalbox.api.v1.TestAlertChannelResponse;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.raft.replica.ReplicatedState;
-import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.alert.Answer;
 import dev.signalbox.server.service.alert.Receivers;
 import dev.signalbox.server.service.common.Roles;
@@ -67,7 +69,10 @@ public record AlertService(ReplicatedState replica, Receivers receivers) {
       throws InterruptedException {
     String name = request.getChannel();
     if (!receivers.names().contains(name)) {
-      throw ApiErrors.noSuchAlertChannel(name, Nearest.hint(name, receivers.names()));
+      throw new ServiceException(
+          ErrorCode.ALERT_CHANNEL_NOT_FOUND,
+          "alert channel %s does not exist.%s Define it with alerts.NAME.url in the server's configuration"
+              .formatted(Quoting.quote(name), Nearest.hint(name, receivers.names())));
     }
     Answer answer = receivers.test(name);
     // Whoever leads sends what is owed, by its own configuration.

@@ -56,7 +56,7 @@ public final class Documents {
     if (!document.getWorker().isEmpty()) {
       SpecCheck.name("document.worker", document.getWorker()).ifPresent(problems::add);
     }
-    refuse(problems);
+    ApiErrors.rejectIfAny(problems);
     byte[] text = document.getText().getBytes(StandardCharsets.UTF_8);
     var defaults =
         new JobFile.Defaults(
@@ -112,7 +112,7 @@ public final class Documents {
         problems.add(new Problem("alerts.to", what + hint + advice));
       }
     }
-    refuse(problems);
+    ApiErrors.rejectIfAny(problems);
     // What is kept says all of itself: it may be applied again from anywhere.
     String text = NamespaceWriter.write(document.getText(), good.spec().name());
     return new JobDefinition(
@@ -193,13 +193,7 @@ public final class Documents {
         case Action.WaitFor wait -> tasks.add(task);
       }
     }
-    refuse(problems);
+    ApiErrors.rejectIfAny(problems);
     return job.withTasks(tasks);
-  }
-
-  private static void refuse(List<Problem> problems) {
-    if (!problems.isEmpty()) {
-      throw ApiErrors.badSpec(problems);
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.server.service.output;
 
 import dev.signalbox.api.v1.InputRequest;
 import dev.signalbox.api.v1.InputResponse;
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;
 import dev.signalbox.core.run.Run;
@@ -11,6 +12,7 @@ import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.raft.replica.Wakeups;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ServiceException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -45,7 +47,11 @@ final class Inputs {
   /** Waits a few seconds for the task to begin, or to have room. */
   InputResponse send(Run run, InputRequest request, Presence client) throws InterruptedException {
     if (!run.taskSpec(0).input()) {
-      throw ApiErrors.noInput(run.id());
+      throw new ServiceException(
+          ErrorCode.INPUT_NOT_ACCEPTED,
+          "the task of run "
+              + run.id()
+              + " does not accept input; to send input, submit it with `input`");
     }
     if (request.getOffset() < 0 || request.getData().size() > InputPart.BYTES_MAX) {
       throw ApiErrors.badRequest(

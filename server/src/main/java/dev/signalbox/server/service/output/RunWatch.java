@@ -1,10 +1,11 @@
 package dev.signalbox.server.service.output;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.raft.replica.Wakeups;
-import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Presence;
+import dev.signalbox.server.rpc.ServiceException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,10 @@ final class RunWatch implements AutoCloseable {
   void await(Duration timeout) throws InterruptedException {
     if (waiter == null) {
       if (limit != null && !limit.free().tryAcquire()) {
-        throw ApiErrors.tooManyWaiting(limit.max());
+        throw new ServiceException(
+            ErrorCode.TOO_MANY_FETCHES,
+            "the limit of %s waiting fetches is reached; fetch without `wait`, or retry later"
+                .formatted(limit.max()));
       }
       waiter = replica.wakeups().listen(run);
       client.waitsAt(waiter);

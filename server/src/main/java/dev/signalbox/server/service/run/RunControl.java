@@ -169,7 +169,10 @@ public record RunControl(
       return RunMessages.full(run.orElseThrow(() -> RunFinder.noSuchRun(caller, reference.run())));
     }
     throw run.filter(found -> found.state().terminal()).isPresent()
-        ? ApiErrors.ended(reference.run())
+        ? new ServiceException(
+            ErrorCode.TASK_NOT_MARKABLE,
+            "run %s has ended, so its tasks cannot be marked; to run them again, use `signalbox retry`"
+                .formatted(reference.run()))
         : ApiErrors.rejected(rejected);
   }
 }

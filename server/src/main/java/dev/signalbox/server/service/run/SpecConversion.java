@@ -65,7 +65,7 @@ final class SpecConversion {
     if (request.hasSpec() || request.hasDocument() || !request.getName().isEmpty()) {
       conversion.problem("job", "name, spec and document cannot be combined with a registered job");
     }
-    conversion.stopAtProblems();
+    ApiErrors.rejectIfAny(conversion.problems);
     Submission submission = conversion.ofJob(request, job.spec(), job.priority());
     return conversion.withWindow(
         submission.withOrigin(Origin.ofVersion(job.latest().number())), job.schedule(), windows);
@@ -87,7 +87,7 @@ final class SpecConversion {
   private Submission ofDocument(RunRequest request, Submitter from, RunWindows windows) {
     if (request.hasSpec()) {
       problem("spec", "cannot be combined with document; remove one of them");
-      stopAtProblems();
+      ApiErrors.rejectIfAny(problems);
     }
     Good job = Documents.read(request.getDocument(), from);
     return withWindow(ofJob(request, job.spec(), job.priority()), job.schedule(), windows);
@@ -112,7 +112,7 @@ final class SpecConversion {
     for (int i = 0; i < spec.getTasksCount() && problems.size() < SpecCheck.PROBLEMS_MAX; i++) {
       task(i, spec.getTasks(i));
     }
-    stopAtProblems();
+    ApiErrors.rejectIfAny(problems);
     var job =
         new dev.signalbox.core.job.JobSpec(
             spec.getName(),
@@ -135,7 +135,7 @@ final class SpecConversion {
     String queue = request.getQueue().isEmpty() ? job.queue() : request.getQueue();
     SpecCheck.fullName("name", name).ifPresent(problems::add);
     SpecCheck.fullName("queue", queue).ifPresent(problems::add);
-    stopAtProblems();
+    ApiErrors.rejectIfAny(problems);
     long timeoutMs =
         request.hasTimeout() ? ms("timeout", true, request.getTimeout()) : job.timeoutMs();
     return new Submission(
@@ -149,7 +149,7 @@ final class SpecConversion {
 
   private Submission checked(Submission submission) {
     problems.addAll(SubmissionCheck.check(submission));
-    stopAtProblems();
+    ApiErrors.rejectIfAny(problems);
     return submission;
   }
 
@@ -302,11 +302,5 @@ final class SpecConversion {
 
   private void problem(String path, String message) {
     problems.add(new Problem(path, message));
-  }
-
-  private void stopAtProblems() {
-    if (!problems.isEmpty()) {
-      throw ApiErrors.badSpec(problems);
-    }
   }
 }

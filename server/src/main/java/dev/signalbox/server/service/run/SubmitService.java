@@ -84,10 +84,8 @@ public final class SubmitService {
     int count = request.getRequestsCount();
     if (count == 0 || count > limits.batchMax()) {
       throw ApiErrors.badRequest(
-          "a batch must have 1 to "
-              + limits.batchMax()
-              + " submissions, but this one has "
-              + count);
+          "a batch must have 1 to %s submissions, but this one has %s"
+              .formatted(limits.batchMax(), count));
     }
     refuseIfRefusing();
     awaitState(request.getRequestsList());

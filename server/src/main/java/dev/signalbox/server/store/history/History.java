@@ -272,7 +272,7 @@ public final class History implements AutoCloseable {
     } catch (SQLException | MalformedException e) {
       Path file = segments.file(key.number());
       if (e instanceof SQLException && !Sqlite.damaged(e) && Files.exists(file)) {
-        throw new HistoryException(
+        throw new IllegalStateException(
             ErrorCode.HISTORY_UNREADABLE.message("the history cannot be read: " + e.getMessage()),
             e);
       }

@@ -73,12 +73,9 @@ final class OpenSegment implements AutoCloseable {
       if (format != 0) {
         throw new CodedIOException(
             ErrorCode.HISTORY_WRONG_VERSION,
-            file
-                + " has format "
-                + format
-                + ", but this version supports format "
-                + FORMAT
-                + ". Start the version of Signalbox that wrote it.");
+            ("%s has format %s, but this version supports format %s. Start the version of"
+                    + " Signalbox that wrote it.")
+                .formatted(file, format, FORMAT));
       }
       connection.setAutoCommit(false);
       statement.execute(

@@ -84,9 +84,9 @@ record StepTemplate(ObjectNode json) {
     json.put("podSpecPatch", Serialization.asJson(pod.getSpec()));
     if (json.toString().contains("{{")) {
       throw new CannotRunException(
-          ErrorCode.ARGO_INVALID_TASK.message(
-              "a path of the task, or the pod template in kubernetes.pod, contains {{,"
-                  + " which Argo would expand: remove it, or use runs-on: kubernetes"));
+          ErrorCode.ARGO_INVALID_TASK,
+          "a path of the task, or the pod template in kubernetes.pod, contains {{,"
+              + " which Argo would expand: remove it, or use runs-on: kubernetes");
     }
     return new StepTemplate(json);
   }

@@ -60,10 +60,10 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     }
     if (workflow.steps(name).isEmpty()) {
       throw new CannotRunException(
-          ErrorCode.ARGO_TOO_MANY_STEPS.message(
-              "with this task's steps the workflow would exceed "
-                  + SPEC_CHARS_MAX
-                  + " bytes: split the job, or use runs-on: kubernetes"));
+          ErrorCode.ARGO_TOO_MANY_STEPS,
+          "with this task's steps the workflow would exceed "
+              + SPEC_CHARS_MAX
+              + " bytes: split the job, or use runs-on: kubernetes");
     }
     pods.create(secret, workflow.resource());
   }
@@ -149,15 +149,14 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
     if (hasSucceeded(node)) {
       return new Step.Never(
           Outcome.lost(
-              ErrorCode.CONTAINER_OUTPUT_LOST.message(
-                  "step %s has succeeded, but its pod was removed before its output was read"
-                      .formatted(step.name()))));
+              ErrorCode.CONTAINER_OUTPUT_LOST,
+              "step %s has succeeded, but its pod was removed before its output was read"
+                  .formatted(step.name())));
     }
     if (node.has("hostNodeName") || step.isWithdrawn() || workflow.isShutDown()) {
       return new Step.Never(
           Outcome.lost(
-              ErrorCode.CONTAINER_REMOVED.message(
-                  "the pod of step " + step.name() + " no longer exists")));
+              ErrorCode.CONTAINER_REMOVED, "the pod of step " + step.name() + " no longer exists"));
     }
     if (RunWorkflow.isFinished(node)) {
       boolean omitted = index > 0 && node.path("phase").asText().equals("Omitted");
@@ -178,8 +177,8 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
   private static Step givenUp(JsonNode status) {
     return new Step.Never(
         Outcome.failed(
-            ErrorCode.ARGO_FAILED.message(
-                "Argo did not run the step: " + status.path("message").asText())));
+            ErrorCode.ARGO_FAILED,
+            "Argo did not run the step: " + status.path("message").asText()));
   }
 
   private static String why(RunWorkflow workflow, JsonNode node) {

@@ -141,17 +141,16 @@ public final class Workflows implements Workload.Kind {
       } catch (KubernetesClientException e) {
         if (e.getCode() == Pods.NOT_FOUND) {
           throw new CannotRunException(
-              ErrorCode.ARGO_NOT_INSTALLED.message(
-                  "the Kubernetes cluster has no Argo Workflows, or no namespace "
-                      + pods.namespace()
-                      + ": see docs/guides/argo.md"));
+              ErrorCode.ARGO_NOT_INSTALLED,
+              "the Kubernetes cluster has no Argo Workflows, or no namespace %s: see docs/guides/argo.md"
+                  .formatted(pods.namespace()));
         }
         if (e.getCode() == INVALID && Pods.words(e).contains("Too many")) {
           throw new CannotRunException(
-              ErrorCode.ARGO_TOO_MANY_STEPS.message(
-                  "the run has more steps than this Argo allows in a workflow, which is "
-                      + ALWAYS_ALLOWED_STEPS
-                      + " with the default CRDs of Argo 4: split the job, or use runs-on: kubernetes"));
+              ErrorCode.ARGO_TOO_MANY_STEPS,
+              "the run has more steps than this Argo allows in a workflow, which is "
+                  + ALWAYS_ALLOWED_STEPS
+                  + " with the default CRDs of Argo 4: split the job, or use runs-on: kubernetes");
         }
         throw e;
       }

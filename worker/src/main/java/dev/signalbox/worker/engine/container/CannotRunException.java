@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.container;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Outcome;
 
 /** An attempt cannot run, however often it is tried. The message is for users, with its code. */
@@ -8,6 +9,10 @@ public final class CannotRunException extends Exception {
 
   public CannotRunException(String message) {
     super(message);
+  }
+
+  public CannotRunException(ErrorCode code, String text) {
+    super(code.message(text));
   }
 
   public Outcome outcome() {

@@ -20,8 +20,8 @@ public record RegistryLogin(String registry, String user, String password) {
     String[] login = secret.strip().split(":", 2);
     if (login.length < 2) {
       throw new CannotRunException(
-          ErrorCode.CONTAINER_REJECTED.message(
-              "the secret named by container.credentials must have the form" + " USER:PASSWORD"));
+          ErrorCode.CONTAINER_REJECTED,
+          "the secret named by container.credentials must have the form" + " USER:PASSWORD");
     }
     return Optional.of(new RegistryLogin(registryOf(task.container().image()), login[0], login[1]));
   }

@@ -40,7 +40,7 @@ public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long
     // Nobody has checked a run that a schedule began on its queue's default engine.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {
-      throw new CannotRunException(ErrorCode.SPEC_INVALID.message(problem.get()));
+      throw new CannotRunException(ErrorCode.SPEC_INVALID, problem.get());
     }
     long asked = task.limits().memoryBytes();
     long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);

@@ -70,8 +70,8 @@ public final class SqlLog extends LineSink {
     return whole || outcome.state() != AttemptState.SUCCEEDED
         ? outcome
         : Outcome.lost(
-            ErrorCode.CONTAINER_OUTPUT_LOST.message(
-                "the statements have run, but their results are incomplete: the"
-                    + " container's log is gone, or the results exceed sql.output-max"));
+            ErrorCode.CONTAINER_OUTPUT_LOST,
+            "the statements have run, but their results are incomplete: the"
+                + " container's log is gone, or the results exceed sql.output-max");
   }
 }

@@ -173,7 +173,7 @@ final class ContainerAttempt {
         if (!thread.isClosed()) {
           LOG.error("attempt={} event=failed", key, e);
           thread.stop(this::stopOnce, 0);
-          end(End.now(Outcome.lost(ErrorCode.EXEC_INTERNAL.message("internal error: " + e))));
+          end(End.now(Outcome.lost(ErrorCode.EXEC_INTERNAL, "internal error: " + e)));
         }
         return;
       } catch (IOException e) {
@@ -354,9 +354,9 @@ final class ContainerAttempt {
     } else {
       outcome =
           Outcome.lost(
-              ErrorCode.CONTAINER_REMOVED.message(
-                  "the container %s no longer exists: it was removed, or its worker's lease expired"
-                      .formatted(container)));
+              ErrorCode.CONTAINER_REMOVED,
+              "the container %s no longer exists: it was removed, or its worker's lease expired"
+                  .formatted(container));
     }
     Optional<ContainerFiles> files = files();
     if (files.isPresent() && Collected.appliesTo(outcome)) {

@@ -22,8 +22,8 @@ record ContainerFiles(DockerApi docker, String container, Workspace workspace) {
         docker.unpack(container, archive);
       } catch (RefusedException e) {
         throw new CannotRunException(
-            ErrorCode.FILE_COPY_FAILED.message(
-                "cannot copy files to " + upload.target() + ": " + e.words()));
+            ErrorCode.FILE_COPY_FAILED,
+            "cannot copy files to " + upload.target() + ": " + e.words());
       }
       Files.delete(archive);
     }

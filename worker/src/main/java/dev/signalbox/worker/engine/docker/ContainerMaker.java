@@ -64,10 +64,10 @@ record ContainerMaker(
       }
       if (asked.pull() != Pull.MISSING) {
         throw new CannotRunException(
-            ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
-                ("the image %s is not on this worker, and pull is \"%s\"; pull the image on the"
-                        + " worker, or set pull: missing")
-                    .formatted(asked.image(), asked.pull().word())));
+            ErrorCode.CONTAINER_IMAGE_NOT_FOUND,
+            ("the image %s is not on this worker, and pull is \"%s\"; pull the image on the"
+                    + " worker, or set pull: missing")
+                .formatted(asked.image(), asked.pull().word()));
       }
     }
     pull(asked.image());
@@ -110,10 +110,10 @@ record ContainerMaker(
       return;
     }
     throw new CannotRunException(
-        ErrorCode.CONTAINER_IMAGE_NOT_FOUND.message(
-            ("the image %s cannot be pulled: %s; check the image name, the credentials, and that"
-                    + " this worker can reach the registry")
-                .formatted(image, String.join("; ", problems.reversed()))));
+        ErrorCode.CONTAINER_IMAGE_NOT_FOUND,
+        ("the image %s cannot be pulled: %s; check the image name, the credentials, and that"
+                + " this worker can reach the registry")
+            .formatted(image, String.join("; ", problems.reversed())));
   }
 
   private Optional<ObjectNode> storedLogin(String image, List<String> problems) {

@@ -195,8 +195,7 @@ final class PodAttempt {
         }
       } catch (RuntimeException e) {
         LOG.error("attempt={} event=failed", key, e);
-        return Outcome.lost(
-            ErrorCode.CONTAINER_FAILED.message("cannot create or watch the pod: " + e));
+        return Outcome.lost(ErrorCode.CONTAINER_FAILED, "cannot create or watch the pod: " + e);
       }
     }
     throw new InterruptedException();
@@ -210,13 +209,13 @@ final class PodAttempt {
     if (Pods.lacksRight(e)) {
       return Optional.of(
           Outcome.lost(
-              ErrorCode.CONTAINER_FORBIDDEN.message(
-                  "the account lacks a permission listed in docs/kubernetes-role.yaml: %s"
-                      .formatted(Pods.words(e)))));
+              ErrorCode.CONTAINER_FORBIDDEN,
+              "the account lacks a permission listed in docs/kubernetes-role.yaml: %s"
+                  .formatted(Pods.words(e))));
     }
     // A pod that exists keeps running, and is worth waiting for.
     return Pods.lacksCredentials(e) && specs.isPresent() && adoption.isEmpty()
-        ? Optional.of(Outcome.lost(ErrorCode.CONTAINER_FORBIDDEN.message(cause(e))))
+        ? Optional.of(Outcome.lost(ErrorCode.CONTAINER_FORBIDDEN, cause(e)))
         : Optional.empty();
   }
 
@@ -254,9 +253,9 @@ final class PodAttempt {
         case Step.Unknown(String why) -> {
           if (unknownPolls * STEP_POLL_MS > UNKNOWN_STEP_MAX.toMillis()) {
             return Outcome.lost(
-                ErrorCode.ARGO_FAILED.message(
-                    "the step got no pod within %d minutes. %s"
-                        .formatted(UNKNOWN_STEP_MAX.toMinutes(), why)));
+                ErrorCode.ARGO_FAILED,
+                "the step got no pod within %d minutes. %s"
+                    .formatted(UNKNOWN_STEP_MAX.toMinutes(), why));
           }
           Thread.sleep(STEP_POLL_MS);
         }
@@ -290,7 +289,7 @@ final class PodAttempt {
         throw e;
       }
       throw new CannotRunException(
-          ErrorCode.CONTAINER_REJECTED.message("Kubernetes rejected the pod: " + said));
+          ErrorCode.CONTAINER_REJECTED, "Kubernetes rejected the pod: " + said);
     }
     specs = Optional.empty();
     // A stop during the creation may have found no workload.

@@ -200,9 +200,9 @@ final class PodOutput implements AutoCloseable {
           .copy(lines, workload.filter(sql), this::grown);
     } catch (PodLog.ShortenedException e) {
       throw new CannotRunException(
-          ErrorCode.CONTAINER_OUTPUT_LOST.message(
-              "the results are incomplete: the pod was recreated, or its log was"
-                  + " rotated, while no server was reading it"));
+          ErrorCode.CONTAINER_OUTPUT_LOST,
+          "the results are incomplete: the pod was recreated, or its log was"
+              + " rotated, while no server was reading it");
     }
     boolean spooled = sql.isDone() && follow;
     if (spooled) {

@@ -239,8 +239,8 @@ public record PodSpecs(
     } catch (RuntimeException e) {
       // Its parsers throw many kinds.
       throw new CannotRunException(
-          ErrorCode.CONTAINER_REJECTED.message(
-              "the pod template in kubernetes.pod cannot be used: " + e.getMessage()));
+          ErrorCode.CONTAINER_REJECTED,
+          "the pod template in kubernetes.pod cannot be used: " + e.getMessage());
     }
   }
 
@@ -258,8 +258,8 @@ public record PodSpecs(
 
   private static CannotRunException refused(String field, String value, String instead) {
     return new CannotRunException(
-        ErrorCode.CONTAINER_REJECTED.message(
-            "Kubernetes does not support %s \"%s\"; use %s".formatted(field, value, instead)));
+        ErrorCode.CONTAINER_REJECTED,
+        "Kubernetes does not support %s \"%s\"; use %s".formatted(field, value, instead));
   }
 
   private static void user(ContainerBuilder main, String user) throws CannotRunException {
@@ -436,10 +436,10 @@ public record PodSpecs(
     long bytes = data.values().stream().mapToLong(each -> each.length).sum();
     if (bytes > SECRET_BYTES_MAX) {
       throw new CannotRunException(
-          ErrorCode.CONTAINER_SECRET_TOO_LARGE.message(
-              ("the task's program, files and secrets total %s bytes (SQL compressed), and the"
-                      + " limit of Kubernetes is %s: split the task, or put files into the image or a volume")
-                  .formatted(bytes, SECRET_BYTES_MAX)));
+          ErrorCode.CONTAINER_SECRET_TOO_LARGE,
+          ("the task's program, files and secrets total %s bytes (SQL compressed), and the"
+                  + " limit of Kubernetes is %s: split the task, or put files into the image or a volume")
+              .formatted(bytes, SECRET_BYTES_MAX));
     }
     data.forEach((key, value) -> secret.addToData(key, Base64.getEncoder().encodeToString(value)));
     return data.isEmpty() ? Optional.empty() : Optional.of(secret.build());

@@ -198,23 +198,23 @@ record PodState(
         || REJECTED.matcher(reason).matches()
         || text(status.getMessage()).startsWith("Pod was rejected")) {
       return Outcome.lost(
-          ErrorCode.CONTAINER_REMOVED.message(
-              "Kubernetes terminated the pod (" + reason + "): " + text(status.getMessage())));
+          ErrorCode.CONTAINER_REMOVED,
+          "Kubernetes terminated the pod (" + reason + "): " + text(status.getMessage()));
     }
     if (ended == null) {
       return Outcome.failed(
-          ErrorCode.CONTAINER_FAILED.message(
-              "the pod failed: "
-                  + reason
-                  + " "
-                  + condition(status, "Initialized", "False").orElse(text(status.getMessage()))));
+          ErrorCode.CONTAINER_FAILED,
+          "the pod failed: "
+              + reason
+              + " "
+              + condition(status, "Initialized", "False").orElse(text(status.getMessage())));
     }
     int code = Objects.requireNonNullElse(ended.getExitCode(), -1);
     String why = text(ended.getReason());
     if (UNKNOWN_END.contains(why)) {
       return Outcome.lost(
-          ErrorCode.CONTAINER_REMOVED.message(
-              "the node has lost the container (%s): %s".formatted(why, text(ended.getMessage()))));
+          ErrorCode.CONTAINER_REMOVED,
+          "the node has lost the container (%s): %s".formatted(why, text(ended.getMessage())));
     }
     if (why.equals("OOMKilled")) {
       return new Outcome(
@@ -229,9 +229,9 @@ record PodState(
         code != 0 && text(ended.getMessage()).matches("(?s)failed to (find name|start command).*");
     return notFound || NO_PROGRAM.contains(why)
         ? Outcome.failed(
-            ErrorCode.CONTAINER_PROGRAM_NOT_FOUND.message(
-                "the program or its interpreter was not found in the image: "
-                    + text(ended.getMessage())))
+            ErrorCode.CONTAINER_PROGRAM_NOT_FOUND,
+            "the program or its interpreter was not found in the image: "
+                + text(ended.getMessage()))
         : Outcome.exited(code);
   }
 

@@ -316,9 +316,9 @@ public final class Pods implements AutoCloseable {
         || (e.getCause() instanceof WebSocketHandshakeException refused
             && refused.getResponse().code() == FORBIDDEN)) {
       throw new CannotRunException(
-          ErrorCode.CONTAINER_REJECTED.message(
-              "files and large results need pods/exec, which Kubernetes denies to"
-                  + " this server: grant get and create on pods/exec"));
+          ErrorCode.CONTAINER_REJECTED,
+          "files and large results need pods/exec, which Kubernetes denies to"
+              + " this server: grant get and create on pods/exec");
     }
   }
 

@@ -26,7 +26,7 @@ interface Look {
 
     /** It can never be seen. */
     static Seen never(String why) {
-      return new Seen(why, Optional.of(Outcome.failed(ErrorCode.TASK_WAIT_INVALID.message(why))));
+      return new Seen(why, Optional.of(Outcome.failed(ErrorCode.TASK_WAIT_INVALID, why)));
     }
   }
 

@@ -66,9 +66,9 @@ public final class ProbeEngine implements Engine {
     if (!reserve(order.key(), wait)) {
       Outcome outcome =
           Outcome.failed(
-              ErrorCode.TASK_WAIT_INVALID.message(
-                  "the paths, URLs and texts of this worker's wait-for tasks would"
-                      + " exceed 16 MiB in total; shorten them"));
+              ErrorCode.TASK_WAIT_INVALID,
+              "the paths, URLs and texts of this worker's wait-for tasks would"
+                  + " exceed 16 MiB in total; shorten them");
       listener.ended(order.key(), outcome);
       return;
     }
@@ -82,8 +82,7 @@ public final class ProbeEngine implements Engine {
     } catch (IOException e) {
       listener.ended(
           order.key(),
-          Outcome.failed(
-              ErrorCode.EXEC_FILES_FAILED.message("cannot reread the attempt's output: " + e)));
+          Outcome.failed(ErrorCode.EXEC_FILES_FAILED, "cannot reread the attempt's output: " + e));
     }
   }
 
@@ -144,8 +143,7 @@ public final class ProbeEngine implements Engine {
       if (!looks.isShutdown()) {
         // Without its message, which may contain a URL with a secret.
         probe.end(
-            Outcome.failed(
-                ErrorCode.EXEC_INTERNAL.message("internal error: " + e.getClass().getName())));
+            Outcome.failed(ErrorCode.EXEC_INTERNAL, "internal error: " + e.getClass().getName()));
         LOG.error(
             "event=probe-failed type={} at={}",
             e.getClass().getName(),

@@ -453,8 +453,7 @@ final class SupervisorClient implements AutoCloseable {
         sendOrder(entry, order);
       } else if (entry.stop == null) {
         entry.end(
-            Outcome.lost(
-                ErrorCode.EXEC_JOURNAL_LOST.message("the task supervisor has lost its journal")));
+            Outcome.lost(ErrorCode.EXEC_JOURNAL_LOST, "the task supervisor has lost its journal"));
       }
     }
     synchronized (this) {

@@ -111,7 +111,6 @@ public record ValuesReader(
 
   /** The end of an attempt whose values cannot be read. */
   public static Outcome refused(String why) {
-    return Outcome.failed(
-        ErrorCode.TASK_OUTPUTS_INVALID.message("cannot read the task's outputs: " + why));
+    return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }
 }
