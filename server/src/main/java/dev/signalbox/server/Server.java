@@ -8,7 +8,7 @@ import dev.signalbox.core.token.TokenCodec;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.LeaderCalls;
 import dev.signalbox.server.cluster.MemberChannels;
-import dev.signalbox.server.cluster.MembersCalls;
+import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.cluster.MembershipCheck;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.cluster.SignOff;
@@ -64,7 +64,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One server: builds its layers from the bottom up, starts them, and closes them in reverse. */
+/** One server: builds its layers, starts them, and closes them in reverse. */
 final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
@@ -221,7 +221,7 @@ final class Server implements AutoCloseable {
 
   /** From now on other servers can call this one. Users wait at the gate. */
   private void connectHandlers() throws IOException {
-    MembersCalls members = cluster.handlers();
+    MembersService members = cluster.handlers();
     var workers =
         new WorkerCalls(cluster, store.outputs(), rules.secrets()::open, context.blocking());
     context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);

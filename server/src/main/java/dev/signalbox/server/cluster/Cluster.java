@@ -148,8 +148,8 @@ public final class Cluster {
   }
 
   /** The handlers for the calls of other servers. */
-  public MembersCalls handlers() {
-    return new MembersCalls(
+  public MembersService handlers() {
+    return new MembersService(
         this,
         new Administration(this, replica, others, conditions),
         inputs,

@@ -365,8 +365,9 @@ public final class FakeReplica
 
   /** Describes one server, and changes nothing. */
   private static final class OneServer implements ClusterAdmin {
-    private static final ServiceException UNAVAILABLE =
-        ServiceException.of("SB-CLUSTER-503: the log is being opened");
+    private static ServiceException unavailable() {
+      return ServiceException.of("SB-CLUSTER-503: the log is being opened");
+    }
 
     @Override
     public ClusterInfo describe() {
@@ -377,22 +378,22 @@ public final class FakeReplica
 
     @Override
     public void remove(String id) {
-      throw UNAVAILABLE;
+      throw unavailable();
     }
 
     @Override
     public void finalizeUpgrade() {
-      throw UNAVAILABLE;
+      throw unavailable();
     }
 
     @Override
     public void transferLeader(String id) {
-      throw UNAVAILABLE;
+      throw unavailable();
     }
 
     @Override
     public void drain(String id, boolean drained) {
-      throw UNAVAILABLE;
+      throw unavailable();
     }
   }
 

@@ -16,9 +16,53 @@ import javax.net.SocketFactory;
 final class NomadScheduler implements Scheduler {
   private static final Duration READY_TIMEOUT = Duration.ofSeconds(90);
 
+  private final Path directory = BenchServer.newDataDir();
+  private final List<Process> agents = new ArrayList<>();
+  private final List<HttpConnection.Post> submissions = new ArrayList<>();
+
+  private NomadScheduler() throws IOException {}
+
+  /** Empty unless {@code SIGNALBOX_BENCH_NOMAD} has the path of the program. */
+  static Optional<Launcher> find() {
+    return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"))
+        .map(program -> (servers, command) -> start(program, servers, command));
+  }
+
+  private static Scheduler start(String program, int servers, List<String> command)
+      throws IOException, InterruptedException {
+    NomadScheduler nomad = new NomadScheduler();
+    try {
+      List<Integer> ports = BenchCluster.freePorts(3 * servers);
+      for (int i = 0; i < servers; i++) {
+        nomad.spawn(program, ports);
+      }
+      try (HttpConnection ready = nomad.awaitClients()) {
+        ready.post("/v1/jobs", job(command));
+      }
+      return nomad;
+    } catch (IOException | InterruptedException e) {
+      nomad.close();
+      throw e;
+    }
+  }
+
+  /** Each agent has three ports: for HTTP, RPC and gossip. */
+  private void spawn(String program, List<Integer> ports) throws IOException {
+    int index = agents.size();
+    List<Integer> own = ports.subList(3 * index, 3 * index + 3);
+    Path data = directory.resolve("n" + index);
+    Path config = directory.resolve(index + ".hcl");
+    Files.writeString(config, agentConfig(index, data, own, ports));
+    var endpoint =
+        new HttpConnection.Endpoint("127.0.0.1:" + own.get(0), SocketFactory.getDefault(), "");
+    submissions.add(new HttpConnection.Post(endpoint, "/v1/job/start/dispatch", "{}"));
+    var builder = new ProcessBuilder(program, "agent", "-config", config.toString());
+    agents.add(builder.redirectErrorStream(true).redirectOutput(BenchServer.log()).start());
+  }
+
   /** The allowlist omits the fingerprinters that would contact cloud metadata services. */
-  private static final String CONFIG =
-      """
+  private static String agentConfig(int index, Path data, List<Integer> own, List<Integer> all) {
+    return """
       name = "n%d"
       data_dir = "%s"
       bind_addr = "127.0.0.1"
@@ -44,60 +88,17 @@ final class NomadScheduler implements Scheduler {
         }
       }
       plugin "raw_exec" { config { enabled = true } }
-      """;
-
-  private static final String JOB =
       """
+        .formatted(index, data, own.get(0), own.get(1), own.get(2), all.size() / 3, all.get(2));
+  }
+
+  private static String job(List<String> command) {
+    return """
       {"Job":{"ID":"start","Type":"batch","ParameterizedJob":{},"TaskGroups":[{"Name":"g",
        "EphemeralDisk":{"SizeMB":10},"Tasks":[{"Name":"t","Driver":"raw_exec",
        "Config":{"command":"%s","args":["%s"]},"Resources":{"CPU":1,"MemoryMB":16},
-       "LogConfig":{"MaxFiles":1,"MaxFileSizeMB":1}}]}]}}""";
-
-  private final Path directory = BenchServer.newDataDir();
-  private final List<Process> agents = new ArrayList<>();
-  private final List<HttpConnection.Post> submissions = new ArrayList<>();
-
-  private NomadScheduler() throws IOException {}
-
-  /** Empty unless {@code SIGNALBOX_BENCH_NOMAD} has the path of the program. */
-  static Optional<Launcher> find() {
-    return Optional.ofNullable(System.getenv("SIGNALBOX_BENCH_NOMAD"))
-        .map(program -> (servers, command) -> start(program, servers, command));
-  }
-
-  private static Scheduler start(String program, int servers, List<String> command)
-      throws IOException, InterruptedException {
-    NomadScheduler nomad = new NomadScheduler();
-    try {
-      List<Integer> ports = BenchCluster.freePorts(3 * servers);
-      for (int i = 0; i < servers; i++) {
-        nomad.spawn(program, ports);
-      }
-      try (HttpConnection ready = nomad.awaitClients()) {
-        ready.post("/v1/jobs", JOB.formatted(command.get(0), command.get(1)));
-      }
-      return nomad;
-    } catch (IOException | InterruptedException e) {
-      nomad.close();
-      throw e;
-    }
-  }
-
-  /** Each agent has three ports: for HTTP, RPC and gossip. */
-  private void spawn(String program, List<Integer> ports) throws IOException {
-    int index = agents.size();
-    List<Integer> own = ports.subList(3 * index, 3 * index + 3);
-    Path data = directory.resolve("n" + index);
-    Path config = directory.resolve(index + ".hcl");
-    int servers = ports.size() / 3;
-    Files.writeString(
-        config,
-        CONFIG.formatted(index, data, own.get(0), own.get(1), own.get(2), servers, ports.get(2)));
-    var endpoint =
-        new HttpConnection.Endpoint("127.0.0.1:" + own.get(0), SocketFactory.getDefault(), "");
-    submissions.add(new HttpConnection.Post(endpoint, "/v1/job/start/dispatch", "{}"));
-    var builder = new ProcessBuilder(program, "agent", "-config", config.toString());
-    agents.add(builder.redirectErrorStream(true).redirectOutput(BenchServer.log()).start());
+       "LogConfig":{"MaxFiles":1,"MaxFileSizeMB":1}}]}]}}"""
+        .formatted(command.get(0), command.get(1));
   }
 
   private HttpConnection awaitClients() throws IOException, InterruptedException {

@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What only a leader does, from the beginning of its term to its end: nothing of it outlives the
- * term. The loop calls it with its lock held, but for {@link #closing} and {@link #fetched}.
+ * The duties of the leader. An instance lives for one term. Callers hold the replica's lock, except
+ * for {@link #closing} and {@link #fetched}.
  */
 public final class Leader {
   /** A wall clock that is less off, as after a leap second, is not worth an entry. */

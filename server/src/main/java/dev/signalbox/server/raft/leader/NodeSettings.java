@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the configuration says to the loop.
+ * The settings of the replica and of the leader.
  *
  * @param worker this node's own worker
  * @param limits beyond which more is refused

@@ -23,8 +23,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker that this member tells what the state wants of it: its own, or one that is connected
- * here. Used with the loop's lock held.
+ * A worker that gets its effects from this server: the server's own, or one that is connected to
+ * it. Guarded by the replica's lock.
  */
 public final class AttachedWorker {
   private final WorkerId id;

@@ -19,8 +19,8 @@ import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop, with a hash of its state after every so many entries. All members take it at the same
- * ones, and have the same there unless one of them is wrong.
+ * Wraps the applier, and hashes the state at regular log indexes. All servers use the same indexes,
+ * so different hashes mean that their states have diverged.
  */
 public final class HashedState implements Applier, AutoCloseable {
   private static final int KEPT = 64;

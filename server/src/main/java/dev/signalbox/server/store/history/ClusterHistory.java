@@ -12,7 +12,7 @@ import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.server.cluster.MembersCalls;
+import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunFilter;
@@ -32,9 +32,9 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
   private static final long TIMEOUT_MS = 3_000;
 
   public void register(OperationTable table) {
-    MembersCalls.add(table, MembersGrpc.getFindMethod(), this::answer);
-    MembersCalls.add(table, MembersGrpc.getCountMethod(), this::answer);
-    MembersCalls.add(table, MembersGrpc.getListMethod(), this::answer);
+    MembersService.add(table, MembersGrpc.getFindMethod(), this::answer);
+    MembersService.add(table, MembersGrpc.getCountMethod(), this::answer);
+    MembersService.add(table, MembersGrpc.getListMethod(), this::answer);
   }
 
   @Override

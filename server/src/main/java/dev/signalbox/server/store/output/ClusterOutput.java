@@ -17,7 +17,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.server.cluster.MembersCalls;
+import dev.signalbox.server.cluster.MembersService;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.raft.log.Group;
 import dev.signalbox.server.raft.log.Group.Member;
@@ -90,9 +90,9 @@ public final class ClusterOutput implements OutputSource {
 
   /** Adds the handlers for the calls of other servers. */
   public void register(OperationTable table) {
-    MembersCalls.add(table, MembersGrpc.getReadOutputMethod(), this::read);
-    MembersCalls.add(table, MemberOutputsGrpc.getQueryOutputMethod(), queries::answer);
-    MembersCalls.add(
+    MembersService.add(table, MembersGrpc.getReadOutputMethod(), this::read);
+    MembersService.add(table, MemberOutputsGrpc.getQueryOutputMethod(), queries::answer);
+    MembersService.add(
         table,
         MembersGrpc.getKeepOutputMethod(),
         request -> KeepOutputResponse.newBuilder().setMore(!keep(request)).build());

@@ -246,7 +246,10 @@ class KubernetesTest {
             "9",
             "--queues.pods.runs-on",
             "kubernetes")) {
-      assertThat(daemon.docker("images", "signalbox-sql", "--format={{.Tag}}").lines()).hasSize(2);
+      assertThat(daemon.docker("images", "signalbox-sql", "--format={{.Tag}}").lines())
+          .as("the version of the build, and the tags of earlier releases")
+          .hasSize(3)
+          .contains("0.1.0", "0.3.0-SNAPSHOT");
       Client.Fetched process = run(server, job.formatted("default", ""));
       assertThat(process.numbers()).hasSize(200_002).endsWith(199_999L, 7L, 8L);
       for (String queue : List.of("default", "pods")) {

@@ -39,7 +39,7 @@ import java.util.concurrent.Executor;
  * Handles the calls of other servers. Those that may wait for a disk or a lock leave the event
  * loop.
  */
-public final class MembersCalls implements AutoCloseable {
+public final class MembersService implements AutoCloseable {
   /** Handles one call. */
   public interface Work<A, B> {
     B apply(A request) throws Exception;
@@ -52,7 +52,7 @@ public final class MembersCalls implements AutoCloseable {
   private final Executor blocking;
   private final InboundLinks links = new InboundLinks(this::linked);
 
-  MembersCalls(
+  MembersService(
       Cluster cluster,
       Administration admin,
       InputRelay inputs,
@@ -154,7 +154,7 @@ public final class MembersCalls implements AutoCloseable {
           cluster
               .group()
               .receiveWithoutBlocking(request.getRaft().getData().toByteArray())
-              .map(reply -> reply.thenApply(MembersCalls::message))
+              .map(reply -> reply.thenApply(MembersService::message))
               .orElseGet(() -> offload(this::raft, request.getRaft()))
               .thenApply(response::setRaft);
       case PROPOSE -> propose(request.getPropose()).thenApply(response::setPropose);
