@@ -14,7 +14,10 @@ from google.protobuf.descriptor_pb2 import FileDescriptorSet
 PACKAGE = Path(__file__).resolve().parent
 PROTOS = PACKAGE.parents[1] / "api/src/main/proto"
 TARGET = PACKAGE / "src/signalbox/_api.binpb"
-USED = [f"signalbox/v1/{name}.proto" for name in ("signalbox", "auth", "changes", "files")]
+USED = [
+    f"signalbox/v1/{name}.proto"
+    for name in ("signalbox", "auth", "backfills", "changes", "details", "files")
+]
 # Only the options of methods need these, and old runtimes cannot load a new descriptor.proto.
 OMITTED = {"signalbox/v1/operation.proto", "google/protobuf/descriptor.proto"}
 

@@ -168,6 +168,42 @@ def test_registered_job_takes_namespace_and_parameters(server, tmp_path):
         assert client.submit_job({"script": "true"}).info().name == "etl/job"
 
 
+def test_failed_run_continues_with_the_corrected_job(client, server, tmp_path):
+    def apply(load):
+        file = tmp_path / "repaired.yaml"
+        file.write_text(
+            'schedule: "0 3 1 1 *"\ntasks:\n'
+            """  extract: {script: 'echo n=2 >>"$SIGNALBOX_VALUES"'}\n"""
+            f"  load: {{needs: extract, script: {load}}}\n"
+        )
+        cli("job", "apply", file, "--server", server.address)
+
+    apply("exit 1")
+    failed = client.run_job("repaired", params={"tick": "2020-01-01"})
+    failed.wait(check=False)
+    assert [run.id for run in client.list_runs("repaired", unresolved=True)] == [failed.id]
+    preview = client.backfill("repaired", date(2020, 1, 1), "2021-06-01", dry_run=True)
+    assert [each.last_state for each in preview.waiting] == ["FAILED", ""]
+
+    apply("echo fixed")
+    assert failed.plan_retry(failed=True).newer_version == 2
+    plan = failed.plan_retry(failed=True, latest=True)
+    assert (plan.tasks, plan.reused) == (("load",), ("extract",))
+    assert "echo fixed" in plan.diff
+    retry = failed.retry(failed=True, latest=True)
+    assert texts(retry.logs()) == ["fixed"]
+    assert retry.outputs() == {"extract": {"n": "2"}}
+    assert failed.info().repaired_by == retry.id
+    assert client.list_runs("repaired", unresolved=True) == []
+    with pytest.raises(errors.NotFound, match=f"reused from {failed.id}"):
+        list(retry.logs(task="extract"))
+
+    assert client.backfill("repaired", "2020-01-01", "2021-06-01", only="failed").id == ""
+    assert client.backfill("repaired", "2020-01-01", "2021-06-01", only="missing").runs == 1
+    assert texts(client.run_job("repaired", tasks="load").logs()) == ["fixed"]
+    cli("job", "delete", "repaired", "--server", server.address)
+
+
 def test_job_file_is_sent_with_its_assets(client, tmp_path):
     (tmp_path / "data/deep").mkdir(parents=True)
     (tmp_path / "data/deep/a.txt").write_text("from a file\n")

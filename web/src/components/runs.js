@@ -17,7 +17,12 @@ export const runHref = (id, params) => href(`runs/${id}`, params);
 
 /** @param {{ run: Api.Run }} props */
 export const RunTags = ({ run }) =>
-  [run.late && 'Late', run.partial && 'Partial'].map((text) => text && html`<${Tag} tone="warn">${text}<//>`);
+  [
+    ['warn', run.late && 'Late'],
+    ['warn', run.partial && 'Partial'],
+    ['ok', run.repairedBy && `Repaired by ${run.repairedBy}`],
+    ['idle', run.supersededBy && `Superseded by ${run.supersededBy}`],
+  ].map(([tone, text]) => text && html`<${Tag} tone=${tone}>${text}<//>`);
 
 /** @param {Api.Run} run */
 const nameOf = (run) => html`<${FullName} name=${run.name} /> <span class="id">${run.id}</span>`;

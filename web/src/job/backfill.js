@@ -2,6 +2,8 @@
 import { useState } from 'preact/hooks';
 import { DialogForm, openDialog } from '../components/dialog.js';
 import { Checkbox, Field } from '../components/fields.js';
+import { runHref } from '../components/runs.js';
+import { State } from '../components/state.js';
 import { table } from '../components/table.js';
 import { api } from '../core/api.js';
 import { count, dateTime, plural } from '../core/format.js';
@@ -9,8 +11,15 @@ import { html } from '../core/html.js';
 import { requestIds, send, sendWithRetries } from '../core/http.js';
 import { useQuery } from '../core/query.js';
 import { href, navigate } from '../core/router.js';
+import { ParameterField } from './start.js';
 
 const TICKS_LISTED_MAX = 100;
+const FILTERS = [
+  ['', 'All'],
+  ['missing', 'Without a run'],
+  ['failed', 'Failed or cancelled'],
+  ['missing,failed', 'Without a run, failed or cancelled'],
+];
 const OPTIONS = /** @type {const} */ ([
   ['newestFirst', 'Newest first'],
   ['goOn', 'Continue after a failed run'],
@@ -32,6 +41,13 @@ export const tickColumns = (timeZone) => [
   ],
 ];
 
+/** @type {import('../components/table.js').Column<Api.Tick>} */
+const LAST_RUN = [
+  'Last run',
+  ({ lastRun, lastState }) =>
+    lastRun ? html`<a href=${runHref(lastRun)} target="_blank">${lastRun}</a> <${State} state=${lastState} />` : 'None',
+];
+
 /** @param {string} job */
 export const openBackfillForm = (job) => openDialog(html`<${BackfillForm} job=${job} />`);
 
@@ -44,7 +60,7 @@ const Plan = ({ plan: { runs = 0, waiting = [], downstream = [] }, timeZone }) =
       ${downstream.map((each) => `, and ${count(each.runs)} of ${each.job}`)}.
       ${runs > TICKS_LISTED_MAX && ` The first ${TICKS_LISTED_MAX} are:`}
     </p>
-    ${table(waiting.slice(0, TICKS_LISTED_MAX), ({ time }) => time, tickColumns(timeZone))}`;
+    ${table(waiting.slice(0, TICKS_LISTED_MAX), ({ time }) => time, [...tickColumns(timeZone), LAST_RUN])}`;
 
 /** @param {{ job: string }} props */
 function BackfillForm({ job }) {
@@ -54,6 +70,7 @@ function BackfillForm({ job }) {
   );
   const [withId] = useState(requestIds);
   const timeZone = useQuery(api.schedule(job)).data?.timeZone;
+  const parameters = useQuery(api.getJob(job)).data?.parameters ?? [];
   const plan = dryRun?.request === request ? dryRun.plan : undefined;
   /** @type {(key: keyof Api.BackfillRequest) => (value: unknown) => void} */
   const setter = (key) => (value) => setRequest({ ...request, [key]: value });
@@ -70,7 +87,7 @@ function BackfillForm({ job }) {
   const options = OPTIONS.map(
     ([key, label]) => html`<${Checkbox} checked=${!!request[key]} onValue=${setter(key)}>${label}<//>`,
   );
-  return html`<${DialogForm} title="Backfill ${job}" action=${action} onSubmit=${submit}>
+  return html`<${DialogForm} title="Backfill ${job}" action=${action} disabled=${plan && !runsOf(plan)} onSubmit=${submit}>
     <div class="field-row">
       <${Field} label="First day" type="date" required value=${request.from} onValue=${setter('from')}
         help=${timeZone && `In ${timeZone}.`} />
@@ -78,6 +95,13 @@ function BackfillForm({ job }) {
       <${Field} label="Concurrent runs" type="number" required min="1" max="100" value=${request.atMost}
         onValue=${setter('atMost')} />
     </div>
+    <${Field} label="Scheduled times" value=${request.only?.join() ?? ''} options=${FILTERS}
+      onValue=${(/** @type {string} */ value) => setter('only')(value ? value.split(',') : [])} />
+    ${parameters.map((parameter) => {
+      const { name = '', default: preset = '' } = parameter;
+      return html`<${ParameterField} key=${name} parameter=${parameter} value=${request.params?.[name] ?? preset}
+        onValue=${(/** @type {string} */ value) => setter('params')({ ...request.params, [name]: value })} />`;
+    })}
     <div class="field-row options">${options}</div>
     ${plan && html`<${Plan} plan=${plan} timeZone=${timeZone} />`}
   <//>`;

@@ -49,6 +49,11 @@ function StartForm({ name, given }) {
   const query = useQuery(api.getJob(name), onTopic('jobs'));
   const [values, setValues] = useState(new Map(Object.entries(given)));
   const [withId] = useState(requestIds);
+  const [task, setTask] = useState('');
+  const nodes = useQuery(api.jobGraph(name), onTopic('jobs')).data?.nodes ?? [];
+  const tasks = [['', 'All tasks'], ...new Set(nodes.flatMap((node) => [node.group || [], node.name ?? []].flat()))];
+  const choice =
+    nodes.length > 1 && html`<${Field} label="Tasks to run" value=${task} options=${tasks} onValue=${setTask} />`;
   // Whatever a link has given has a field, so nothing is sent unseen.
   const extra = [
     ...(query.data?.schedule ? [TICK] : []),
@@ -62,7 +67,7 @@ function StartForm({ name, given }) {
     const sent = [...values].filter(([key, value]) =>
       fields.some((field) => field.name === key && (value || field.default !== '')),
     );
-    const request = withId({ job: name, params: Object.fromEntries(sent) });
+    const request = withId({ job: name, params: Object.fromEntries(sent), tasks: task ? [task] : [] });
     navigate(runHref((await sendWithRetries(api.submit(request))).id));
   }
   /** @param {Api.Parameter} parameter */
@@ -73,6 +78,6 @@ function StartForm({ name, given }) {
   }
   return html`<${DialogForm} title="Start ${name}" action="Start" disabled=${!query.data} onSubmit=${submit}>
     ${query.data?.paused && html`<${Notice}>This job is paused. The run will wait until the job is resumed.<//>`}
-    ${loaded(query, (job) => [html`<p class="muted">This runs version ${job.version}.</p>`, fields.map(field)])}
+    ${loaded(query, (job) => [html`<p class="muted">This runs version ${job.version}.</p>`, fields.map(field), choice])}
   <//>`;
 }

@@ -132,9 +132,9 @@ export function OverviewPage() {
     <${Figures} namespace=${namespace} range=${range} period=${period} />
     <${OverdueJobs} namespace=${namespace} />
     <div class="columns">
-      <${RunsCard} title="Recent failures" request=${{ namespace, states: ['FAILED'], endedAfter: period.since }}
-        all=${href('runs', { namespace, state: 'FAILED', ended: range })}>
-        <${Empty} title="No run has failed in the last ${period.label}" />
+      <${RunsCard} title="Recent failures" request=${{ namespace, unresolved: true, endedAfter: period.since }}
+        all=${href('runs', { namespace, unresolved: true, ended: range })}>
+        <${Empty} title="No unresolved failure in the last ${period.label}" />
       <//>
       <${RunsCard} title="In progress" request=${{ namespace, states: ['RUNNING', 'QUEUED'] }}
         all=${href('runs', { namespace, state: ['RUNNING', 'QUEUED'] })}>

@@ -31,6 +31,7 @@ const LINKED = {
   backfill: 'Backfill',
   startedBy: 'Started by',
   late: 'Late',
+  unresolved: 'Unresolved',
   endedAfter: 'Ended from',
   endedBefore: 'Ended before',
 };
@@ -45,7 +46,7 @@ function problemOf(query) {
   for (const [name, value] of query) {
     if (!PARAMETERS.includes(name)) return `There is no filter “${name}”. Use ${PARAMETERS.join(', ')}.`;
     if (name !== 'state' && query.getAll(name).length > 1) return `The filter “${name}” is given more than once.`;
-    const allowed = { ended: Object.keys(PERIODS), late: ['true'] }[name];
+    const allowed = { ended: Object.keys(PERIODS), late: ['true'], unresolved: ['true'] }[name];
     if (value && allowed && !allowed.includes(value)) {
       return `The filter “${name}” is “${value}”; it must be ${allowed.join(' or ')}.`;
     }
@@ -71,6 +72,7 @@ function filterOf(query, nowMs) {
     backfill: text('backfill'),
     startedBy: text('startedBy'),
     late: text('late') === 'true',
+    unresolved: text('unresolved') === 'true',
     endedAfter: text('ended') ? periodAt(text('ended'), nowMs).since : text('endedAfter'),
     endedBefore: text('endedBefore'),
   };
@@ -87,7 +89,7 @@ function Filters() {
       const value = query.get(name) ?? '';
       const shown = name.startsWith('ended') && Date.parse(value) ? dateTime(value) : value;
       return html`<a class="button chip" href=${hrefWith({ [name]: null, page: null })} title="Remove this filter">
-        ${name === 'late' ? label : `${label}: ${shown}`}<${Icon} name="close" />
+        ${['late', 'unresolved'].includes(name) ? label : `${label}: ${shown}`}<${Icon} name="close" />
       </a>`;
     })}
   </div>`;
@@ -178,8 +180,10 @@ function MatchingRuns({ query }) {
   const filter = filterOf(query, useNow());
   const { states = [] } = filter;
   const list = useQuery(api.listRuns({ ...filter, pageToken: query.get('page') ?? '' }), onRuns());
-  const counted = useQuery(api.countRuns({ ...filter, states: [] }), onRuns());
-  const counts = counted.data;
+  // Whether a failure is unresolved is not in the index that counts come from.
+  const { unresolved, ...countable } = filter;
+  const counted = useQuery(unresolved ? null : api.countRuns({ ...countable, states: [] }), onRuns());
+  const counts = unresolved ? undefined : counted.data;
   const total = sum(counts, states);
   if (list.error?.status === 400) return html`<${BadFilter} message=${list.error.message} />`;
   const empty = query.size

@@ -65,7 +65,7 @@ async function withRetries(runs) {
   const oldestMs = Math.min(...runs.map((run) => Date.parse(run.createTime ?? '')));
   const retries = runs.length ? await listRuns(retriesSince(new Date(oldestMs).toISOString())) : [];
   const latest = new Map(retries.reverse().map((retry) => [retry.retryOf, retry.id]));
-  return runs.map((run) => ({ ...run, retriedAs: latest.get(run.id) }));
+  return runs.map((run) => ({ ...run, retriedAs: latest.get(run.id) ?? run.repairedBy }));
 }
 
 /**
@@ -110,6 +110,7 @@ function summarize(action, outcomes) {
 function BulkForm({ action, selection, onStart }) {
   const [preview, setPreview] = useState(/** @type {import('../core/query.js').Query<Api.Run[]>} */ ({}));
   const [unfinished, setUnfinished] = useState(true);
+  const [latest, setLatest] = useState(false);
   const [outcomes, setOutcomes] = useState(/** @type {Record<string, Outcome> | null} */ (null));
   const [withId] = useState(requestIds);
   const open = useRef(true);
@@ -142,9 +143,11 @@ function BulkForm({ action, selection, onStart }) {
     if (action === 'cancel') ids.reverse();
     async function work() {
       for (let id = ids.shift(); id && open.current; id = ids.shift()) {
-        const outcome = await (action === 'cancel' ? cancel(id) : retry(withId({ retry: id, unfinished }))).catch(
-          (thrown) => /** @type {Outcome} */ ({ kind: 'failed', text: `Failed: ${asApiError(thrown).message}` }),
-        );
+        const retryOptions = { latest: latest && runs.some((run) => run.id === id && run.jobVersion) };
+        const outcome = await (action === 'cancel'
+          ? cancel(id)
+          : retry(withId({ retry: id, unfinished, retryOptions }))
+        ).catch((thrown) => /** @type {Outcome} */ ({ kind: 'failed', text: `Failed: ${asApiError(thrown).message}` }));
         const entry = { [id]: outcome };
         setOutcomes((all) => ({ ...all, ...entry }));
       }
@@ -155,7 +158,8 @@ function BulkForm({ action, selection, onStart }) {
 
   const scope = html`<${Checkbox} checked=${unfinished} onValue=${setUnfinished}>
     Run only the tasks that did not succeed
-  <//>`;
+  <//>
+  <${Checkbox} checked=${latest} onValue=${setLatest}>Use the current version of registered jobs<//>`;
   const limit = html`<${Notice}>Too many runs are selected. This affects only the ${count(RUNS_MAX)} below.<//>`;
   return html`<${DialogForm} title="${verb} runs" danger=${action === 'cancel'} onSubmit=${submit}
     action=${pending.length > 0 && `${verb} ${plural(pending.length, 'run')}`}>

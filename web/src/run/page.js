@@ -86,10 +86,13 @@ function RetryNotices({ run }) {
       const outcome = `${partial ? 'partial, ' : ''}${labelOf(state).toLowerCase()}`;
       return html`${at > 0 && ', '}<a href=${runHref(id)}>${id}</a> (${outcome})`;
     });
-  const partial = html`<${Notice}>
-    This retry leaves out tasks of <a href=${runHref(run.retryOf)}>${run.retryOf}</a> that have not succeeded.
-  <//>`;
-  return html`${run.partial && partial}
+  const partial = run.retryOf
+    ? html`This retry leaves out tasks of <a href=${runHref(run.retryOf)}>${run.retryOf}</a> that have not succeeded.`
+    : 'This run has only some tasks of its job.';
+  const repair = html`This run was repaired by <a href=${runHref(run.repairedBy)}>${run.repairedBy}</a>.`;
+  const newer = `The job now has version ${run.newerVersion}. A retry can use it.`;
+  return html`${run.partial && html`<${Notice}>${partial}<//>`}
+    ${run.repairedBy ? html`<${Notice} tone="ok">${repair}<//>` : run.newerVersion && html`<${Notice} tone="busy">${newer}<//>`}
     ${retries.length > 0 && html`<${Notice} tone="busy">This run was retried as ${retries}.<//>`}`;
 }
 

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { DialogForm, openDialog } from '../components/dialog.js';
-import { Field } from '../components/fields.js';
-import { Notice, Problem } from '../components/layout.js';
+import { Checkbox, Field } from '../components/fields.js';
+import { Diff, Notice, Problem } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
 import { api } from '../core/api.js';
 import { count, plural } from '../core/format.js';
@@ -16,19 +16,6 @@ const NAMES_LISTED_MAX = 12;
 /** @type {(run: Api.Run, task?: string) => void} */
 export const openRetryForm = (run, task) => openDialog(html`<${RetryForm} run=${run} task=${task} />`);
 
-/**
- * A generated task can only be retried through the task that generated it. An item of a plain list is not generated.
- * @param {Api.TaskGraph_Node[]} nodes
- * @param {string} task
- */
-function submittedName(nodes, task) {
-  const group = nodes.find(({ name }) => name === task)?.group;
-  const parent =
-    nodes.find(({ name }) => name === group) ??
-    nodes.find((node) => group && node.group === group && node.kind === 'job' && task.startsWith(`${node.name}.`));
-  return parent?.name ?? task;
-}
-
 /** @param {string[]} names */
 function listed(names) {
   const more = names.length - NAMES_LISTED_MAX;
@@ -36,9 +23,12 @@ function listed(names) {
 }
 
 /** @param {Api.RetryPlan} plan */
-const drawPlan = ({ tasks = [], leftOut }) =>
+const drawPlan = ({ tasks = [], reused, changed, leftOut, definition }) =>
   html`<p role="status"><strong>This runs ${plural(tasks.length, 'task')}:</strong> ${listed(tasks)}.</p>
-    ${leftOut && html`<${Notice}>These tasks have not succeeded, and will not run: ${listed(leftOut)}.<//>`}`;
+    ${reused && html`<p class="muted">It reuses the results of ${listed(reused)}.</p>`}
+    ${changed && html`<${Notice}>These tasks have changed, but have succeeded and will not run: ${listed(changed)}.<//>`}
+    ${leftOut && html`<${Notice}>These tasks have not succeeded, and will not run: ${listed(leftOut)}.<//>`}
+    ${definition && html`<${Diff} lines=${definition} />`}`;
 
 /**
  * A filter for the retries of the runs that were created since a time.
@@ -55,39 +45,45 @@ function RetryForm({ run, task }) {
   const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
   const [withId] = useState(requestIds);
   const declared = useQuery(run.jobVersion ? api.getJob(name) : null).data;
-  const graph = useQuery(task ? api.runGraph(id) : null);
-  const origin = task && submittedName(graph.data?.nodes ?? [], task);
+  const [latest, setLatest] = useState(false);
+  const newer = declared && declared.version !== run.jobVersion && declared.version;
   const scopes = [
-    task && ['from', `${origin} and the tasks after it`],
-    task && ['only', `Only ${origin}`],
+    task && ['from', `${task} and the tasks after it`],
+    task && ['only', `Only ${task}`],
     run.state !== 'SUCCEEDED' && ['unfinished', 'The tasks that did not succeed'],
     ['all', 'All tasks'],
   ].filter(Boolean);
 
   const unfinished = scope === 'unfinished';
-  const retryOptions =
-    origin && ['from', 'only'].includes(scope) ? { tasks: [origin], downstream: scope === 'from' } : {};
-  const plan = useQuery(task && !graph.data ? null : api.retryPlan(id, { unfinished, ...retryOptions }));
+  const chosen = task && ['from', 'only'].includes(scope) ? { tasks: [task], downstream: scope === 'from' } : {};
+  const retryOptions = { ...chosen, latest };
+  const fields = latest || !newer ? (declared?.parameters ?? []) : [];
+  // The window and the values of tasks and variables are derived, not given.
+  const editable = [...new Set([...Object.keys(params), ...fields.map((each) => each.name ?? '')])]
+    .filter((key) => !/^window_(start|end|date)$|\./.test(key))
+    .sort();
+  const changed = Object.entries(edits).filter(([key, value]) => editable.includes(key) && value !== params[key]);
+  const plan = useQuery(
+    api.retryPlan(id, { unfinished, ...retryOptions, params: changed.map((each) => each.join('=')) }),
+  );
 
   async function submit() {
-    const changed = Object.fromEntries(Object.entries(edits).filter(([key, value]) => value !== params[key]));
-    const request = withId({ retry: id, unfinished, params: changed, retryOptions });
+    const request = withId({ retry: id, unfinished, params: Object.fromEntries(changed), retryOptions });
     navigate(runHref((await sendWithRetries(api.submit(request))).id));
   }
 
-  // The window and the values of tasks and variables are derived, not given.
-  const editable = Object.keys(params)
-    .filter((key) => !/^window_(start|end|date)$|\./.test(key))
-    .sort();
-  return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!plan.data || plan.outdated}
+  const version = html`<${Notice} tone="busy">This run used version ${run.jobVersion}, and the job now has version ${newer}.<//>
+    <${Checkbox} checked=${latest} onValue=${setLatest}>Use version ${newer}<//>`;
+  return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!changed.length && (!plan.data || plan.outdated)}
     onSubmit=${submit}>
     <${Field} label="Tasks to run" value=${scope} options=${scopes} onValue=${setScope}
-      help="The retry is a new run with the same definition. It reuses the outputs of the other tasks." />
-    <${Problem} error=${graph.error ?? plan.error} />${plan.data && drawPlan(plan.data)}
+      help="The retry is a new run. It reuses the outputs and artifacts of the other tasks." />
+    ${newer && version}
+    <${Problem} error=${plan.error} />${plan.data && !plan.error && drawPlan(plan.data)}
     ${editable.map((key) => {
-      const parameter = declared?.version === run.jobVersion && declared?.parameters?.find((each) => each.name === key);
-      return html`<${ParameterField} key=${key} parameter=${parameter || { name: key, default: '' }}
-        value=${Object.hasOwn(edits, key) ? edits[key] : params[key]}
+      const parameter = fields.find((each) => each.name === key);
+      return html`<${ParameterField} key=${key} parameter=${parameter ?? { name: key, default: '' }}
+        value=${Object.hasOwn(edits, key) ? edits[key] : (params[key] ?? parameter?.default ?? '')}
         onValue=${(/** @type {string} */ value) => setEdits({ ...edits, [key]: value })} />`;
     })}
   <//>`;

@@ -110,7 +110,8 @@ function TaskDetail({ run, task, definition, opened }) {
       <${Facts} items=${factsOf(id, task, attempt)} />
     </div>
     ${['WAITING', 'READY'].includes(task.state ?? '') && html`<${Waiting} run=${id} task=${name} />`}
-    <${Tabs} label="Task" items=${viewTabs} />${content()}
+    ${task.reusedFrom && html`<p class="padded"><a href=${runHref(task.reusedFrom, { task: name })}>Open ${name} in ${task.reusedFrom}</a></p>`}
+    ${!task.bypassed && html`<${Tabs} label="Task" items=${viewTabs} />${content()}`}
   <//>`;
 }
 

@@ -5,15 +5,26 @@ from __future__ import annotations
 import asyncio
 import os
 from collections.abc import Mapping, Sequence
+from datetime import date
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
+from signalbox import _artifacts, _convert, _operations, _repair, _requests, _results, _steps
+from signalbox._repair import BackfillOptions, RetryOptions
 from signalbox._requests import Assets, Document, RunOptions, Seconds
 from signalbox._results import Result
 from signalbox._steps import AsyncStream
 from signalbox.events import Event, LogLine, Page
-from signalbox.models import Artifact, Changes, Identity, RunInfo, ServerInfo, Status
+from signalbox.models import (
+    Artifact,
+    Backfill,
+    Changes,
+    Identity,
+    RetryPlan,
+    RunInfo,
+    ServerInfo,
+    Status,
+)
 
 if TYPE_CHECKING:
     import pandas
@@ -56,6 +67,25 @@ class AsyncClient(_operations.ClientBase):
     async def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> AsyncRun:
         """Starts a run of a registered job."""
         return await self._submit(_requests.registered(self.namespace, job, options))
+
+    async def list_runs(
+        self, job: str | None = None, *, unresolved: bool = False, limit: int = 50
+    ) -> list[RunInfo]:
+        """Returns runs without their tasks, newest first."""
+        return await _steps.run_async(
+            _repair.list_runs(self._link, self.namespace, job, unresolved, limit)
+        )
+
+    async def backfill(
+        self,
+        job: str,
+        start: str | date,
+        end: str | date | None = None,
+        **options: Unpack[BackfillOptions],
+    ) -> Backfill:
+        """Runs a job for its scheduled times from `start` to `end`, both included."""
+        name = _requests.full_name(self.namespace, job)
+        return await _steps.run_async(_repair.backfill(self._link, name, start, end, options))
 
     async def attach(self, run: str) -> AsyncRun:
         """Finds a run by its token or id, or a job's latest run by the job's name.
@@ -119,6 +149,14 @@ class AsyncRun(_operations.RunBase):
     async def cancel(self, reason: str = "") -> None:
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
         await _steps.run_async(_operations.cancel(self._handle, reason))
+
+    async def retry(self, **options: Unpack[RetryOptions]) -> AsyncRun:
+        """Starts a new run that repeats this finished one, or some of its tasks."""
+        return AsyncRun(await _steps.run_async(_repair.retry(self._handle, options)))
+
+    async def plan_retry(self, **options: Unpack[RetryOptions]) -> RetryPlan:
+        """Returns what `retry` would do with these options, and starts nothing."""
+        return await _steps.run_async(_repair.plan_retry(self._handle, options))
 
     def events(self, follow: bool = True) -> AsyncStream[Event]:
         """Streams the events of all attempts: to the run's end, or else those that exist now."""

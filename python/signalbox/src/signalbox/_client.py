@@ -4,15 +4,26 @@ from __future__ import annotations
 
 import os
 from collections.abc import Mapping, Sequence
+from datetime import date
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from signalbox import _artifacts, _convert, _operations, _requests, _results, _steps
+from signalbox import _artifacts, _convert, _operations, _repair, _requests, _results, _steps
+from signalbox._repair import BackfillOptions, RetryOptions
 from signalbox._requests import Assets, Document, RunOptions, Seconds
 from signalbox._results import Result
 from signalbox._steps import Stream
 from signalbox.events import Event, LogLine, Page
-from signalbox.models import Artifact, Changes, Identity, RunInfo, ServerInfo, Status
+from signalbox.models import (
+    Artifact,
+    Backfill,
+    Changes,
+    Identity,
+    RetryPlan,
+    RunInfo,
+    ServerInfo,
+    Status,
+)
 
 if TYPE_CHECKING:
     import pandas
@@ -54,6 +65,23 @@ class Client(_operations.ClientBase):
     def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> Run:
         """Starts a run of a registered job."""
         return self._submit(_requests.registered(self.namespace, job, options))
+
+    def list_runs(
+        self, job: str | None = None, *, unresolved: bool = False, limit: int = 50
+    ) -> list[RunInfo]:
+        """Returns runs without their tasks, newest first."""
+        return _steps.run(_repair.list_runs(self._link, self.namespace, job, unresolved, limit))
+
+    def backfill(
+        self,
+        job: str,
+        start: str | date,
+        end: str | date | None = None,
+        **options: Unpack[BackfillOptions],
+    ) -> Backfill:
+        """Runs a job for its scheduled times from `start` to `end`, both included."""
+        name = _requests.full_name(self.namespace, job)
+        return _steps.run(_repair.backfill(self._link, name, start, end, options))
 
     def attach(self, run: str) -> Run:
         """Finds a run by its token or id, or a job's latest run by the job's name.
@@ -116,6 +144,14 @@ class Run(_operations.RunBase):
     def cancel(self, reason: str = "") -> None:
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
         _steps.run(_operations.cancel(self._handle, reason))
+
+    def retry(self, **options: Unpack[RetryOptions]) -> Run:
+        """Starts a new run that repeats this finished one, or some of its tasks."""
+        return Run(_steps.run(_repair.retry(self._handle, options)))
+
+    def plan_retry(self, **options: Unpack[RetryOptions]) -> RetryPlan:
+        """Returns what `retry` would do with these options, and starts nothing."""
+        return _steps.run(_repair.plan_retry(self._handle, options))
 
     def events(self, follow: bool = True) -> Stream[Event]:
         """Streams the events of all attempts: to the run's end, or else those that exist now."""

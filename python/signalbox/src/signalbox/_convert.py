@@ -34,6 +34,7 @@ def status(message: Any) -> models.Status:
 def run_info(run: Any) -> models.RunInfo:
     return models.RunInfo(
         **_copy(run, "id name state message queue priority cause started_by"),
+        **_copy(run, "job_version retry_of repaired_by unresolved"),
         params=dict(run.params),
         tasks=tuple(map(_task_info, run.tasks)),
         create_time=_time(run, "create_time"),
@@ -45,10 +46,33 @@ def run_info(run: Any) -> models.RunInfo:
 
 def _task_info(task: Any) -> models.TaskInfo:
     return models.TaskInfo(
-        **_copy(task, "name kind state message"),
+        **_copy(task, "name kind state message reused_from"),
         needs=tuple(task.needs),
         attempts=tuple(map(_attempt_info, task.attempts)),
         outputs=dict(task.values),
+    )
+
+
+def retry_plan(plan: Any) -> models.RetryPlan:
+    marks = {"added": "+", "removed": "-"}
+    return models.RetryPlan(
+        tasks=tuple(plan.tasks),
+        reused=tuple(plan.reused),
+        changed=tuple(plan.changed),
+        left_out=tuple(plan.left_out),
+        diff="".join(f"{marks.get(line.kind, ' ')} {line.text}\n" for line in plan.definition),
+        **_copy(plan, "version newer_version"),
+    )
+
+
+def backfill(message: Any) -> models.Backfill:
+    return models.Backfill(
+        **_copy(message, "id job runs"),
+        waiting=tuple(
+            models.ScheduledTime(_time(tick, "time"), tick.last_run, tick.last_state)
+            for tick in message.waiting
+        ),
+        downstream=tuple(map(backfill, message.downstream)),
     )
 
 

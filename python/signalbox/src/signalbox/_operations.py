@@ -100,7 +100,15 @@ class RunBase:
         return f"{type(self).__name__}({self.id!r})"
 
 
+def require_level_4(link: Link, feature: str) -> Steps[None]:
+    """A server before release 0.4.0 would ignore the fields that it does not know."""
+    if (yield from link.call("Signalbox/GetServerInfo", {})).supported_level < 4:
+        raise errors.SignalboxError("SB-CLI-426", f"the server is too old for {feature}")
+
+
 def submit(link: Link, request: Any) -> Steps[Handle]:
+    if request.tasks or request.retry_options.latest:
+        yield from require_level_4(link, "tasks" if request.tasks else "latest")
     generated = not request.request_id
     if generated:
         prefix = "cli" if link.retry_period_s <= _SHORT_RETRY_PERIOD_S else "python"
@@ -181,7 +189,11 @@ def check_task(run: Handle, task: str | None) -> Steps[None]:
     """Call it after reading, because a loop or a nested job adds tasks while the run executes."""
     if not task:
         return
-    names = [each.name for each in (yield from get(run)).tasks]
+    tasks = (yield from get(run)).tasks
+    names = [each.name for each in tasks]
+    if bypassed := [each for each in tasks if each.name == task and each.bypassed]:
+        text = f"task {task!r} did not run in {run.id}: {bypassed[0].message}"
+        raise errors.NotFound("SB-PYTHON-404", text)
     if task not in names:
         known = ", ".join(names[:10]) + (", ..." if len(names) > 10 else "")
         raise errors.NotFound("SB-PYTHON-404", f"run {run.id} has no task {task!r}; it has {known}")

@@ -33,6 +33,11 @@ class RunOptions(TypedDict, total=False):
     timeout: Seconds | None
     queue: str | None
     priority: int | None
+    tasks: str | Sequence[str] | None
+
+
+def names(value: str | Sequence[str] | None) -> list[str]:
+    return [value] if isinstance(value, str) else list(value or ())
 
 
 def _expect(name: str, value: object, kinds: type | tuple[type, ...], expected: str) -> None:
@@ -75,7 +80,7 @@ def as_text(name: str, value: object) -> str:
     raise InvalidRequest("SB-REQUEST-400", f"the value of {name!r} is {value}; omit it")
 
 
-def _texts(argument: str, values: Mapping[str, object] | None) -> dict[str, str]:
+def texts(argument: str, values: Mapping[str, object] | None) -> dict[str, str]:
     if values is None:
         return {}
     _expect(argument, values, Mapping, "a mapping")
@@ -101,7 +106,8 @@ def _fields(namespace: str, options: RunOptions) -> dict[str, Any]:
         known = ", ".join(RunOptions.__annotations__)
         raise TypeError(f"unexpected keyword argument {min(unknown)!r}; the options are {known}")
     fields: dict[str, Any] = {key: value for key, value in options.items() if value is not None}
-    fields["params"] = _texts("params", options.get("params"))
+    fields["params"] = texts("params", options.get("params"))
+    fields["tasks"] = names(options.get("tasks"))
     for key in fields.keys() & {"name", "queue", "request_id"}:
         _expect(key, fields[key], str, "a str")
     _expect("priority", fields.get("priority", 0), numbers.Integral, "an int")
@@ -148,10 +154,10 @@ def command(
     words = [os.fspath(word) for word in argv]
     name = _as_name(Path(words[0]).name, "command")
     if image is None:
-        task = {"name": name, "command": {"argv": words}, "env": _texts("env", env)}
+        task = {"name": name, "command": {"argv": words}, "env": texts("env", env)}
         return _single_task(namespace, task, options)
     text = json.dumps(
-        {"command": words, "env": _texts("env", env), "container": image}, ensure_ascii=False
+        {"command": words, "env": texts("env", env), "container": image}, ensure_ascii=False
     )
     return _document(namespace, {"text": text, "name": name}, options)
 

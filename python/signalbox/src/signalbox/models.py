@@ -38,6 +38,8 @@ class TaskInfo:
     needs: tuple[str, ...]
     attempts: tuple[AttemptInfo, ...]
     outputs: dict[str, str]
+    reused_from: str = ""
+    """In a retry: the earlier run in which the task succeeded, and that has its logs and results."""
 
 
 @dataclass(frozen=True)
@@ -56,10 +58,50 @@ class RunInfo:
     start_time: datetime | None
     end_time: datetime | None
     scheduled_time: datetime | None
+    job_version: int = 0
+    retry_of: str = ""
+    repaired_by: str = ""
+    """The later run that has done this run's work successfully."""
+    unresolved: bool = False
+    """The run has failed, and no later run has repaired or repeated it."""
 
     @property
     def done(self) -> bool:
         return self.state in _FINAL_STATES
+
+
+@dataclass(frozen=True)
+class RetryPlan:
+    tasks: tuple[str, ...]
+    """The tasks that would run."""
+    reused: tuple[str, ...]
+    changed: tuple[str, ...]
+    """The reused tasks whose definition has changed."""
+    left_out: tuple[str, ...]
+    """The tasks that have not succeeded, and would not run."""
+    version: int
+    newer_version: int
+    """The job's current version, if the retry would not use it. Otherwise 0."""
+    diff: str
+
+
+@dataclass(frozen=True)
+class ScheduledTime:
+    time: datetime | None
+    last_run: str
+    """In a dry run: the latest retained run for this time, if there is one."""
+    last_state: str
+
+
+@dataclass(frozen=True)
+class Backfill:
+    id: str
+    """Empty for a dry run, and if no scheduled time matches."""
+    job: str
+    runs: int
+    waiting: tuple[ScheduledTime, ...]
+    """The times that have not started yet."""
+    downstream: tuple["Backfill", ...]
 
 
 @dataclass(frozen=True)

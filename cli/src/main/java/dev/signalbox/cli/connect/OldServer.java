@@ -1,7 +1,10 @@
 package dev.signalbox.cli.connect;
 
+import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.PlanRetryRequest;
 import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
@@ -9,6 +12,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.FeatureLevel;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -43,6 +47,10 @@ public final class OldServer implements ClientInterceptor {
         if (!filters.isEmpty() && lacksRunFilters(next)) {
           throw unsupported(filters);
         }
+        List<String> options = sinceLevel4(request);
+        if (!options.isEmpty() && supportedLevel(next) < FeatureLevel.L4.number()) {
+          throw unsupported(options);
+        }
         super.sendMessage(request);
       }
     };
@@ -64,6 +72,30 @@ public final class OldServer implements ClientInterceptor {
     used.put("--late", list.getLate());
     used.values().removeAll(List.of(false));
     return List.copyOf(used.keySet());
+  }
+
+  private static List<String> sinceLevel4(Object request) {
+    Map<String, Boolean> used = new TreeMap<>();
+    if (request instanceof RunRequest run) {
+      used.put("--latest", run.getRetryOptions().getLatest());
+      used.put("--task", run.getTasksCount() > 0);
+    } else if (request instanceof PlanRetryRequest) {
+      used.put("--dry-run", true);
+    } else if (request instanceof ListRequest list) {
+      used.put("--unresolved", list.getUnresolved());
+    } else if (request instanceof BackfillRequest backfill) {
+      used.put("--only", backfill.getOnlyCount() > 0);
+      used.put("--param", backfill.getParamsCount() > 0);
+    }
+    used.values().removeAll(List.of(false));
+    return List.copyOf(used.keySet());
+  }
+
+  private static int supportedLevel(Channel channel) {
+    return SignalboxGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS)
+        .getServerInfo(GetServerInfoRequest.getDefaultInstance())
+        .getSupportedLevel();
   }
 
   /** RunStatistics came in the same release as those filters. */

@@ -2,6 +2,7 @@ package dev.signalbox.cli.pipeline;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
@@ -201,7 +202,10 @@ public final class JobTesting {
     long nowMs = test.tick() < 0 ? SOME_TIME_MS : test.tick();
     TestCluster cluster = new TestCluster(unscheduled, nowMs, test.given(), variables(), coverage);
     Run run = cluster.run(submission);
-    test.given().keySet().forEach(task -> requireTask(run, task));
+    Set<String> groups = new TaskGroups(run.spec()).names();
+    test.given().keySet().stream()
+        .filter(task -> !groups.contains(task))
+        .forEach(task -> requireTask(run, task));
     test.expected().tasks().keySet().forEach(task -> requireTask(run, task));
     if (!differences.isEmpty()) {
       return;
@@ -314,7 +318,7 @@ public final class JobTesting {
         new TestCluster(jobs, Math.max(0, test.fromMs() - 1), test.given(), variables(), coverage);
     cluster.passUntil(test.toMs());
     Set<String> tasks = new TreeSet<>(cluster.tasks());
-    jobs.forEach(job -> job.spec().tasks().forEach(task -> tasks.add(task.name())));
+    jobs.forEach(job -> tasks.addAll(new TaskGroups(job.spec()).names()));
     test.given().keySet().forEach(task -> require("no job has a task ", task, tasks));
     Expected expected = test.expected();
     expected.alerts().forEach((channel, events) -> alerts(cluster, channel, events));

@@ -3,6 +3,7 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.registry.AlertEvent;
@@ -32,10 +33,12 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,7 +232,7 @@ final class TestCluster {
       case Effect.StartAttempt start -> {
         String task = start.key().task();
         tasks.add(task);
-        List<End> ends = ends(task);
+        List<End> ends = ends(start);
         End end = ends.get(Math.min(start.key().number(), ends.size()) - 1);
         end(start.key(), outcome(end.state()).with(end.values()), end.afterMs());
         if (end.afterMs() > 0) {
@@ -244,16 +247,17 @@ final class TestCluster {
     }
   }
 
-  /** What is given for {@code load} holds for {@code load.north}, unless that has its own. */
-  private List<End> ends(String task) {
-    List<End> own = given.get(task);
-    if (own != null) {
-      return own;
-    }
-    int dot = task.lastIndexOf('.');
-    return dot < 0
-        ? List.of(new End(AttemptState.SUCCEEDED, 0, Map.of()))
-        : ends(task.substring(0, dot));
+  /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
+  private List<End> ends(Effect.StartAttempt start) {
+    Stream<String> names =
+        state.run(start.key().run()).stream()
+            .flatMap(
+                run -> new TaskGroups(run.spec()).lineage(run.taskSpec(start.task())).stream());
+    return (given.isEmpty() ? Stream.<String>empty() : names)
+        .map(given::get)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(List.of(new End(AttemptState.SUCCEEDED, 0, Map.of())));
   }
 
   private static AttemptState stopped(Effect.StopAttempt stop) {

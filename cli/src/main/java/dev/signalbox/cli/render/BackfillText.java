@@ -37,19 +37,26 @@ public final class BackfillText {
   }
 
   private String wouldRunOne(Backfill backfill) {
-    Table table = new Table("TIME", "DATA SINCE", "UNTIL");
+    Table table = new Table("TIME", "DATA SINCE", "UNTIL", "LAST RUN");
     for (Tick tick : backfill.getWaitingList()) {
-      table.row(time(tick.getTime()), time(tick.getWindowStart()), time(tick.getWindowEnd()));
+      String last =
+          tick.getLastRun().isEmpty() ? "none" : tick.getLastRun() + " " + tick.getLastState();
+      table.row(time(tick.getTime()), time(tick.getWindowStart()), time(tick.getWindowEnd()), last);
     }
+    int excluded = backfill.getExcludedCount();
     return table.text(0, style)
         + runs(backfill.getRuns())
         + " of "
         + backfill.getJob()
+        + (excluded == 0 ? "" : ", without " + excluded + " that --only excludes")
         + "; none started (dry run)\n";
   }
 
   private static String begunOne(Backfill backfill) {
     String id = backfill.getId();
+    if (id.isEmpty()) {
+      return "no scheduled time of " + backfill.getJob() + " matches --only; nothing started\n";
+    }
     return id
         + " runs "
         + backfill.getJob()
@@ -73,6 +80,11 @@ public final class BackfillText {
     text.append('\n');
     if (!backfill.getMessage().isEmpty()) {
       text.append("  ").append(Cells.printable(backfill.getMessage())).append('\n');
+    }
+    if (!backfill.getWaitsFor().isEmpty()) {
+      text.append("  its next run waits for ")
+          .append(Cells.printable(backfill.getWaitsFor()))
+          .append('\n');
     }
     backfill.getRunningList().forEach(run -> text.append(line("running", run)));
     backfill.getFailedList().forEach(run -> text.append(line("failed", run)));

@@ -50,6 +50,9 @@ public final class RunText {
       text.append(": ").append(Cells.printable(run.getMessage()));
     }
     text.append('\n').append(style.dim(facts(run))).append('\n');
+    if (!repair(run).isEmpty()) {
+      text.append(repair(run)).append('\n');
+    }
     run.getParamsMap().entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
         .forEach(
@@ -138,7 +141,9 @@ public final class RunText {
       // A terminal has room for the error's own words only.
       String message =
           width > 0 ? BEFORE_ERROR.matcher(run.getMessage()).replaceFirst("") : run.getMessage();
-      cells.add(Cell.left(Cells.printable(message)));
+      cells.add(
+          Cell.left(
+              (repair(run).isEmpty() ? "" : "(" + repair(run) + ") ") + Cells.printable(message)));
       table.add(cells);
     }
     return table.text(width, style);
@@ -166,11 +171,21 @@ public final class RunText {
         ? "\n"
             + style.dim("see: signalbox logs " + target + "; to retry: signalbox retry " + target)
             + "\n"
+            + (run.getNewerVersion() == 0
+                ? ""
+                : style.dim(RetryText.newerVersion(run.getNewerVersion())) + "\n")
         : "";
   }
 
   private static boolean failed(Run run) {
-    return run.getState().equals("FAILED");
+    return run.getState().equals("FAILED") && repair(run).isEmpty();
+  }
+
+  private static String repair(Run run) {
+    if (!run.getRepairedBy().isEmpty()) {
+      return "repaired by " + run.getRepairedBy();
+    }
+    return run.getSupersededBy().isEmpty() ? "" : "superseded by " + run.getSupersededBy();
   }
 
   private String facts(Run run) {

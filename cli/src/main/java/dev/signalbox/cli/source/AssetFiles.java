@@ -166,7 +166,19 @@ public final class AssetFiles implements AssetSource {
 
   private static List<Path> below(Path place) throws IOException {
     try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
-      return all.filter(Files::isRegularFile).limit(Blob.FILES_MAX + 1L).toList();
+      List<Path> files =
+          all.filter(file -> Files.isRegularFile(file) || !Files.exists(file))
+              .limit(Blob.FILES_MAX + 1L)
+              .toList();
+      for (Path file : files) {
+        if (!Files.exists(file)) {
+          throw new IOException(file + " is a symbolic link to a file that does not exist");
+        }
+        if (!FileSet.hasTextName(file)) {
+          throw new IOException("the name of " + file + " is not valid UTF-8; rename the file");
+        }
+      }
+      return files;
     } catch (UncheckedIOException e) {
       boolean loops = e.getCause() instanceof FileSystemLoopException;
       String file = Objects.requireNonNull(e.getCause()).getMessage();

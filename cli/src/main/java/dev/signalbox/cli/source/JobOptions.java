@@ -25,6 +25,12 @@ public final class JobOptions {
       description = "Set a parameter of the run. May be repeated.")
   List<String> params = new ArrayList<>();
 
+  @Option(
+      names = "--task",
+      paramLabel = "TASK",
+      description = "Run only this task of the job, and skip the others. May be repeated.")
+  List<String> tasks = new ArrayList<>();
+
   @Option(names = "--name", paramLabel = "NAME", description = "The job's name.")
   @Nullable String name;
 

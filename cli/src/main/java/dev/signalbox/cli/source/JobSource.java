@@ -221,6 +221,7 @@ public final class JobSource {
     if (options.fetchTimeout != null) {
       request.setFetchTimeout(Times.duration(duration("--fetch-timeout", options.fetchTimeout)));
     }
+    request.addAllTasks(options.tasks);
     Integer priority = options.priority;
     if (priority != null) {
       if (Math.abs((long) priority) > Bounds.PRIORITY_MAX) {

@@ -10,10 +10,13 @@ import dev.signalbox.core.registry.JobCodec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** The bytes of channels, of what they are owed, and of jobs that fail. */
 public final class AlertCodec {
   private static final Extensions.Field SERVER = new Extensions.Field(1, Feature.SERVER_ALERTS);
+
+  private static final Extensions.Field GROUP = new Extensions.Field(1, Feature.KEYED_FAILURES);
 
   private AlertCodec() {}
 
@@ -95,6 +98,11 @@ public final class AlertCodec {
   }
 
   public static void write(Failing failing, ByteWriter out) {
+    if (!failing.group().isEmpty() || !failing.tick().isEmpty()) {
+      new Extensions()
+          .put(GROUP, value -> value.string(failing.group()).string(failing.tick()))
+          .write(out);
+    }
     out.string(failing.job()).varint(failing.sinceMs());
     out.varint(failing.runs()).varint(failing.toldMs());
   }
@@ -111,6 +119,10 @@ public final class AlertCodec {
   }
 
   private static Failing readFailing(ByteReader in) {
-    return new Failing(in.string(), in.varint(), in.count(Integer.MAX_VALUE), in.varint());
+    Optional<ByteReader> more = Extensions.read(in, List.of(GROUP)).get(GROUP);
+    String group = more.map(ByteReader::string).orElse("");
+    String tick = more.map(ByteReader::string).orElse("");
+    return new Failing(
+        in.string(), group, in.varint(), in.count(Integer.MAX_VALUE), in.varint(), tick);
   }
 }

@@ -1,7 +1,10 @@
 package dev.signalbox.core.alert;
 
+import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.collect.ByName;
+import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
@@ -10,9 +13,12 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +38,11 @@ public final class Alerts {
   public static final Alerts NONE = new Alerts(List.of(), ByName.empty(), List.of());
 
   private static final int DETAIL_CHARS_MAX = 500;
+
+  /** Of one job. Beyond it the oldest is forgotten, so its next failure alerts again. */
+  private static final int GROUPS_MAX = 1_000;
+
+  private static final String BACKFILL = "backfill ";
 
   private final List<Outbox> outboxes;
   private final ByName<Failing> failing;
@@ -88,7 +100,23 @@ public final class Alerts {
   public Alerts without(Collection<String> jobs) {
     return failing.size() == 0 || jobs.isEmpty()
         ? this
-        : new Alerts(outboxes, failing.with(Map.of(), jobs), serversDown);
+        : new Alerts(
+            outboxes,
+            failing.with(
+                Map.of(),
+                jobs.stream().flatMap(job -> groups(job).stream()).map(Failing::name).toList()),
+            serversDown);
+  }
+
+  private List<Failing> groups(String job) {
+    List<Failing> groups = new ArrayList<>(Stream.ofNullable(failing.get(job)).toList());
+    for (Failing next : failing.after(job)) {
+      if (!next.job().equals(job)) {
+        break;
+      }
+      groups.add(next);
+    }
+    return groups;
   }
 
   /**
@@ -96,7 +124,7 @@ public final class Alerts {
    *
    * @param nowMs the time of entries
    */
-  public Alerts ended(Run run, JobRegistry jobs, long nowMs) {
+  public Alerts ended(Run run, JobRegistry jobs, long nowMs, FeatureLevel level) {
     if (outboxes.isEmpty() || run.state() == RunState.CANCELLED) {
       return this;
     }
@@ -112,7 +140,24 @@ public final class Alerts {
           ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), JobAlerts.NONE, nowMs)
           : this;
     }
-    return failed ? failed(run, job.get().alerts(), nowMs) : well(run, job.get().alerts(), nowMs);
+    boolean keyed = level.has(Feature.KEYED_FAILURES);
+    String tick = keyed ? run.submission().params().getOrDefault("tick", "") : "";
+    var alone =
+        new Failing(
+            run.spec().name(), keyed ? group(run) : "", run.endedMs(), 1, run.endedMs(), tick);
+    return failed
+        ? failed(run, alone, job.get().alerts(), nowMs)
+        : well(run, alone, job.get().alerts(), nowMs);
+  }
+
+  /** A key is hashed, because it can be as long as a parameter. */
+  private static String group(Run run) {
+    long backfill = run.submission().origin().backfill();
+    if (backfill > 0) {
+      return BACKFILL + backfill;
+    }
+    String key = Parameters.concurrencyKey(run.spec().limits(), run.submission().effectiveParams());
+    return key.isEmpty() ? "" : Hashes.sha256Hex(key.getBytes(StandardCharsets.UTF_8));
   }
 
   /** A run that goes on, or waits, is late. */
@@ -164,12 +209,16 @@ public final class Alerts {
         nowMs);
   }
 
-  private Alerts failed(Run run, JobAlerts own, long nowMs) {
-    String job = run.spec().name();
-    long endMs = run.endedMs();
-    @Nullable Failing before = failing.get(job);
-    Failing now = before == null ? Failing.first(job, endMs) : before.again(endMs);
-    Alerts after = new Alerts(outboxes, failing.with(Map.of(job, now), List.of()), serversDown);
+  private Alerts failed(Run run, Failing alone, JobAlerts own, long nowMs) {
+    @Nullable Failing before = failing.get(alone.name());
+    Failing now = before == null ? alone : before.again(run.endedMs(), alone.tick());
+    List<Failing> others = before == null ? groups(alone.job()) : List.of();
+    List<String> forgotten =
+        others.size() < GROUPS_MAX
+            ? List.of()
+            : List.of(Collections.min(others, Comparator.comparingLong(Failing::toldMs)).name());
+    Alerts after =
+        new Alerts(outboxes, failing.with(Map.of(now.name(), now), forgotten), serversDown);
     if (before != null && now.toldMs() == before.toldMs()) {
       return after;
     }
@@ -182,27 +231,38 @@ public final class Alerts {
         List.of(incident(AlertEvent.FAILURE, run, run.message() + since)), own, nowMs);
   }
 
-  private Alerts well(Run run, JobAlerts own, long nowMs) {
-    String job = run.spec().name();
+  private Alerts well(Run run, Failing alone, JobAlerts own, long nowMs) {
     Incident success = incident(AlertEvent.SUCCESS, run, "");
-    @Nullable Failing before = failing.get(job);
-    if (before == null || !recovers(run, before)) {
+    List<Failing> ended =
+        groups(alone.job()).stream().filter(each -> recovers(run, alone, each)).toList();
+    if (ended.isEmpty()) {
       return told(List.of(success), own, nowMs);
     }
+    Failing before = ended.getFirst();
     String detail =
         "after %d failed since %s".formatted(before.runs(), Instant.ofEpochMilli(before.sinceMs()));
-    return new Alerts(outboxes, failing.with(Map.of(), List.of(job)), serversDown)
+    return new Alerts(
+            outboxes,
+            failing.with(Map.of(), ended.stream().map(Failing::name).toList()),
+            serversDown)
         .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), own, nowMs);
   }
 
   /**
-   * One about the past, of a part, or that had begun before the failure, says nothing of how it is
-   * now.
+   * A success ends the failures of its own group. A backfill is about the past, so it counts only
+   * if it repairs the time that failed last. A backfill with several failures never recovers.
    */
-  private static boolean recovers(Run run, Failing before) {
-    return run.submission().cause() != Cause.BACKFILL
-        && run.submission().origin().countsForJob()
-        && run.createdMs() >= before.sinceMs();
+  private static boolean recovers(Run run, Failing alone, Failing before) {
+    if (!run.submission().origin().countsForJob() || run.createdMs() < before.sinceMs()) {
+      return false;
+    }
+    boolean sameTick = !alone.tick().isEmpty() && alone.tick().equals(before.tick());
+    if (before.group().startsWith(BACKFILL)) {
+      return sameTick && before.runs() == 1;
+    }
+    return run.submission().cause() == Cause.BACKFILL
+        ? sameTick
+        : before.group().equals(alone.group());
   }
 
   private static Incident incident(AlertEvent event, Run run, String detail) {
@@ -265,7 +325,7 @@ public final class Alerts {
   /** Those of a snapshot. */
   static Alerts restored(List<Outbox> outboxes, Collection<Failing> failing) {
     Map<String, Failing> byJob = new TreeMap<>();
-    failing.forEach(each -> byJob.put(each.job(), each));
+    failing.forEach(each -> byJob.put(each.name(), each));
     return new Alerts(outboxes, ByName.<Failing>empty().with(byJob, List.of()), List.of());
   }
 }

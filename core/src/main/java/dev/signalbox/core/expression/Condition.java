@@ -104,6 +104,20 @@ public sealed interface Condition {
         () -> new ConditionException(Quoting.quote(value) + " is neither true nor false"));
   }
 
+  /** Like {@link #holds}, but a comparison or a test of a name without a value is false. */
+  default boolean holdsIfPresent(Names names) throws ConditionException {
+    return switch (this) {
+      case Not not -> !not.inner().holdsIfPresent(names);
+      case Pair pair when pair.between() == Token.AND ->
+          pair.left().holdsIfPresent(names) && pair.right().holdsIfPresent(names);
+      case Pair pair when pair.between() == Token.OR ->
+          pair.left().holdsIfPresent(names) || pair.right().holdsIfPresent(names);
+      default ->
+          names().stream().map(Parameters::key).allMatch(names.values()::containsKey)
+              && holds(names);
+    };
+  }
+
   /** The names that it refers to. */
   default Set<String> names() {
     Set<String> names = new TreeSet<>();

@@ -269,6 +269,14 @@ public final class Parameters {
     return problem(spec, given.keySet(), given);
   }
 
+  /** Whether a run of the job may be given this parameter. */
+  public static boolean isAccepted(JobSpec spec, String name) {
+    return (spec.params().isEmpty() && spec.parameters().isEmpty())
+        || OF_SCHEDULE.contains(name)
+        || spec.params().containsKey(name)
+        || required(spec).contains(name);
+  }
+
   /** The same of what a task gives to the job that it runs, as far as it is known before a run. */
   public static Optional<String> problem(JobSpec spec, Action.SubJob call) {
     Map<String, String> known = new TreeMap<>(call.params());

@@ -17,6 +17,9 @@ public final class Bounds {
   /** Of an argument, a variable or a parameter. Linux takes 128 KiB for one. */
   public static final int VALUE_BYTES_MAX = 64 * 1024;
 
+  /** A shorter secret is not masked, because it would also match ordinary text. */
+  public static final int MASKED_BYTES_MIN = 8;
+
   public static final int ARGV_MAX = 1_000;
 
   /** Of a worker, or asked for by a task. */

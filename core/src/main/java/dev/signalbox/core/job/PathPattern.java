@@ -36,6 +36,13 @@ public record PathPattern(List<String> names) {
     return name.contains("*") || name.contains("?");
   }
 
+  /** Explains shell syntax in the text that has no meaning here; empty if it has none. */
+  public static String hint(String text) {
+    return text.replaceAll("\\$\\{[^}]*}", "").matches("!.*|.*\\[.+].*|.*\\{.*,.*}.*")
+        ? "only *, ? and ** are wildcards; [a-z], {a,b} and ! match themselves, so list each pattern"
+        : "";
+  }
+
   public boolean matches(String path) {
     return states(path)[names.size()];
   }

@@ -1,20 +1,80 @@
 package dev.signalbox.core.job;
 
+import dev.signalbox.core.sql.RunStage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/** Finds the for-each task or nested job that a task came from. Only for display. */
+/**
+ * Finds the loop, nested job or TO RUN program that a task came from. Marks depend on {@link
+ * #members}, so a change to its result needs a feature level.
+ */
 public final class TaskGroups {
   private final JobSpec job;
 
   /** How many {@code job} and {@code wait-for} tasks have each prefix. */
   private final Map<String, Integer> prefixes = new TreeMap<>();
 
+  /** The task that each earlier stage of a TO RUN program belongs to. */
+  private final Map<String, String> programs = new TreeMap<>();
+
   public TaskGroups(JobSpec job) {
     this.job = job;
     job.tasks().stream()
         .filter(TaskGroups::hasNoEnvironment)
         .forEach(task -> prefixes.merge(prefix(task), 1, Integer::sum));
+    for (TaskSpec task : job.tasks()) {
+      String stages = task.env().get(RunStage.EARLIER_VARIABLE);
+      if (stages != null) {
+        String nested = task.parent().isEmpty() ? "" : task.parent() + ".";
+        for (String stage : stages.split(",", -1)) {
+          programs.put(nested + stage, task.name());
+        }
+      }
+    }
+  }
+
+  /** The names that select the task: its own, and then those that it came from, innermost first. */
+  public List<String> lineage(TaskSpec task) {
+    List<String> names = new ArrayList<>(List.of(task.name()));
+    TaskSpec written = task;
+    int program = job.indexOf(programs.getOrDefault(task.name(), ""));
+    if (program >= 0) {
+      written = job.tasks().get(program);
+      names.add(written.name());
+    }
+    String loop = loop(written, 1);
+    // The parser removes a task whose list it expands, so a task with that name is another one.
+    if (!loop.isEmpty() && (written.fanOut().isOfItem() || job.indexOf(loop) < 0)) {
+      names.add(loop);
+    }
+    int parent = parent(task);
+    if (parent >= 0) {
+      names.addAll(lineage(job.tasks().get(parent)));
+    }
+    return names;
+  }
+
+  /** Whether the task has one of the names, or came from a task that has. */
+  public boolean isPartOf(TaskSpec task, Collection<String> names) {
+    return !names.isEmpty() && lineage(task).stream().anyMatch(names::contains);
+  }
+
+  /** All names that select a task. */
+  public Set<String> names() {
+    Set<String> names = new TreeSet<>();
+    job.tasks().forEach(task -> names.addAll(lineage(task)));
+    return names;
+  }
+
+  /** The tasks that the names select, in the job's order. */
+  public List<TaskSpec> members(Collection<String> names) {
+    Set<String> wanted = new TreeSet<>(names);
+    return job.tasks().stream().filter(task -> isPartOf(task, wanted)).toList();
   }
 
   /** What a task does. A for-each task that was expanded has the kind of its items. */
@@ -28,7 +88,7 @@ public final class TaskGroups {
   public String outermost(TaskSpec task) {
     int parent = parent(task);
     if (parent < 0) {
-      return loop(task);
+      return loop(task, 2);
     }
     String outer = outermost(job.tasks().get(parent));
     return outer.isEmpty() ? task.parent() : outer;
@@ -38,15 +98,19 @@ public final class TaskGroups {
   public String outermostLoop(TaskSpec task) {
     int parent = parent(task);
     String outer = parent < 0 ? "" : outermostLoop(job.tasks().get(parent));
-    return outer.isEmpty() ? loop(task) : outer;
+    return outer.isEmpty() ? loop(task, 2) : outer;
   }
 
   private int parent(TaskSpec task) {
     return task.parent().isEmpty() ? -1 : job.indexOf(task.parent());
   }
 
-  /** The parser expands a plain list, and leaves only the item's variable and the task's name. */
-  private String loop(TaskSpec task) {
+  /**
+   * The parser expands a plain list, and leaves only the item's variable and the task's name.
+   *
+   * @param itemsMin how many tasks without an environment must share a prefix to count as a loop
+   */
+  private String loop(TaskSpec task, int itemsMin) {
     String name = task.name();
     if (task.fanOut().isOfItem()) {
       return task.fanOut().standsForOthers(name) ? "" : task.fanOut().of();
@@ -57,7 +121,9 @@ public final class TaskGroups {
           name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
       return name.substring(0, Math.max(0, dot));
     }
-    return hasNoEnvironment(task) && prefixes.getOrDefault(prefix(task), 0) > 1 ? prefix(task) : "";
+    return hasNoEnvironment(task) && prefixes.getOrDefault(prefix(task), 0) >= itemsMin
+        ? prefix(task)
+        : "";
   }
 
   private static boolean hasNoEnvironment(TaskSpec task) {

@@ -41,7 +41,19 @@ public enum Feature {
   REWORDED_MESSAGES(FeatureLevel.L3, "reworded messages of runs and tasks"),
 
   /** Before, a server could not resend a command without the risk of applying it twice. */
-  FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once");
+  FORWARDED_COMMANDS(FeatureLevel.L4, "forwarded commands that take effect once"),
+  /** Before, a retry had only the tasks that ran again, as the earlier run had expanded them. */
+  REUSED_RESULTS(FeatureLevel.L4, "retries with the current version, and runs of single tasks"),
+  /** Before, {@code after} compared scheduled times, and also waited for replaced runs. */
+  WINDOW_DEPENDENCIES(FeatureLevel.L4, "dependencies between jobs by their windows"),
+  /** Before, all runs of a job shared one failure state, backfills included. */
+  KEYED_FAILURES(FeatureLevel.L4, "alerts for each concurrency key and backfill"),
+  /** Before, each run kept the concurrency limit that it was submitted with. */
+  CURRENT_CONCURRENCY(FeatureLevel.L4, "concurrency limits that apply to existing runs"),
+  BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
+  /** Before, a loop whose dependencies were skipped together ran each item several times. */
+  SINGLE_EXPANSION(FeatureLevel.L4, "loops that are expanded once"),
+  WIDER_MARKS(FeatureLevel.L4, "marks for loops over a plain list, and for wait-for tasks");
 
   private final FeatureLevel since;
   private final String description;

@@ -1,5 +1,7 @@
 package dev.signalbox.core.queue;
 
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
 
 /**
  * The queues, the workers, and what waits for them. But for the settings of queues and workers it
@@ -40,7 +43,11 @@ public final class Lines {
   private volatile WorkerPolicy policy = WorkerPolicy.NONE;
   private final Namespaces namespaces = new Namespaces();
 
-  public Lines() {
+  private final Function<Submission, RunLimits> limits;
+
+  /** The limits of a run must not change between its {@code enlist} and its {@code delist}. */
+  public Lines(Function<Submission, RunLimits> limits) {
+    this.limits = limits;
     open.put(
         Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
   }
@@ -204,10 +211,10 @@ public final class Lines {
       }
     }
     namespaces.count(run, 1);
-    String name = RunGroup.of(run.submission());
+    String name = groupOf(run.submission());
     if (!name.isEmpty()) {
       RunGroup group = groups.computeIfAbsent(name, any -> new RunGroup());
-      change(group, () -> group.add(run));
+      change(group, () -> group.add(run, limits.apply(run.submission()).atMost()));
     } else if (waits) {
       offer(Waiting.of(run));
     }
@@ -225,7 +232,7 @@ public final class Lines {
       }
     }
     namespaces.count(run, -1);
-    String name = RunGroup.of(run.submission());
+    String name = groupOf(run.submission());
     RunGroup group = groups.get(name);
     if (group != null) {
       change(group, () -> group.remove(run));
@@ -261,7 +268,16 @@ public final class Lines {
 
   /** The live runs that such a run is counted with, if there are any. */
   public Optional<RunGroup> group(Submission run) {
-    return Optional.ofNullable(groups.get(RunGroup.of(run)));
+    return Optional.ofNullable(groups.get(groupOf(run)));
+  }
+
+  private String groupOf(Submission run) {
+    return RunGroup.of(run, limits.apply(run));
+  }
+
+  /** Empty if all runs of the job are counted together. */
+  public String concurrencyKey(Submission run) {
+    return Parameters.concurrencyKey(limits.apply(run), run.effectiveParams());
   }
 
   /** One task of a RUNNING run. */

@@ -27,8 +27,7 @@ public final class RunGroup {
   private final TreeMap<String, TreeSet<Waiting>> waiting = new TreeMap<>();
 
   /** What all runs of a group have in common; empty if the run may go on beside any other. */
-  static String of(Submission run) {
-    RunLimits limits = run.spec().limits();
+  static String of(Submission run, RunLimits limits) {
     return limits.ofRuns()
         ? run.spec().name() + "\n" + Parameters.concurrencyKey(limits, run.effectiveParams())
         : "";
@@ -67,8 +66,8 @@ public final class RunGroup {
     return next;
   }
 
-  void add(Run run) {
-    limits.put(run.id().value(), run.spec().limits().atMost());
+  void add(Run run, int atMost) {
+    limits.put(run.id().value(), atMost);
     if (run.state() == RunState.QUEUED) {
       Waiting one = Waiting.of(run);
       waiting.computeIfAbsent(one.kind(), kind -> new TreeSet<>()).add(one);

@@ -1,6 +1,7 @@
 package dev.signalbox.core.queue;
 
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,11 +28,18 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, Integer>
     }
     TreeMap<Requirements, Integer> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
-      if (run.taskSpec(task).needs().isEmpty()) {
+      if (mayComeFirst(run, task)) {
         beginnings.putIfAbsent(Requirements.of(run.taskSpec(task)), task);
       }
     }
     return beginnings;
+  }
+
+  /** Must not depend on the states of tasks, which change while the run stays in its line. */
+  private static boolean mayComeFirst(Run run, int task) {
+    return run.submission().origin().reuse() == null
+        ? run.taskSpec(task).needs().isEmpty()
+        : Reuse.resultOf(run, task).isEmpty() && !run.taskSpec(task).standsForOthers();
   }
 
   /** The same for all that can begin when this one can. */

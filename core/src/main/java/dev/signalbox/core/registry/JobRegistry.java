@@ -101,11 +101,11 @@ public final class JobRegistry {
     return Collections.unmodifiableSet(marked.needs().keySet());
   }
 
-  /** Those that an event starts. */
-  public List<RegisteredJob> startedBy(String event, Map<String, String> fields) {
+  /** The jobs that name the event in {@code on}. */
+  public List<RegisteredJob> listeningTo(String event) {
     return marked.listening().stream()
         .flatMap(name -> get(name).stream())
-        .filter(job -> job.schedule().on().isBy(event, fields))
+        .filter(job -> job.schedule().on().event().equals(event))
         .toList();
   }
 
@@ -151,9 +151,11 @@ public final class JobRegistry {
     return marked.paused().contains(name);
   }
 
-  /** Whether a job is paused here that is not there, or the other way round. */
-  public boolean pausedOtherwise(JobRegistry others) {
-    return !marked.paused().equals(others.marked.paused());
+  /** Whether the job is registered with this paused state and these limits already. */
+  public boolean placesRunsAs(RegisteredJob job) {
+    return get(job.name())
+        .filter(now -> now.paused() == job.paused() && now.limits().equals(job.limits()))
+        .isPresent();
   }
 
   /** The first conflict between jobs that wait for or run other jobs, in the level's wording. */

@@ -16,15 +16,14 @@ public record OnEvent(String event, String condition) {
     return event.isEmpty();
   }
 
-  /** Whether this one starts the job. Nothing holds of a field that it does not have. */
-  public boolean isBy(String name, Map<String, String> fields) {
-    if (isNone() || !event.equals(name)) {
-      return false;
-    }
-    try {
-      return condition.isEmpty() || Condition.parse(condition).holds(Condition.Names.of(fields));
-    } catch (Condition.ConditionException lacksField) {
-      return false;
-    }
+  /**
+   * Whether the condition holds. A comparison with a missing field is false.
+   *
+   * @param fields those of the event, and the defaults of the job's parameters
+   * @throws Condition.ConditionException if a value cannot be compared
+   */
+  public boolean holdsFor(Map<String, String> fields) throws Condition.ConditionException {
+    return condition.isEmpty()
+        || Condition.parse(condition).holdsIfPresent(Condition.Names.of(fields));
   }
 }

@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.SpecCodec;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.List;
 final class PackedSpec {
   private final String name;
   private final List<String> subJobs;
+  private final RunLimits limits;
   private final byte[] bytes;
 
   PackedSpec(JobSpec spec) {
@@ -22,6 +24,7 @@ final class PackedSpec {
     SpecCodec.write(spec.withAssets(Assets.NONE), out);
     name = spec.name();
     subJobs = spec.subJobs();
+    limits = spec.limits().isNone() ? RunLimits.NONE : spec.limits();
     bytes = out.toByteArray();
   }
 
@@ -32,6 +35,14 @@ final class PackedSpec {
   /** The jobs that its tasks run. */
   List<String> subJobs() {
     return subJobs;
+  }
+
+  int size() {
+    return bytes.length;
+  }
+
+  RunLimits limits() {
+    return limits;
   }
 
   JobSpec spec() {

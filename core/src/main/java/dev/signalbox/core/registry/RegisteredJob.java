@@ -2,6 +2,7 @@ package dev.signalbox.core.registry;
 
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.RunLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,15 @@ public record RegisteredJob(
   public JobSpec spec() {
     JobSpec spec = packed.spec();
     return latest().assets().isNone() ? spec : spec.withAssets(latest().assets());
+  }
+
+  /** The size of its definition in the log, without the assets. */
+  public int bytes() {
+    return packed.size();
+  }
+
+  public RunLimits limits() {
+    return packed.limits();
   }
 
   public JobVersion latest() {

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
 import java.util.ArrayDeque;
@@ -44,11 +45,24 @@ public final class Artifacts {
     return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
   }
 
-  static boolean wants(TaskSpec task, Artifact artifact) {
+  /** Those of the upstream artifacts that the task's {@code artifacts-from} selects. */
+  static List<Artifact> wantedBy(Run run, TaskSpec task, List<Artifact> upstream) {
     List<String> sources = task.files().sources();
-    return sources == null
-        || sources.stream()
-            .anyMatch(source -> (artifact.task() + ".").startsWith(fullName(task, source) + "."));
+    if (sources == null || upstream.isEmpty()) {
+      return upstream;
+    }
+    List<String> names = sources.stream().map(source -> fullName(task, source)).toList();
+    TaskGroups groups = new TaskGroups(run.spec());
+    return upstream.stream()
+        .filter(
+            artifact -> {
+              int producer = run.spec().indexOf(artifact.task());
+              // An inherited artifact has only the name of its task.
+              return producer < 0
+                  ? names.stream().anyMatch(name -> (artifact.task() + ".").startsWith(name + "."))
+                  : groups.isPartOf(run.taskSpec(producer), names);
+            })
+        .toList();
   }
 
   /** Without recursion: a chain may be 10,000 tasks long. */
@@ -76,7 +90,7 @@ public final class Artifacts {
       found.put(each.task(), each);
       depth = Math.max(depth, each.depth());
     }
-    Optional<Blob> own = isUpstream ? passedOn(task) : Optional.empty();
+    Optional<Blob> own = isUpstream ? run.artifacts(task) : Optional.empty();
     if (own.isPresent()) {
       found.put(spec.name(), new Artifact(spec.name(), ++depth, own.get()));
     }
@@ -93,19 +107,12 @@ public final class Artifacts {
     return all;
   }
 
-  private Optional<Blob> passedOn(int task) {
-    return run.task(task)
-        .last()
-        .filter(attempt -> attempt.state() == AttemptState.SUCCEEDED)
-        .map(Attempt::artifacts);
-  }
-
   private boolean readsNameOfFile(TaskSpec reader) {
     return !reader.needs().isEmpty()
         && hasOwnDirectory(reader)
         && outputsReadBy(reader).stream()
             .map(reference -> run.spec().indexOf(fullName(reader, Parameters.taskOf(reference))))
-            .anyMatch(task -> task >= 0 && passedOn(task).isPresent());
+            .anyMatch(task -> task >= 0 && run.artifacts(task).isPresent());
   }
 
   /** The names of a task's outputs that a later task could use as a file name. */
@@ -130,7 +137,7 @@ public final class Artifacts {
     return task.workdir().isEmpty() && Engines.isProgram(task) && !Engines.isInContainer(task);
   }
 
-  private static Set<String> outputsReadBy(TaskSpec reader) {
+  static Set<String> outputsReadBy(TaskSpec reader) {
     Set<String> references = new TreeSet<>(Parameters.references(reader));
     if (reader.action() instanceof Action.Sql sql && sql.text().contains("'tasks.")) {
       OUTPUT_IN_SQL.matcher(sql.text()).results().forEach(each -> references.add(each.group(1)));
@@ -147,6 +154,13 @@ public final class Artifacts {
   /** Every blob that the run refers to; some may come twice. */
   public static void forEachBlob(Run run, Consumer<Blob> action) {
     Assets.forEach(run.spec(), assets -> assets.archive().ifPresent(action));
+    Reuse reuse = run.submission().origin().reuse();
+    if (reuse != null) {
+      reuse
+          .results()
+          .values()
+          .forEach(each -> Optional.ofNullable(each.artifacts()).ifPresent(action));
+    }
     for (int task = 0; task < run.tasks().size(); task++) {
       run.taskSpec(task).files().inherited().forEach(each -> action.accept(each.archive()));
       for (Attempt attempt : run.task(task).attempts()) {

@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
 
@@ -16,8 +17,13 @@ import java.util.List;
  * @param outputNames the task outputs that later tasks read. One that names a file passes it on.
  */
 public record FilePlan(
-    List<Artifact> inputs, boolean inPlace, List<String> upstream, List<String> outputNames) {
-  public static final FilePlan NONE = new FilePlan(List.of(), false, List.of(), List.of());
+    List<Artifact> inputs,
+    boolean inPlace,
+    List<String> upstream,
+    List<String> outputNames,
+    SharedDirectory shared) {
+  public static final FilePlan NONE =
+      new FilePlan(List.of(), false, List.of(), List.of(), SharedDirectory.NONE);
 
   public FilePlan {
     inputs = List.copyOf(inputs);
@@ -25,18 +31,21 @@ public record FilePlan(
     outputNames = List.copyOf(outputNames);
   }
 
-  public static FilePlan of(Run run, int task) {
+  public static FilePlan of(Run run, int task, JobRegistry jobs) {
     TaskSpec spec = run.taskSpec(task);
     if (!Engines.isProgram(spec)) {
       return NONE;
     }
     List<Artifact> all = Artifacts.upstreamOf(run, task);
-    List<Artifact> inputs = all.stream().filter(each -> Artifacts.wants(spec, each)).toList();
+    List<Artifact> inputs = Artifacts.wantedBy(run, spec, all);
+    boolean inPlace =
+        !inputs.isEmpty() && inputs.stream().allMatch(each -> isInPlace(run, task, each));
     return new FilePlan(
         inputs,
-        !inputs.isEmpty() && inputs.stream().allMatch(each -> isInPlace(run, task, each)),
+        inPlace,
         all.stream().map(Artifact::task).toList(),
-        Artifacts.outputNames(run, task));
+        Artifacts.outputNames(run, task),
+        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs));
   }
 
   private static boolean isInPlace(Run run, int task, Artifact artifact) {
@@ -59,6 +68,8 @@ public record FilePlan(
     if (!equals(NONE)) {
       Artifact.write(inputs, out);
       out.bool(inPlace).strings(upstream, upstream.size()).strings(outputNames, outputNames.size());
+      // Workers of release 0.3.0 read no further, and its servers write no more.
+      shared.write(out);
     }
     return out.toByteArray();
   }
@@ -67,6 +78,11 @@ public record FilePlan(
     ByteReader in = new ByteReader(bytes);
     return bytes.length == 0
         ? NONE
-        : new FilePlan(Artifact.read(in), in.bool(), in.strings(), in.strings());
+        : new FilePlan(
+            Artifact.read(in),
+            in.bool(),
+            in.strings(),
+            in.strings(),
+            in.remaining() == 0 ? SharedDirectory.NONE : SharedDirectory.read(in));
   }
 }

@@ -85,8 +85,8 @@ final class Inputs {
   /** A job within the run hands on what its tasks do; of the same name, the last one's. */
   private static Map<String, String> values(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
-    if (!(spec.action() instanceof Action.SubJob)) {
-      return run.task(task).last().map(Attempt::values).orElse(Map.of());
+    if (!(spec.action() instanceof Action.SubJob) || Reuse.resultOf(run, task).isPresent()) {
+      return run.values(task);
     }
     Map<String, String> all = new TreeMap<>();
     String own = OF_TASKS + spec.name() + ".";

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param note of a retry, for people: which part, who asked for it, and why
  * @param impliedWindow nobody named its scheduled time: it got the latest one
  * @param startedBy the authenticated caller that asked for it; empty if there was none
+ * @param reuse what it takes from earlier runs; null if it runs all tasks of its job
+ * @param ownAssets its submission has the assets, because its version is no longer registered
  */
 public record Origin(
     int version,
@@ -20,7 +22,9 @@ public record Origin(
     Scope scope,
     String note,
     boolean impliedWindow,
-    String startedBy) {
+    String startedBy,
+    @Nullable Reuse reuse,
+    boolean ownAssets) {
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Scope {
     WHOLE,
@@ -42,15 +46,32 @@ public record Origin(
   }
 
   public Origin(int version, @Nullable RunId retried, long backfill, Scope scope, String note) {
-    this(version, retried, backfill, scope, note, false, "");
+    this(version, retried, backfill, scope, note, false, "", null, false);
   }
 
   public Origin withImpliedWindow(boolean implied) {
-    return new Origin(version, retried, backfill, scope, note, implied, startedBy);
+    return new Origin(
+        version, retried, backfill, scope, note, implied, startedBy, reuse, ownAssets);
   }
 
   public Origin withStartedBy(String caller) {
-    return new Origin(version, retried, backfill, scope, note, impliedWindow, caller);
+    return new Origin(
+        version, retried, backfill, scope, note, impliedWindow, caller, reuse, ownAssets);
+  }
+
+  public Origin withReuse(@Nullable Reuse other) {
+    return new Origin(
+        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets);
+  }
+
+  public Origin withOwnAssets(boolean own) {
+    return new Origin(
+        version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own);
+  }
+
+  /** False for a retry that was submitted with only the tasks that run again. */
+  public boolean hasWholeJob() {
+    return scope == Scope.WHOLE || reuse != null;
   }
 
   /** Whether its success completes the scheduled time in its parameters, for jobs that wait. */

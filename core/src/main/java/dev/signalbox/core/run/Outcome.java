@@ -65,6 +65,11 @@ public record Outcome(
     return new Outcome(state, exitCode, signal, why, silent, values, artifacts);
   }
 
+  public Outcome withNote(String note) {
+    String text = message.isEmpty() ? note : message + " (" + note + ")";
+    return new Outcome(state, exitCode, signal, text, silent, values, artifacts);
+  }
+
   /** With the beginning of its message only. */
   public Outcome brief() {
     return new Outcome(

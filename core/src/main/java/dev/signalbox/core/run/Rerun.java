@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.sql.ContainerOrder;
@@ -16,10 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
- * What a new run must do so that an ended one is finished: the tasks that did not succeed, and all
- * that follows on them. The others are left out, and nothing waits for them: their work is done.
+ * Builds a retry from only the tasks that run again, as the earlier run had expanded them. This is
+ * for the cases that {@link RetryPlanner} cannot handle: a cluster below feature level 4, a retry
+ * of such a retry, and nested jobs whose version is no longer the current one.
  */
 public final class Rerun {
   private final Run run;
@@ -29,7 +32,7 @@ public final class Rerun {
 
   private final Set<String> again = new TreeSet<>();
 
-  /** Those of them that will make their tasks anew. */
+  /** The generated tasks of those that are expanded again. */
   private final Set<String> remade = new TreeSet<>();
 
   private Rerun(Run run) {
@@ -95,14 +98,47 @@ public final class Rerun {
         .toList();
   }
 
-  /** The tasks that these names mean: {@code load} is also {@code load.north}. */
+  /** The tasks that have these names, and those that came from them. */
   public static Set<String> named(JobSpec job, List<String> names) {
-    TreeSet<String> all = new TreeSet<>();
-    job.tasks().forEach(task -> all.add(task.name()));
-    Set<String> found = new TreeSet<>(names);
-    found.retainAll(all);
-    names.forEach(name -> found.addAll(all.subSet(name + ".", name + "." + Character.MAX_VALUE)));
+    Set<String> found = new TreeSet<>();
+    new TaskGroups(job).members(names).forEach(task -> found.add(task.name()));
     return found;
+  }
+
+  /**
+   * A loop or nested job of the retry that was expanded from the outputs of a task that runs again.
+   */
+  public static Optional<String> staleExpansion(JobSpec retry) {
+    for (TaskSpec task : retry.tasks()) {
+      boolean isItem = task.fanOut().isOfItem() && !task.standsForOthers();
+      if (isItem && !task.needs().isEmpty()) {
+        return Optional.of(task.fanOut().of());
+      }
+      if (!task.parent().isEmpty()
+          && task.needs().stream().anyMatch(need -> isOutside(retry, need, task.parent()))) {
+        return Optional.of(task.parent());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isOutside(JobSpec job, String task, String nestedJob) {
+    int at = job.indexOf(task);
+    while (at >= 0 && !job.tasks().get(at).parent().equals(nestedJob)) {
+      at = job.indexOf(job.tasks().get(at).parent());
+    }
+    return at < 0;
+  }
+
+  /** A task that the retry leaves out, and that was skipped by a condition on these parameters. */
+  public static Optional<String> staleCondition(Run run, JobSpec retry, Set<String> changed) {
+    return IntStream.range(0, run.tasks().size())
+        .filter(task -> run.task(task).state() == TaskState.SKIPPED)
+        .mapToObj(run::taskSpec)
+        .filter(task -> retry.indexOf(task.name()) < 0 && !task.when().condition().isEmpty())
+        .filter(task -> Parameters.references(task).stream().anyMatch(changed::contains))
+        .map(TaskSpec::name)
+        .findFirst();
   }
 
   /** What the tasks that are left out have handed on to those that are not. */
@@ -197,10 +233,13 @@ public final class Rerun {
   }
 
   private JobSpec left(JobSpec job) {
-    job.tasks().stream()
-        .filter(task -> again.contains(task.name()) && !task.standsForOthers())
-        .filter(task -> task.fanOut().isDue() || task.action() instanceof Action.SubJob)
-        .forEach(task -> remade.add(task.name()));
+    List<String> expanding =
+        job.tasks().stream()
+            .filter(task -> again.contains(task.name()) && !task.standsForOthers())
+            .filter(task -> task.fanOut().isDue() || task.action() instanceof Action.SubJob)
+            .map(TaskSpec::name)
+            .toList();
+    remade.addAll(named(run.spec(), expanding));
     return job.withTasks(
         job.tasks().stream()
             .filter(task -> again.contains(task.name()))
@@ -226,18 +265,10 @@ public final class Rerun {
   private TaskSpec withInherited(TaskSpec task) {
     List<Artifact> inherited =
         Artifacts.upstreamOf(run, run.spec().indexOf(task.name())).stream()
-            .filter(artifact -> !runsAgain(artifact.task()))
+            .filter(
+                artifact -> !again.contains(artifact.task()) && !remade.contains(artifact.task()))
             .toList();
     return task.withFiles(task.files().withInherited(inherited));
-  }
-
-  private boolean runsAgain(String task) {
-    for (int dot = task.indexOf('.'); dot > 0; dot = task.indexOf('.', dot + 1)) {
-      if (remade.contains(task.substring(0, dot))) {
-        return true;
-      }
-    }
-    return again.contains(task);
   }
 
   private TaskSpec withoutDone(TaskSpec task) {

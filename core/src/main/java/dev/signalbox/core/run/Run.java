@@ -3,13 +3,16 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,14 +53,17 @@ public record Run(
   /** A run as it is submitted: tasks that wait for nothing are READY. */
   public static Run submitted(RunId id, Submission submission, long index, long nowMs) {
     List<TaskSpec> specs = submission.spec().tasks();
+    Reuse reuse = submission.origin().reuse();
     List<Task> tasks =
-        specs.size() == 1
-            ? List.of(atFirst(specs.getFirst()))
-            : specs.stream().map(Run::atFirst).toList();
+        reuse != null
+            ? Collections.nCopies(specs.size(), Task.WAITING)
+            : specs.size() == 1
+                ? List.of(atFirst(specs.getFirst()))
+                : specs.stream().map(Run::atFirst).toList();
     return new Run(
         id,
         submission,
-        submission.spec(),
+        reuse == null ? submission.spec() : reuse.applyTo(submission.spec(), 0),
         index,
         nowMs,
         0,
@@ -84,6 +90,24 @@ public record Run(
    */
   public Map<String, String> inputs(int task) {
     return Inputs.of(this, task);
+  }
+
+  /** A task's own outputs, from its last attempt or from an earlier run. */
+  public Map<String, String> values(int task) {
+    return task(task)
+        .last()
+        .map(Attempt::values)
+        .or(() -> Reuse.successOf(this, task).map(Reuse.Result::values))
+        .orElse(Map.of());
+  }
+
+  /** The artifacts that a task passes on, from its own success or from an earlier run. */
+  public Optional<Blob> artifacts(int task) {
+    return task(task)
+        .last()
+        .filter(attempt -> attempt.state() == AttemptState.SUCCEEDED)
+        .map(Attempt::artifacts)
+        .or(() -> Reuse.successOf(this, task).map(Reuse.Result::artifacts));
   }
 
   /** The files that a task finds: those of its job, or of the job within the run. */

@@ -55,7 +55,11 @@ public final class RunCodec {
 
   private static final Extensions.Field STARTED_BY = new Extensions.Field(2, Feature.AUTH);
 
-  private static final List<Extensions.Field> ORIGIN_FIELDS = List.of(IMPLIED_WINDOW, STARTED_BY);
+  private static final Extensions.Field REUSE = new Extensions.Field(3, Feature.REUSED_RESULTS);
+  private static final Extensions.Field OWN_ASSETS =
+      new Extensions.Field(4, Feature.REUSED_RESULTS);
+  private static final List<Extensions.Field> ORIGIN_FIELDS =
+      List.of(IMPLIED_WINDOW, STARTED_BY, REUSE, OWN_ASSETS);
 
   private RunCodec() {}
 
@@ -185,6 +189,13 @@ public final class RunCodec {
     if (!origin.startedBy().isEmpty()) {
       fields.put(STARTED_BY, value -> value.string(origin.startedBy()));
     }
+    Reuse reuse = origin.reuse();
+    if (reuse != null) {
+      fields.put(REUSE, reuse::write);
+    }
+    if (origin.ownAssets()) {
+      fields.put(OWN_ASSETS, value -> {});
+    }
     return fields;
   }
 
@@ -225,6 +236,8 @@ public final class RunCodec {
             : new Origin(version, retried, backfill, in.oneOf(Origin.Scope.values()), in.string());
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
+        .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
+        .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
 

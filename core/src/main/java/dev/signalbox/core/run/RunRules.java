@@ -12,6 +12,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -26,6 +28,8 @@ public final class RunRules {
   /** Tasks of which others are to be made now. */
   private final List<Integer> makers = new ArrayList<>(0);
 
+  private BiFunction<Run, Integer, Optional<Reuse.Result>> results = Reuse::resultOf;
+
   private Run run;
 
   /**
@@ -37,6 +41,12 @@ public final class RunRules {
     this.nowMs = nowMs;
     this.context = context;
     this.happen = happen;
+  }
+
+  /** For a trial run: the function is asked once for each task that is due, and may end it. */
+  RunRules withResults(BiFunction<Run, Integer, Optional<Reuse.Result>> others) {
+    results = others;
+    return this;
   }
 
   private void emit(RunEvent event) {
@@ -71,8 +81,12 @@ public final class RunRules {
     return run.taskSpec(task).standsForOthers();
   }
 
-  /** Somebody has decided for a task that has not begun. */
+  /** Ends a task as a user has decided. Only a wait-for task may have a live attempt. */
   public void mark(int task, TaskState state, String message) {
+    if (run.task(task).live().isPresent()) {
+      Outcome stopped = new Outcome(AttemptState.CANCELLED, -1, 0, message);
+      emit(new RunEvent.AttemptEnded(run.id(), task, stopped, nowMs));
+    }
     // One that had not been let in makes no room for another.
     boolean letIn = run.task(task).state() != TaskState.WAITING;
     end(task, state, message);
@@ -173,7 +187,9 @@ public final class RunRules {
     if (outcome.values().isEmpty()) {
       return outcome;
     }
-    long bytes = run.tasks().valuesBytes() + Tasks.bytes(outcome.values());
+    Reuse reuse = run.submission().origin().reuse();
+    long reused = reuse == null ? 0 : reuse.valuesBytes();
+    long bytes = reused + run.tasks().valuesBytes() + Tasks.bytes(outcome.values());
     if (bytes <= Outcome.RUN_VALUES_BYTES_MAX) {
       return outcome;
     }
@@ -247,7 +263,7 @@ public final class RunRules {
         }
       }
       if (makeRoom) {
-        FanOutLimit.next(run, over).ifPresent(this::letIn);
+        FanOutLimit.next(run, over).stream().filter(this::endsOnEntry).forEach(unsettled::add);
       }
     }
   }
@@ -258,7 +274,11 @@ public final class RunRules {
       case Triggers.Verdict.Start start -> start(task);
       case Triggers.Verdict.Skip(String why) ->
           end(task, standsForOthers(task) ? unsuccessful(task) : TaskState.SKIPPED, why);
-      case Triggers.Verdict.Fail(String why) -> end(task, TaskState.FAILED, why);
+      case Triggers.Verdict.Fail(String why) -> {
+        if (!isLeftOut(task) || !reuses(task)) {
+          end(task, TaskState.FAILED, why);
+        }
+      }
       case Triggers.Verdict.Wait wait -> {}
     }
     return run.task(task).state().terminal();
@@ -268,19 +288,46 @@ public final class RunRules {
     return run.stopped(task) ? TaskState.CANCELLED : TaskState.FAILED;
   }
 
-  private void letIn(int task) {
-    if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start) {
+  /** Lets the next item of a limited loop start. Returns whether it has a result instead. */
+  private boolean endsOnEntry(int task) {
+    if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start && !reuses(task)) {
       emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
     }
+    return run.task(task).state().terminal();
+  }
+
+  /** Ends a task that is due with the result that the run has for it, if there is one. */
+  private boolean reuses(int task) {
+    Optional<Reuse.Result> result = results.apply(run, task);
+    result.ifPresent(given -> end(task, given.state(), given.message()));
+    return result.isPresent();
+  }
+
+  private boolean isLeftOut(int task) {
+    return Reuse.resultOf(run, task).filter(each -> each.kind() == Reuse.Kind.LEFT_OUT).isPresent();
+  }
+
+  private boolean hasPartLeftOut(int task) {
+    return run.submission().origin().reuse() != null
+        && run.taskSpec(task).needs().stream()
+            .map(run.spec()::indexOf)
+            .anyMatch(
+                part ->
+                    isLeftOut(part)
+                        || (standsForOthers(part) && run.task(part).state() == TaskState.SKIPPED));
   }
 
   private void start(int task) {
     TaskSpec spec = run.taskSpec(task);
-    if (standsForOthers(task)) {
+    if (standsForOthers(task) && hasPartLeftOut(task)) {
+      end(task, TaskState.SKIPPED, "some of its tasks were not selected");
+    } else if (standsForOthers(task)) {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
     } else if (spec.fanOut().isDue() || spec.action() instanceof Action.SubJob) {
-      makers.add(task);
-    } else if (!FanOutLimit.waits(run, task)) {
+      if (!reuses(task)) {
+        makers.add(task);
+      }
+    } else if (!FanOutLimit.waits(run, task) && !reuses(task)) {
       emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
     }
   }
@@ -290,13 +337,18 @@ public final class RunRules {
    * without a start.
    */
   private List<Integer> makeTasks() {
-    List<Integer> due = List.copyOf(makers);
+    // A task is due once for each of its dependencies that have ended together.
+    List<Integer> due =
+        context.level().has(Feature.SINGLE_EXPANSION)
+            ? makers.stream().distinct().toList()
+            : List.copyOf(makers);
     makers.clear();
     MadeTasks made = new MadeTasks(run, context);
     int before = run.tasks().size();
     JobSpec more = made.of(due);
     if (made.refused().size() < due.size()) {
-      emit(new RunEvent.TasksMade(run.id(), more));
+      Reuse reuse = run.submission().origin().reuse();
+      emit(new RunEvent.TasksMade(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
     }
     List<Integer> ended = new ArrayList<>(made.refused().keySet());
     made.refused().forEach((task, why) -> end(task, TaskState.FAILED, why));
@@ -313,6 +365,9 @@ public final class RunRules {
       if (run.taskSpec(task).fanOut().isOfItem()) {
         // All that it needs was looked at for the one that it is made of.
         start(task);
+        if (run.task(task).state().terminal()) {
+          ended.add(task);
+        }
       } else if (endsBefore(task)) {
         ended.add(task);
       }

@@ -65,7 +65,9 @@ public record Submission(
 
   /** As it is written down: the files of a kept job are there with the job. */
   public Submission brief() {
-    return origin.version() > 0 ? withFormOf(Assets.map(spec, Assets::reference)) : this;
+    return origin.version() > 0 && !origin.ownAssets()
+        ? withFormOf(Assets.map(spec, Assets::reference))
+        : this;
   }
 
   public Submission withParams(Map<String, String> others) {

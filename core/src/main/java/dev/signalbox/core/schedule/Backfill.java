@@ -99,12 +99,13 @@ public record Backfill(
         : Optional.empty();
   }
 
-  /** Whether a time after one, up to another, has still to run, runs now, or has failed. */
-  boolean awaits(long afterMs, long untilMs) {
+  /** A time that the downstream time needs, and that has still to run, runs now, or has failed. */
+  Optional<Tick> owedTo(Dependency downstream) {
     return Stream.concat(
             Stream.concat(live.stream(), failed.stream()).map(Ran::tick),
             order.ticks().stream().skip(begun))
-        .anyMatch(tick -> tick.timeMs() > afterMs && tick.timeMs() <= untilMs);
+        .filter(downstream::needs)
+        .findFirst();
   }
 
   /** The times that have not run yet, or run now. */

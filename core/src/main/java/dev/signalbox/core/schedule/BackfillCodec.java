@@ -8,23 +8,31 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.schedule.Backfill.Ran;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The bytes of backfills, and of what is asked for. */
 public final class BackfillCodec {
   private static final Extensions.Field STARTED_BY = new Extensions.Field(1, Feature.AUTH);
 
+  private static final Extensions.Field PARAMS = new Extensions.Field(2, Feature.BACKFILL_PARAMS);
+
   private BackfillCodec() {}
 
   public static void write(BackfillOrder order, ByteWriter out) {
+    Extensions fields = new Extensions();
     if (!order.startedBy().isEmpty()) {
-      new Extensions().put(STARTED_BY, value -> value.string(order.startedBy())).write(out);
+      fields.put(STARTED_BY, value -> value.string(order.startedBy()));
     }
+    if (!order.params().isEmpty()) {
+      fields.put(PARAMS, value -> value.map(order.params()));
+    }
+    fields.write(out);
     out.string(order.requestId()).string(order.job()).string(order.queue());
     TickCodec.write(order.ticks(), out.varint(order.atMost()).bool(order.goesOn()));
   }
 
   public static BackfillOrder readOrder(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(STARTED_BY));
+    Extensions fields = Extensions.read(in, List.of(STARTED_BY, PARAMS));
     return new BackfillOrder(
         in.string(),
         in.string(),
@@ -32,7 +40,8 @@ public final class BackfillCodec {
         in.count(BackfillOrder.AT_MOST_MAX),
         in.bool(),
         TickCodec.read(in),
-        fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
+        fields.get(STARTED_BY).map(ByteReader::string).orElse(""),
+        fields.get(PARAMS).map(ByteReader::map).orElse(Map.of()));
   }
 
   public static void write(Backfill backfill, ByteWriter out) {

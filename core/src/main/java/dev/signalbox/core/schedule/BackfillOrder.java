@@ -3,6 +3,8 @@ package dev.signalbox.core.schedule;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What somebody wants to have run for times that are past.
@@ -14,6 +16,7 @@ import java.util.List;
  * @param goesOn whether the next ones begin though one has failed
  * @param ticks in the order in which they run; those of a backfill that has ended are forgotten
  * @param startedBy the authenticated caller that asked for it; empty if there was none
+ * @param params for each of its runs
  */
 public record BackfillOrder(
     String requestId,
@@ -22,7 +25,9 @@ public record BackfillOrder(
     int atMost,
     boolean goesOn,
     List<Tick> ticks,
-    String startedBy) {
+    String startedBy,
+    Map<String, String> params) {
+
   /** An hourly job's year has fewer. */
   public static final int TICKS_MAX = 10_000;
 
@@ -38,14 +43,22 @@ public record BackfillOrder(
     }
     requestId = Bounds.cut(requestId, Bounds.NAME_CHARS_MAX);
     ticks = List.copyOf(ticks);
+    params = Bounds.copy(params);
   }
 
   public BackfillOrder(
       String requestId, String job, String queue, int atMost, boolean goesOn, List<Tick> ticks) {
-    this(requestId, job, queue, atMost, goesOn, ticks, "");
+    this(requestId, job, queue, atMost, goesOn, ticks, "", Map.of());
   }
 
   BackfillOrder withoutTicks() {
-    return new BackfillOrder(requestId, job, queue, atMost, goesOn, List.of(), startedBy);
+    return new BackfillOrder(requestId, job, queue, atMost, goesOn, List.of(), startedBy, Map.of());
+  }
+
+  /** The parameters of the run for one of its ticks. */
+  public Map<String, String> paramsFor(Tick tick) {
+    Map<String, String> all = new TreeMap<>(params);
+    all.putAll(tick.params());
+    return all;
   }
 }

@@ -58,19 +58,24 @@ public final class Backfills {
   }
 
   /**
-   * Whether one of these jobs still has to run again for a time that a tick needs.
+   * Describes what a backfill of an upstream job still owes to a downstream time.
    *
    * @param sinceMs backfills that had failed before this do not count
    */
-  public boolean awaits(Tick tick, List<String> jobs, long sinceMs) {
-    return !jobs.isEmpty()
-        && all().stream()
-            .filter(
-                b ->
-                    !b.phase().ended()
-                        || (b.phase() == Backfill.Phase.FAILED && b.endedMs() >= sinceMs))
-            .filter(backfill -> jobs.contains(backfill.job()))
-            .anyMatch(backfill -> backfill.awaits(tick.fromMs(), tick.needsUntilMs()));
+  public Optional<String> lacks(String upstream, Dependency downstream, long sinceMs) {
+    return all().stream()
+        .filter(b -> b.job().equals(upstream))
+        .filter(
+            b ->
+                !b.phase().ended()
+                    || (b.phase() == Backfill.Phase.FAILED && b.endedMs() >= sinceMs))
+        .flatMap(
+            b ->
+                b
+                    .owedTo(downstream)
+                    .map(tick -> upstream + " for " + tick.text() + " in " + b.id())
+                    .stream())
+        .findFirst();
   }
 
   // ---- change --------------------------------------------------------------------------------

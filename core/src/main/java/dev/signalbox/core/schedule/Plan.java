@@ -1,5 +1,7 @@
 package dev.signalbox.core.schedule;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,8 +62,12 @@ public record Plan(
     static final Wait NONE = new Wait(false, NEVER);
   }
 
-  /** A tick and the number of its run. */
-  public record Undone(long timeMs, long run) {}
+  /** A tick and the number of its run. The window is empty if it was recorded below level 4. */
+  public record Undone(long timeMs, long run, long fromMs, long toMs) {
+    Tick tick() {
+      return new Tick(timeMs, fromMs, toMs, 0);
+    }
+  }
 
   public Plan {
     ticks = List.copyOf(ticks);
@@ -185,7 +191,7 @@ public record Plan(
   }
 
   /** Without its first tick, which has begun a run, or none if 0. */
-  Plan decided(long run) {
+  Plan decided(long run, FeatureLevel level) {
     List<Tick> rest = ticks.subList(1, ticks.size());
     long timeMs = ticks.getFirst().timeMs();
     if (run == 0) {
@@ -195,6 +201,10 @@ public record Plan(
           job, schedule, paused, rest, knownMs, lastRun, left, Wait.NONE, undone, skipped,
           resumedMs);
     }
+    Undone begun =
+        level.has(Feature.WINDOW_DEPENDENCIES)
+            ? new Undone(timeMs, run, ticks.getFirst().fromMs(), ticks.getFirst().toMs())
+            : new Undone(timeMs, run, 0, 0);
     return new Plan(
         job,
         schedule,
@@ -204,7 +214,7 @@ public record Plan(
         run,
         TickRanges.with(ran, timeMs),
         Wait.NONE,
-        last(undone, new Undone(timeMs, run), UNDONE_MAX),
+        last(undone, begun, UNDONE_MAX),
         0,
         resumedMs);
   }
@@ -233,24 +243,46 @@ public record Plan(
             resumedMs);
   }
 
-  /** The last run that has not succeeded, for people. */
-  Optional<String> lacksLast() {
-    return undone.isEmpty()
-        ? Optional.empty()
-        : Optional.of("r" + undone.getLast().run() + ", the run before, to succeed");
+  /** Describes the previous run, if it has not succeeded. */
+  Optional<String> lacksLast(FeatureLevel level) {
+    if (undone.isEmpty()) {
+      return Optional.empty();
+    }
+    Undone last = undone.getLast();
+    if (!level.has(Feature.WINDOW_DEPENDENCIES)) {
+      return Optional.of("r" + last.run() + ", the run before, to succeed");
+    }
+    return last.run() == lastRun
+        ? Optional.of(
+            "r" + last.run() + ", the previous run, for " + text(last.timeMs()) + ", to succeed")
+        : Optional.empty();
   }
 
-  /** What is not done yet of the ticks after a time, up to another, for people. */
-  Optional<String> lacks(long afterMs, long untilMs) {
+  /** Describes the first run or time of this job that a downstream time still waits for. */
+  Optional<String> lacks(Dependency downstream) {
     Optional<Undone> run =
-        undone.stream().filter(t -> t.timeMs() > afterMs && t.timeMs() <= untilMs).findFirst();
+        undone.stream().filter(each -> downstream.needs(each.tick())).findFirst();
     if (run.isPresent()) {
       return Optional.of("r" + run.get().run() + " of " + job + " for " + text(run.get().timeMs()));
     }
-    boolean allBegun = ticks.isEmpty() ? knownMs >= untilMs : ticks.getFirst().timeMs() > untilMs;
-    return allBegun
-        ? Optional.empty()
-        : Optional.of(job + " up to " + text(untilMs) + (paused ? ", but it is paused" : ""));
+    if (hasBegunAll(downstream)) {
+      return Optional.empty();
+    }
+    String what =
+        downstream.byWindow() && !ticks.isEmpty()
+            ? "the run of " + job + " for " + text(ticks.getFirst().timeMs())
+            : job + " up to " + text(downstream.tick().needsUntilMs());
+    return Optional.of(what + (paused ? ", but it is paused" : ""));
+  }
+
+  private boolean hasBegunAll(Dependency downstream) {
+    if (!ticks.isEmpty()) {
+      return downstream.isBefore(ticks.getFirst());
+    }
+    // The next window is known as soon as the leader has found the next time.
+    return downstream.byWindow() && !paused
+        ? !wanting()
+        : knownMs >= downstream.tick().needsUntilMs();
   }
 
   private static String text(long ms) {

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** All schedules at work. What is due next is found at once, however many there are. */
 public final class Plans {
@@ -36,14 +37,16 @@ public final class Plans {
   private final TreeMap<String, TreeSet<String>> followers = new TreeMap<>();
 
   private final LongPredicate lives;
+  private final Supplier<FeatureLevel> level;
 
   /**
    * None yet.
    *
    * @param lives whether the run of this number is live
    */
-  public Plans(LongPredicate lives) {
+  public Plans(LongPredicate lives, Supplier<FeatureLevel> level) {
     this.lives = lives;
+    this.level = level;
   }
 
   public Optional<Plan> get(String job) {
@@ -110,20 +113,23 @@ public final class Plans {
     if (plan.ticks().isEmpty()) {
       return Optional.empty();
     }
-    Tick tick = plan.ticks().getFirst();
+    Dependency dependency = Dependency.of(plan.ticks().getFirst(), plan.schedule(), level.get());
     for (String other : plan.schedule().after().jobs()) {
-      Plan first = plans.get(other);
       Optional<String> lack =
-          first == null
-              ? Optional.of(other + ", which has no schedule")
-              : other.equals(plan.job())
-                  ? plan.lacksLast()
-                  : first.lacks(tick.fromMs(), tick.needsUntilMs());
+          other.equals(plan.job()) ? plan.lacksLast(level.get()) : lacks(other, dependency);
       if (lack.isPresent()) {
         return lack;
       }
     }
     return Optional.empty();
+  }
+
+  /** Describes what the schedule of an upstream job still owes to a downstream time. */
+  public Optional<String> lacks(String upstream, Dependency downstream) {
+    Plan plan = plans.get(upstream);
+    return plan == null
+        ? Optional.of(upstream + ", which has no schedule")
+        : plan.lacks(downstream);
   }
 
   // ---- change --------------------------------------------------------------------------------
@@ -164,7 +170,12 @@ public final class Plans {
   }
 
   public void decided(String job, long run) {
-    get(job).ifPresent(plan -> put(plan.decided(run)));
+    get(job).ifPresent(plan -> put(plan.decided(run, level.get())));
+  }
+
+  /** The feature level has changed, and with it what waiting ticks need. */
+  public void reconsider() {
+    followers.keySet().forEach(this::relistFollowers);
   }
 
   /** The clock was set back. */

@@ -7,6 +7,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The bytes of ticks and plans. */
 public final class TickCodec {
@@ -17,6 +18,10 @@ public final class TickCodec {
   private static final int WAITS_UNTIL = 2;
 
   private static final Extensions.Field RESUMED = new Extensions.Field(1, Feature.RESUME_TIMES);
+
+  /** The window of each tick whose run has not succeeded. */
+  private static final Extensions.Field WINDOWS =
+      new Extensions.Field(2, Feature.WINDOW_DEPENDENCIES);
 
   private TickCodec() {}
 
@@ -67,9 +72,16 @@ public final class TickCodec {
 
   /** What the job itself does not say of its plan. */
   public static void write(Plan plan, ByteWriter out) {
+    Extensions fields = new Extensions();
     if (plan.resumedMs() > 0) {
-      new Extensions().put(RESUMED, value -> value.varint(plan.resumedMs())).write(out);
+      fields.put(RESUMED, value -> value.varint(plan.resumedMs()));
     }
+    if (plan.undone().stream().anyMatch(tick -> tick.fromMs() != 0 || tick.toMs() != 0)) {
+      fields.put(
+          WINDOWS,
+          value -> plan.undone().forEach(tick -> value.zigzag(tick.fromMs()).zigzag(tick.toMs())));
+    }
+    fields.write(out);
     write(plan.ticks(), out.varint(plan.knownMs()).varint(plan.lastRun()));
     out.varint(plan.ran().size());
     plan.ran().forEach(out::varint);
@@ -86,8 +98,9 @@ public final class TickCodec {
    * @param skips whether it knows of ticks that were left out
    */
   public static Plan read(ByteReader in, RegisteredJob job, boolean old, boolean skips) {
-    long resumedMs =
-        Extensions.read(in, List.of(RESUMED)).get(RESUMED).map(ByteReader::varint).orElse(0L);
+    Extensions fields = Extensions.read(in, List.of(RESUMED, WINDOWS));
+    long resumedMs = fields.get(RESUMED).map(ByteReader::varint).orElse(0L);
+    Optional<ByteReader> windows = fields.get(WINDOWS);
     long knownMs = in.varint();
     long lastRun = in.varint();
     List<Tick> ticks = old ? readWithoutEnds(in) : read(in);
@@ -102,7 +115,12 @@ public final class TickCodec {
     Plan.Wait waits = old ? Plan.Wait.NONE : readWait(in);
     List<Plan.Undone> undone = new ArrayList<>();
     for (int count = old ? 0 : in.count(in.remaining()); count > 0; count--) {
-      undone.add(new Plan.Undone(in.varint(), in.varint()));
+      undone.add(
+          new Plan.Undone(
+              in.varint(),
+              in.varint(),
+              windows.map(ByteReader::zigzag).orElse(0L),
+              windows.map(ByteReader::zigzag).orElse(0L)));
     }
     long skippedMs = skips ? in.varint() : 0;
     return new Plan(

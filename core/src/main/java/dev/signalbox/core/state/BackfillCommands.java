@@ -2,7 +2,9 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -12,8 +14,10 @@ import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Backfills;
+import dev.signalbox.core.schedule.Dependency;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Decision.Reason;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
@@ -127,7 +131,7 @@ final class BackfillCommands {
     Submission submission =
         new Submission(
             spec,
-            tick.params(),
+            backfill.order().paramsFor(tick),
             // Behind all that belongs to the present.
             -Bounds.PRIORITY_MAX,
             0,
@@ -145,11 +149,31 @@ final class BackfillCommands {
 
   /** Whether the backfill itself allows its next run to start. */
   static boolean mayGoOn(State state, Backfill backfill) {
-    String job = backfill.job();
-    return !state.jobs().isPaused(job)
-        && backfill
-            .next()
-            .filter(t -> !state.backfills().awaits(t, state.jobs().needs(job), backfill.beganMs()))
-            .isPresent();
+    return !state.jobs().isPaused(backfill.job())
+        && backfill.next().isPresent()
+        && waitsFor(state, backfill).isEmpty();
+  }
+
+  /** Describes the upstream run that the backfill's next run waits for. */
+  static Optional<String> waitsFor(State state, Backfill backfill) {
+    List<String> upstream = state.jobs().needs(backfill.job());
+    Optional<Tick> next = backfill.next();
+    if (upstream.isEmpty() || next.isEmpty()) {
+      return Optional.empty();
+    }
+    Schedule schedule = state.jobs().get(backfill.job()).orElseThrow().schedule();
+    Dependency dependency = Dependency.of(next.get(), schedule, state.level());
+    boolean scheduledToo = state.level().has(Feature.WINDOW_DEPENDENCIES);
+    return upstream.stream()
+        .flatMap(
+            job ->
+                state
+                    .backfills()
+                    .lacks(job, dependency, backfill.beganMs())
+                    .or(
+                        () ->
+                            scheduledToo ? state.plans().lacks(job, dependency) : Optional.empty())
+                    .stream())
+        .findFirst();
   }
 }

@@ -1,6 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
@@ -12,6 +17,7 @@ import dev.signalbox.core.run.Task;
 import dev.signalbox.core.state.Decision.Reason;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.core.validation.Variables;
+import java.util.List;
 import java.util.Optional;
 
 /** What clients ask for. */
@@ -93,16 +99,38 @@ final class ClientCommands {
     if (run.get().state() == RunState.QUEUED && !beginsAnywhere(run.get())) {
       return Step.rejected(Reason.RUN_QUEUED, mark.run().toString());
     }
-    int task = run.get().spec().indexOf(mark.task());
-    if (task < 0) {
+    boolean wider = step.state.level().has(Feature.WIDER_MARKS);
+    JobSpec job = run.get().spec();
+    List<Integer> tasks =
+        job.indexOf(mark.task()) >= 0
+            ? List.of(job.indexOf(mark.task()))
+            : wider ? items(job, mark.task()) : List.of();
+    if (tasks.isEmpty()) {
       return Step.rejected(Reason.UNKNOWN_TASK, mark.run() + "/" + mark.task());
     }
-    Task now = run.get().task(task);
-    boolean begun = now.live().isPresent() || run.get().taskSpec(task).standsForOthers();
-    if (now.state().terminal() || begun) {
+    if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, wider))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
     }
-    step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
+    for (int task : tasks) {
+      // Marking one item can decide another, such as the next stage of its program.
+      if (step.state.run(mark.run()).filter(now -> isMarkable(now, task, wider)).isPresent()) {
+        step.rulesOf(mark.run()).mark(task, mark.state(), mark.message());
+      }
+    }
     return step.accepted(mark.run());
+  }
+
+  /** The tasks of a loop over a plain list, which has no task of its own. */
+  private static List<Integer> items(JobSpec job, String loop) {
+    return new TaskGroups(job)
+        .members(List.of(loop)).stream().map(task -> job.indexOf(task.name())).toList();
+  }
+
+  private static boolean isMarkable(Run run, int task, boolean whileWaiting) {
+    Task now = run.task(task);
+    TaskSpec spec = run.taskSpec(task);
+    return !now.state().terminal()
+        && !spec.standsForOthers()
+        && (now.live().isEmpty() || (whileWaiting && spec.action() instanceof Action.WaitFor));
   }
 }

@@ -48,6 +48,9 @@ public sealed interface Event {
   /** It has waited beyond the deadline that its run would have. */
   record TickLate(String job, String why) implements Event {}
 
+  /** A newer run has replaced the run for this scheduled time, so no job waits for it. */
+  record TickReplaced(String job, long timeMs) implements Event {}
+
   record BackfillBegun(BackfillOrder order) implements Event {}
 
   record BackfillChanged(long backfill, Backfill.Action action) implements Event {}

@@ -2,11 +2,17 @@ package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.RunLimits.WhenFull;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.Tick;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,6 +25,20 @@ final class JobLimits {
   private static final int REPLACED_MAX = 1_000;
 
   private JobLimits() {}
+
+  /** The runs of a registered job obey its current limit, whichever version they have. */
+  static RunLimits of(Submission run, JobRegistry jobs, FeatureLevel level) {
+    return run.origin().version() > 0 && level.has(Feature.CURRENT_CONCURRENCY)
+        ? jobs.get(run.spec().name()).map(RegisteredJob::limits).orElse(run.spec().limits())
+        : run.spec().limits();
+  }
+
+  /** Whether the run waits because its job is paused. */
+  static boolean holds(JobRegistry jobs, Run run) {
+    return run.state() == RunState.QUEUED
+        && run.submission().origin().version() > 0
+        && jobs.isPaused(run.spec().name());
+  }
 
   /** Whether there is to be no such run now. */
   static boolean refuses(State state, Submission next) {
@@ -49,6 +69,18 @@ final class JobLimits {
     String why = "replaced by " + new RunId(step.state.nextRun());
     others.stream()
         .limit(Math.clamp(others.size() - limits.atMost() + 1L, 0, REPLACED_MAX))
-        .forEach(run -> step.rulesOf(run).stop(StopCause.CANCEL, why));
+        .forEach(run -> replace(step, run, why));
+  }
+
+  /**
+   * Cancels a run in favour of a newer one. Nobody will repair it, so its time counts as skipped.
+   */
+  static void replace(Step step, RunId id, String why) {
+    Submission old = step.state.run(id).orElseThrow().submission();
+    if (old.cause() == Cause.SCHEDULE && step.state.level().has(Feature.WINDOW_DEPENDENCIES)) {
+      Tick.timeMsOf(old.params())
+          .ifPresent(ms -> step.emit(new Event.TickReplaced(old.spec().name(), ms)));
+    }
+    step.rulesOf(id).stop(StopCause.CANCEL, why);
   }
 }

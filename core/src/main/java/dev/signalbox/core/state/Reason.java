@@ -6,9 +6,6 @@ package dev.signalbox.core.state;
  * @param task its name; empty for the run itself
  * @param text for people
  * @param untilMs when it goes on by itself, wall time of the leader; 0 if that is not known
+ * @param routine the task runs, or waits for other tasks of its run
  */
-public record Reason(String task, String text, long untilMs) {
-  static Reason of(String task, String text) {
-    return new Reason(task, text, 0);
-  }
-}
+public record Reason(String task, String text, long untilMs, boolean routine) {}

@@ -14,6 +14,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Task;
 import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Spans;
 import java.util.ArrayList;
@@ -57,8 +58,17 @@ public final class Reasons {
     return reasons.reasons;
   }
 
+  /** Describes the upstream run that a backfill's next run waits for. */
+  public static Optional<String> of(State state, Backfill backfill) {
+    return BackfillCommands.waitsFor(state, backfill);
+  }
+
   private void add(String task, String text) {
-    reasons.add(Reason.of(task, text));
+    reasons.add(new Reason(task, text, 0, false));
+  }
+
+  private void addRoutine(String task, String text) {
+    reasons.add(new Reason(task, text, 0, true));
   }
 
   private void queued() {
@@ -92,7 +102,7 @@ public final class Reasons {
   }
 
   private String full(RunGroup group) {
-    String key = Parameters.concurrencyKey(run.spec().limits(), run.submission().effectiveParams());
+    String key = state.lines().concurrencyKey(run.submission());
     String runs = names(group.running().stream().map(id -> new RunId(id).toString()));
     return "waits for %s: the concurrency limit is %d for job %s%s"
         .formatted(
@@ -141,7 +151,7 @@ public final class Reasons {
               run.taskSpec(index).needs().stream()
                   .filter(need -> !run.task(run.spec().indexOf(need)).state().terminal()));
       int atMost = run.taskSpec(index).fanOut().atMost();
-      add(
+      addRoutine(
           name,
           needs.isEmpty()
               ? "waits for other items: at most " + atMost + " run at a time"
@@ -155,7 +165,7 @@ public final class Reasons {
               + (Adoption.tries(task) + 1)
               + " of "
               + run.taskSpec(index).attemptsMax();
-      reasons.add(new Reason(name, text, task.notBeforeMs()));
+      reasons.add(new Reason(name, text, task.notBeforeMs(), false));
     } else if (task.state() == TaskState.READY) {
       add(name, slot());
     } else if (task.state() == TaskState.RUNNING) {
@@ -168,9 +178,11 @@ public final class Reasons {
     String worker = "worker " + run.liveAttempt(task).worker();
     if (!(spec.action() instanceof Action.WaitFor)) {
       String why = run.liveAttempt(task).message();
-      add(
-          spec.name(),
-          why.isEmpty() ? "runs on " + worker : "has not started yet on " + worker + ": " + why);
+      if (why.isEmpty()) {
+        addRoutine(spec.name(), "runs on " + worker);
+      } else {
+        add(spec.name(), "has not started yet on " + worker + ": " + why);
+      }
       return;
     }
     try {

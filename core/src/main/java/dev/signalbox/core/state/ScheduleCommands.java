@@ -87,7 +87,7 @@ final class ScheduleCommands {
     if (plan.schedule().overlap() == Schedule.Overlap.CANCEL && state.plans().lastLives(plan)) {
       RunId last = new RunId(plan.lastRun());
       if (!state.run(last).orElseThrow().stop().requested()) {
-        step.rulesOf(last).stop(StopCause.CANCEL, "the next run of its schedule is due");
+        JobLimits.replace(step, last, "the next run of its schedule is due");
       }
     }
     RunId id =

@@ -5,6 +5,7 @@ import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Lines;
 import dev.signalbox.core.queue.Placement;
@@ -20,6 +21,7 @@ import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
@@ -28,7 +30,6 @@ import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.Tick;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -53,11 +54,11 @@ public final class State {
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
   private final LiveRuns runs = new LiveRuns();
-  private final Lines lines = new Lines();
+  private final Lines lines = new Lines(this::limits);
   private final TreeSet<Timer> timers = new TreeSet<>();
   private final Requests requests = new Requests();
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
-  private final Plans plans = new Plans(runs.all()::containsKey);
+  private final Plans plans = new Plans(runs.all()::containsKey, this::level);
   private final JobResults results = new JobResults();
   private volatile JobRegistry jobs = JobRegistry.NONE;
   private volatile Backfills backfills = Backfills.NONE;
@@ -253,13 +254,20 @@ public final class State {
           lines.register(worker, slots, labels);
       case Event.WorkerLost(WorkerId worker) -> lines.remove(worker);
       case Event.PolicyChanged e -> lines.configure(e.policy());
-      case Event.LevelRaised(FeatureLevel level) -> levels = levels.raised(level, nextRun);
+      case Event.LevelRaised(FeatureLevel level) -> {
+        relist(jobs, levels.raised(level, nextRun));
+        plans.reconsider();
+      }
       case Event.ClockSet(long ahead) -> setClock(ahead);
       case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());
       case Event.EnginesConfigured e -> lines.configure(e.engines());
       case Event.NamespaceWeighed e -> lines.namespaces().weigh(e.name(), e.weight());
       case Event.JobsChanged(List<RegisteredJob> changed, List<String> gone) -> {
-        change(jobs.with(changed, gone));
+        if (gone.isEmpty() && changed.stream().allMatch(jobs::placesRunsAs)) {
+          jobs = jobs.with(changed, gone);
+        } else {
+          relist(jobs.with(changed, gone), levels);
+        }
         changed.forEach(job -> plans.change(job, clockMs(), level()));
         gone.forEach(plans::remove);
         gone.forEach(results::remove);
@@ -269,6 +277,7 @@ public final class State {
       case Event.TicksFound(String job, List<Tick> ticks, long untilMs) ->
           plans.learn(job, ticks, untilMs);
       case Event.TickDecided(String job, long run) -> plans.decided(job, run);
+      case Event.TickReplaced(String job, long tickMs) -> plans.done(job, tickMs);
       case Event.TickWaits(String job, long deadlineMs) -> plans.waits(job, deadlineMs);
       case Event.TickLate(String job, String why) -> {
         plans.waits(job, Plan.NEVER);
@@ -329,7 +338,7 @@ public final class State {
     if (after.state().terminal()) {
       lines.ended(after);
       results.record(after, this);
-      alerts = alerts.ended(after, jobs, timeMs);
+      alerts = alerts.ended(after, jobs, timeMs, level());
       if (after.submission().cause() == Cause.SCHEDULE) {
         plans.ended(after.spec().name());
       }
@@ -375,31 +384,30 @@ public final class State {
     }
   }
 
-  /** Runs that wait are in their queues only while their job is not paused. */
-  private void change(JobRegistry after) {
-    List<Run> moving = new ArrayList<>();
-    if (jobs.pausedOtherwise(after)) {
-      for (Run run : runs.all().values()) {
-        if (held(run, jobs) != held(run, after)) {
-          moving.add(run);
-        }
-      }
-    }
+  /** Changes the jobs and the level, which decide where runs wait. */
+  private void relist(JobRegistry newJobs, LevelHistory newLevels) {
+    List<Run> moving =
+        runs.all().values().stream()
+            .filter(
+                run ->
+                    held(run) != JobLimits.holds(newJobs, run)
+                        || !limits(run.submission())
+                            .equals(JobLimits.of(run.submission(), newJobs, newLevels.active())))
+            .toList();
     moving.forEach(this::delist);
-    jobs = after;
+    jobs = newJobs;
+    levels = newLevels;
     moving.forEach(this::enlist);
     moving.forEach(lines::ended);
   }
 
-  /** Whether the run waits because its job is paused. */
-  public boolean held(Run run) {
-    return held(run, jobs);
+  private RunLimits limits(Submission run) {
+    return JobLimits.of(run, jobs, level());
   }
 
-  private static boolean held(Run run, JobRegistry jobs) {
-    return run.state() == RunState.QUEUED
-        && run.submission().origin().version() > 0
-        && jobs.isPaused(run.spec().name());
+  /** Whether the run waits because its job is paused. */
+  public boolean held(Run run) {
+    return JobLimits.holds(jobs, run);
   }
 
   // ---- what follows from the runs ------------------------------------------------------------

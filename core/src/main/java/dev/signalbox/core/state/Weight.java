@@ -4,6 +4,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.Task;
@@ -42,6 +43,10 @@ final class Weight {
             // Those of kept jobs are there all the same.
             + (submission.origin().version() == 0 ? spec.assets().bytes() : 0)
             + text(submission.requestId());
+    Reuse reuse = submission.origin().reuse();
+    if (reuse != null) {
+      bytes += reuse.valuesBytes() + (long) TASK_BYTES * reuse.results().size();
+    }
     for (TaskSpec task : spec.tasks()) {
       bytes += TASK_BYTES + texts(task.needs()) + texts(task.env()) + action(task.action());
       bytes += texts(task.runsOn()) + text(task.when().condition());

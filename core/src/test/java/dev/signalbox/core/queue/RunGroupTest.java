@@ -40,7 +40,7 @@ class RunGroupTest {
 
   @Test
   void whatWaitsForItsKeyIsLookedAtByNobody() {
-    Lines lines = new Lines();
+    Lines lines = new Lines(run -> run.spec().limits());
     for (int id = 1; id <= 10_000; id++) {
       lines.enlist(run(id));
     }

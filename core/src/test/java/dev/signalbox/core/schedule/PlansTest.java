@@ -2,6 +2,7 @@ package dev.signalbox.core.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Schedule.CatchUp;
 import dev.signalbox.core.registry.Schedule.Overlap;
@@ -18,7 +19,7 @@ class PlansTest {
   private static final long BEGAN = 1_000 * MINUTE;
 
   private final Set<Long> live = new TreeSet<>();
-  private final Plans plans = new Plans(live::contains);
+  private final Plans plans = new Plans(live::contains, () -> FeatureLevel.CURRENT);
   private final List<Long> ran = new ArrayList<>();
   private long nextRun = 1;
 

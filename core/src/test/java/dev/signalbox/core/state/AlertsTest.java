@@ -7,14 +7,20 @@ import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.Tick;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What people are told of kept jobs, and when. */
@@ -250,5 +256,56 @@ class AlertsTest {
         .containsExactly("team");
     story.accept(channels());
     assertThat(story.state.alerts().outboxes()).isEmpty();
+  }
+
+  private void end(String job, Map<String, String> params, AttemptState end) {
+    Submission run = Submission.of(story.state.jobs().get(job).orElseThrow().spec());
+    story.attempt(story.submit(run.withParams(params).withOrigin(Origin.ofVersion(1))), 0, end);
+  }
+
+  private void backfill(String id, AttemptState end) {
+    var order = new BackfillOrder(id, "job", "", 1, false, List.of(new Tick(2_000, 1_000, 0)));
+    story.accept(new Command.BeginBackfill(order));
+    story.attempt(story.state.runs().lastEntry().getValue().id(), 0, end);
+  }
+
+  private List<AlertEvent> gathered() {
+    return box("ops").gathering().incidents().stream().map(Incident::event).toList();
+  }
+
+  @Test
+  void aFailedBackfillDoesNotSilenceTheJob() {
+    story.accept(channels(OPS));
+    keep("job");
+    backfill("first", AttemptState.FAILED);
+    end("job", AttemptState.FAILED);
+    assertThat(gathered()).containsExactly(AlertEvent.FAILURE, AlertEvent.FAILURE);
+  }
+
+  @Test
+  void aFailureThatABackfillHasRepairedDoesNotSilenceTheNext() {
+    story.accept(channels(OPS));
+    keep("job");
+    end("job", new Tick(2_000, 1_000, 0).params(), AttemptState.FAILED);
+    backfill("repair", AttemptState.SUCCEEDED);
+    end("job", AttemptState.FAILED);
+    assertThat(gathered())
+        .containsExactlyInAnyOrder(AlertEvent.FAILURE, AlertEvent.RECOVERY, AlertEvent.FAILURE);
+  }
+
+  @Test
+  void eachConcurrencyKeyFailsAndRecoversByItself() {
+    story.accept(channels(OPS));
+    var limits = new RunLimits("${params.customer}", 1, RunLimits.WhenFull.WAIT);
+    story.keep(new JobDefinition(JobSpec.of("job", Story.task("a")).withLimits(limits), 0, "", ""));
+    end("job", Map.of("customer", "x"), AttemptState.FAILED);
+    end("job", Map.of("customer", "y"), AttemptState.FAILED);
+    end("job", Map.of("customer", "y"), AttemptState.FAILED);
+    end("job", Map.of("customer", "z"), AttemptState.SUCCEEDED);
+    assertThat(gathered()).containsExactly(AlertEvent.FAILURE, AlertEvent.FAILURE);
+
+    end("job", Map.of("customer", "x"), AttemptState.SUCCEEDED);
+    assertThat(gathered()).containsOnlyOnce(AlertEvent.RECOVERY);
+    assertThat(story.state.alerts().failing()).hasSize(1);
   }
 }

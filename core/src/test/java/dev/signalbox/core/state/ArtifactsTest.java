@@ -52,7 +52,8 @@ class ArtifactsTest {
   }
 
   private FilePlan plan(RunId run, String task) {
-    FilePlan plan = FilePlan.of(story.run(run), story.run(run).spec().indexOf(task));
+    FilePlan plan =
+        FilePlan.of(story.run(run), story.run(run).spec().indexOf(task), story.state.jobs());
     return FilePlan.fromBytes(plan.toBytes());
   }
 

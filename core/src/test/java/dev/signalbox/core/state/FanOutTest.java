@@ -154,4 +154,17 @@ class FanOutTest {
     assertThat(List.copyOf(StateBytes.read(StateBytes.of(story.state)).runs().values()))
         .containsExactly(run);
   }
+
+  @Test
+  void aLoopAfterSeveralSkippedTasksIsExpandedOnce() {
+    Trigger never = new Trigger(TriggerRule.ALL_SUCCEEDED, "1 == 2");
+    RunId run =
+        story.submit(
+            Story.task("a").withWhen(never),
+            Story.task("b").withWhen(never),
+            Story.task("loop", "a", "b")
+                .withWhen(TriggerRule.NONE_FAILED)
+                .withFanOut(FanOut.of(List.of("x"), 1)));
+    assertThat(story.tasks(run)).isEqualTo("a=SKIPPED b=SKIPPED loop=WAITING loop.x=READY");
+  }
 }

@@ -75,7 +75,7 @@ class JobLimitsTest {
   }
 
   private static dev.signalbox.core.state.Reason waits(String text) {
-    return dev.signalbox.core.state.Reason.of("", text);
+    return new dev.signalbox.core.state.Reason("", text, 0, false);
   }
 
   @Test
@@ -192,5 +192,33 @@ class JobLimitsTest {
       RunId present = story.submit(of(job, whenFull.name()));
       assertThat(story.state.runs()).containsKeys(past.value(), present.value());
     }
+  }
+
+  private void register(int atMost) {
+    JobSpec job =
+        JobSpec.of("job", Story.task("a")).withLimits(new RunLimits("", atMost, WhenFull.WAIT));
+    story.keep(new JobDefinition(job, 0, "# " + atMost, ""));
+  }
+
+  @Test
+  void aChangedLimitAppliesToRunsThatExist() {
+    register(0);
+    story.submit("job");
+    fill();
+    register(1);
+    for (int i = 0; i < 3; i++) {
+      story.submit("job");
+    }
+    fill();
+    assertThat(running()).containsExactly(1L);
+
+    register(3);
+    fill();
+    assertThat(running()).containsExactly(1L, 2L, 3L);
+    assertThat(story.why(new RunId(4)).getFirst().text()).contains("the concurrency limit is 3");
+
+    register(0);
+    fill();
+    assertThat(running()).containsExactly(1L, 2L, 3L, 4L);
   }
 }

@@ -2,10 +2,16 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Somebody decides for a task instead of letting it run. */
@@ -47,5 +53,32 @@ class MarkTest {
     assertThat(story.refuse(mark("a", TaskState.SKIPPED))).isEqualTo(Decision.Reason.TASK_BEGUN);
     story.ended(run, 0, AttemptState.FAILED);
     assertThat(story.refuse(mark("x", TaskState.SKIPPED))).isEqualTo(Decision.Reason.UNKNOWN_RUN);
+  }
+
+  @Test
+  void aLoopOverAPlainListIsMarkedByItsNameAndATaskWithADottedNameIsNot() {
+    Story other = Story.withSlots(4);
+    List<TaskSpec> tasks =
+        new ArrayList<>(
+            FanOut.tasks(Story.task("items", "first"), List.of("a", "b"), new TreeSet<>()));
+    tasks.addAll(List.of(Story.task("first"), Story.task("items.check", "first")));
+    RunId id = other.submit(tasks.toArray(TaskSpec[]::new));
+    other.accept(new Command.MarkTask(id, "items", TaskState.SKIPPED, "by hand"));
+    assertThat(other.tasks(id))
+        .isEqualTo("items.a=SKIPPED items.b=SKIPPED first=READY items.check=WAITING");
+  }
+
+  @Test
+  void aWaitForTaskIsMarkedWhileItWaits() {
+    Story other = Story.withSlots(4);
+    RunId id =
+        other.submit(
+            TaskSpec.of("wait", new Action.WaitFor("/file", "", "", 1_000)),
+            Story.task("next", "wait"));
+    other.assign(id, 0);
+    other.started(id, 0);
+    var marked = other.accept(new Command.MarkTask(id, "wait", TaskState.SUCCEEDED, "by hand"));
+    assertThat(other.tasks(id)).isEqualTo("wait=SUCCEEDED next=READY");
+    assertThat(marked.effects()).singleElement().isInstanceOf(Effect.ForgetAttempt.class);
   }
 }

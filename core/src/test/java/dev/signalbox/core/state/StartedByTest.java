@@ -14,6 +14,7 @@ import dev.signalbox.core.schedule.BackfillCodec;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Runs record their caller, whose request ids count per namespace. */
@@ -70,7 +71,8 @@ class StartedByTest {
   void theRunsOfABackfillHaveItsCaller() {
     story.keep(Story.definition("job", Story.task("a")));
     var order =
-        new BackfillOrder("", "job", "", 1, false, List.of(new Tick(2_000, 1_000, 0)), "etl-user");
+        new BackfillOrder(
+            "", "job", "", 1, false, List.of(new Tick(2_000, 1_000, 0)), "etl-user", Map.of());
     ByteWriter out = new ByteWriter(64);
     BackfillCodec.write(order, out);
 

@@ -48,6 +48,7 @@ final class StateText {
       case Event.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
       case Event.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
       case Event.TickLate e -> "TickLate(" + e.job() + ")";
+      case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
       case Event.TickWaits e -> "TickWaits(" + e.job() + ")";
       case Event.BackfillBegun e -> "BackfillBegun(" + e.order().job() + ")";
       case Event.BackfillRan e -> "BackfillRan(b" + e.backfill() + " r" + e.run() + ")";

@@ -173,10 +173,12 @@ final class OldFaultsTest {
     for (int i = 0; i < 20; i++) {
       fixture.armada.say(Q, SET, Events.succeeded("job" + i));
       await(State.SUCCEEDED, "job" + i);
+      // Between catching up and watching there is no stream to cut.
+      Fixture.until(() -> fixture.armada.streams() == 1);
       fixture.armada.cut();
     }
     // Each message once, none twice.
-    assertThat(fixture.armada.cursors()).doesNotHaveDuplicates().hasSizeGreaterThan(10);
+    assertThat(fixture.armada.cursors()).doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(20);
   }
 
   @Test

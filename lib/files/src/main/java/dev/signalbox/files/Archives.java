@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -104,6 +105,36 @@ public final class Archives {
     return files;
   }
 
+  /** Compares the wanted files with those in a directory. Returns, by path, which are the same. */
+  public static Map<String, Boolean> compare(
+      InputStream archive, Path directory, Predicate<String> wanted) throws IOException {
+    var tar = new TarArchiveInputStream(archive, UTF_8);
+    Map<String, Boolean> same = new TreeMap<>();
+    for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
+      String name = name(entry);
+      if (!entry.isDirectory() && wanted.test(name)) {
+        Path file = directory.resolve(name);
+        same.put(
+            name,
+            Files.isRegularFile(file)
+                && Files.size(file) == entry.getRealSize()
+                && hasContent(file, tar));
+      }
+    }
+    return same;
+  }
+
+  private static boolean hasContent(Path file, InputStream content) throws IOException {
+    try (InputStream own = Files.newInputStream(file)) {
+      for (byte[] chunk; (chunk = content.readNBytes(1 << 16)).length > 0; ) {
+        if (!Arrays.equals(chunk, own.readNBytes(chunk.length))) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
   /** Copies one file, and then reads the archive to its end. Returns false if there is none. */
   public static boolean copy(InputStream archive, String file, OutputStream to) throws IOException {
     var tar = new TarArchiveInputStream(archive, UTF_8);
@@ -155,6 +186,10 @@ public final class Archives {
         continue;
       }
       String name = name(entry);
+      // Decoding puts a question mark in the place of each byte that is not UTF-8.
+      if (files.containsKey(name) && (name.contains("?") || name.contains("\ufffd"))) {
+        throw notText(name);
+      }
       Path linked =
           entry.isLink() ? files.get(PathPattern.of(entry.getLinkName()).toString()) : null;
       bytes += linked == null ? entry.getRealSize() : Files.size(linked);
@@ -163,7 +198,7 @@ public final class Archives {
       }
       Path file = scratch.resolve(Integer.toString(count));
       if (entry.isDirectory()) {
-        Files.createDirectories(into.resolve(name));
+        createUnlessFile(into.resolve(name));
       } else if (linked != null) {
         files.put(name, Files.copy(linked, file));
       } else {
@@ -173,6 +208,17 @@ public final class Archives {
       }
     }
     return files;
+  }
+
+  /** A file takes precedence over a directory that has none. */
+  private static void createUnlessFile(Path directory) throws IOException {
+    Path existing = directory;
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    if (Files.isDirectory(existing)) {
+      Files.createDirectories(directory);
+    }
   }
 
   /** For everybody who may read it. */
@@ -213,6 +259,14 @@ public final class Archives {
     return new FileProblem(
         ErrorCode.FILE_INVALID,
         name + " is a link or a special file. Pack it with tar, and use the archive instead");
+  }
+
+  static FileProblem notText(String name) {
+    return new FileProblem(
+        ErrorCode.FILE_INVALID,
+        "the name "
+            + Quoting.quote(name)
+            + " is not valid UTF-8. Rename the file, or pack it with tar");
   }
 
   static FileProblem tooLarge() {

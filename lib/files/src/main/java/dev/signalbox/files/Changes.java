@@ -16,13 +16,24 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
  * @param upstream the tasks whose files it may replace
  * @param deleted files that it received and deleted
  * @param unchanged files in the archive that it received and did not change
+ * @param replaced the upstream tasks whose archives add nothing to this one and the others
+ * @param named files that it declares by name, if it has written them to a shared directory
  */
-public record Changes(Set<String> upstream, Set<String> deleted, Set<String> unchanged) {
+public record Changes(
+    Set<String> upstream,
+    Set<String> deleted,
+    Set<String> unchanged,
+    Set<String> replaced,
+    Set<String> named) {
   public static final String ENTRY = ".signalbox-changes";
-  public static final Changes NONE = new Changes(Set.of(), Set.of(), Set.of());
+  public static final Changes NONE = new Changes(Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
   public String toText() {
-    return lines("upstream", upstream) + lines("deleted", deleted) + lines("unchanged", unchanged);
+    return lines("upstream", upstream)
+        + lines("deleted", deleted)
+        + lines("unchanged", unchanged)
+        + lines("replaced", replaced)
+        + lines("named", named);
   }
 
   private static String lines(String word, Set<String> names) {
@@ -41,7 +52,11 @@ public record Changes(Set<String> upstream, Set<String> deleted, Set<String> unc
     }
     String text = new String(tar.readAllBytes(), StandardCharsets.UTF_8);
     return new Changes(
-        names("upstream ", text), names("deleted ", text), names("unchanged ", text));
+        names("upstream ", text),
+        names("deleted ", text),
+        names("unchanged ", text),
+        names("replaced ", text),
+        names("named ", text));
   }
 
   private static Set<String> names(String prefix, String text) {

@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -62,11 +64,23 @@ public final class FileSet {
           ErrorCode.FILE_INVALID,
           "the name " + Quoting.quote(name) + " is too long or has control characters");
     }
+    if (!hasTextName(entry.source())) {
+      throw Archives.notText(name);
+    }
     if (entries.put(name, entry) == null) {
       bytes += Math.max(0, entry.bytes());
     }
     if (entries.size() > Blob.FILES_MAX || bytes > Blob.BYTES_MAX - ENTRY_BYTES_MAX) {
       throw Archives.tooLarge();
+    }
+  }
+
+  /** False for a path with bytes that are not valid text, which two different files could share. */
+  public static boolean hasTextName(Path file) {
+    try {
+      return file.getFileSystem().getPath(file.toString()).equals(file);
+    } catch (InvalidPathException e) {
+      return false;
     }
   }
 
@@ -120,8 +134,31 @@ public final class FileSet {
         }
         any = true;
         add(name, file, Files.isExecutable(file));
+      } else if (attributes.isSymbolicLink() && leadsToMatch(file, name)) {
+        throw Archives.notRegular(name);
       }
       return FileVisitResult.CONTINUE;
+    }
+
+    /**
+     * Links are not followed, but a file that the pattern selects must not be left out silently.
+     */
+    private boolean leadsToMatch(Path directory, String name) throws IOException {
+      if (!pattern.mayMatchBelow(name)
+          || !Files.isDirectory(directory)
+          || !Files.isReadable(directory)) {
+        return false;
+      }
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+        for (Path child : children) {
+          String below = name + "/" + child.getFileName();
+          if (pattern.matches(below)
+              || (!Files.isSymbolicLink(child) && leadsToMatch(child, below))) {
+            return true;
+          }
+        }
+      }
+      return false;
     }
 
     @Override

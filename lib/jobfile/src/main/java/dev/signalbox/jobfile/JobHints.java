@@ -2,6 +2,7 @@ package dev.signalbox.jobfile;
 
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Problems;
 import java.util.LinkedHashMap;
@@ -36,6 +37,7 @@ public final class JobHints {
   /** A cheap test of a job file's text. If it is false, the job has no hints. */
   public static boolean mayApply(String file) {
     return (file.contains("$") && (file.contains("env") || REFERENCE.matcher(file).find()))
+        || file.contains("artifacts")
         || STEP.matcher(file).find();
   }
 
@@ -55,6 +57,16 @@ public final class JobHints {
       references(task, script.text(), false);
     }
     task.env().forEach((name, value) -> variables(task, name, value));
+    task.files().artifacts().stream()
+        .filter(pattern -> !PathPattern.hint(pattern).isEmpty())
+        .forEach(
+            pattern ->
+                add(
+                    task,
+                    "in the artifact "
+                        + Problems.quote(pattern)
+                        + ", "
+                        + PathPattern.hint(pattern)));
   }
 
   private void references(TaskSpec task, String text, boolean sql) {

@@ -83,21 +83,22 @@ public record Services(
     Proposals proposals = backend.proposals();
     RunFinder runs = new RunFinder(replica, backend.history(), tokens);
     BlobPermits permits = new BlobPermits(rules.blobs(), tokens);
+    RunService reads = new RunService(runs, rules);
     JobService jobs = new JobService(replica, proposals, rules, permits);
     SubmitService submits = new SubmitService(runs, jobs, rules, backend.blocking());
     return new Services(
         submits,
-        new RunService(runs, rules),
+        reads,
         new FetchService(runs, backend.output(), backend.input(), rules),
         new RunControl(runs, proposals, rules.suspensions(), backend.blocking()),
         jobs,
-        new BackfillService(replica, jobs),
+        new BackfillService(replica, jobs, reads.later()),
         new EventService(jobs, submits, rules.limits().batchMax()),
         ValueService.ofSecrets(replica, proposals, rules.secrets()),
         ValueService.ofVariables(replica, proposals),
         new AlertService(replica, rules.alerts()),
         new AssetService(
-            (caller, run) -> jobs.withAssets(runs.found(caller, Role.VIEWER, run)), permits),
+            (caller, run) -> runs.withAssets(runs.found(caller, Role.VIEWER, run)), permits),
         new FileService(runs, permits),
         new LimitService(replica, proposals),
         new ClusterService(replica, proposals, backend.admin(), facts));
@@ -119,7 +120,7 @@ public record Services(
     limits.register(table);
     cluster.register(table);
     new ChangeService(jobs.replica()).register(table);
-    new RunDetailService(runs.runs()).register(table);
+    new RunDetailService(runs.runs(), runs).register(table);
     new JobDetailService(jobs).register(table);
     ValueService.register(table, secrets, variables);
     return table;

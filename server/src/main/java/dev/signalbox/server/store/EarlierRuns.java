@@ -101,6 +101,7 @@ public final class EarlierRuns {
             .gather(Gatherers.mapConcurrent(AT_ONCE, history::findElsewhere))
             .flatMap(Optional::stream)
             .filter(run -> run.state().terminal())
+            .map(history::withAssets)
             .toList();
     // Before their outputs, which retention deletes with them.
     archive.restore(missing);

@@ -456,4 +456,9 @@ public final class FakeReplica
   public AuthStore authStore() {
     return new AuthStore(this, this);
   }
+
+  @Override
+  public Run withAssets(Run run) {
+    return run.withAssets(jobs().knownAssets(run.spec()));
+  }
 }

@@ -95,7 +95,7 @@ final class SimNode implements Served {
         new StateApplier.Ports(archive, worker, clock, new Wakeups(), SETTINGS);
     StateApplier loop = new StateApplier(ports, Replay.DEFAULT);
     log = new SimLog(world, lasting.disk(), faults, bug, new SimLog.Parts(loop, checker));
-    node = new Replica(loop, log, LeaderPort.NONE, life);
+    node = new Replica(loop, log, LeaderPort.none(world.nanos()), life);
     RetentionClock.Seen seen = disk.clock;
     retentionClock =
         new RetentionClock(

@@ -1,33 +1,25 @@
 package dev.signalbox.worker.engine;
 
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.run.FilePlan;
-import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
-import dev.signalbox.files.Changes;
-import dev.signalbox.files.Download;
-import dev.signalbox.files.FileProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
- * The artifacts of upstream tasks in a working directory. They are applied in graph order, with
- * their deletions, so the directory is as if those tasks had shared it.
+ * The artifacts of upstream tasks in a working directory, and what the task has done with them.
  *
  * @param record a file that lists them as they were before the task, also after a restart
  */
 record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs) {
-  /** More than the resolution of any file system's clock, so that an edit changes the time. */
-  private static final long AGE_MS = 2_000;
 
   enum Fate {
     UNCHANGED,
@@ -35,59 +27,41 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     DELETED
   }
 
-  void unpack() throws IOException {
-    Map<String, String> writers = new TreeMap<>();
-    for (Artifact artifact : plan.inputs()) {
-      if (plan.inPlace()) {
-        Archives.list(blobs, artifact.archive()).keySet().forEach(name -> writers.put(name, ""));
-      } else {
-        apply(artifact, writers);
+  /** With {@code inPlace}, the upstream tasks have written the files in this very directory. */
+  void unpack(boolean inPlace) throws IOException {
+    ArtifactMerge merge = new ArtifactMerge(directory, plan, blobs);
+    merge.run(inPlace);
+    List<String> stamps = new ArrayList<>();
+    List<String> sources = new ArrayList<>();
+    merge.needed().forEach(task -> sources.add(task + " "));
+    for (Map.Entry<String, String> file : merge.writers().entrySet()) {
+      sources.add(file.getValue() + " " + file.getKey());
+      if (isFile(file.getKey())) {
+        stamps.add(stamp(file.getKey()) + " " + file.getKey());
       }
     }
-    List<String> lines = new ArrayList<>();
-    for (String name : writers.keySet()) {
-      if (isFile(name)) {
-        lines.add(stamp(name) + " " + name);
-      }
-    }
-    Files.write(record, lines);
+    Files.write(record, stamps);
+    Files.write(sources(), sources);
   }
 
-  private void apply(Artifact artifact, Map<String, String> writers) throws IOException {
-    Changes changes = Changes.read(new Download(blobs, artifact.archive()));
-    Archives.extract(
-        new Download(blobs, artifact.archive()),
-        directory,
-        name ->
-            !name.equals(Changes.ENTRY)
-                && !(changes.unchanged().contains(name) && writers.containsKey(name)),
-        (name, incoming) -> {
-          String other = writers.put(name, artifact.task());
-          if (other != null
-              && !changes.upstream().contains(other)
-              && (!isFile(name) || Files.mismatch(incoming, directory.resolve(name)) >= 0)) {
-            throw conflict(other, artifact, name);
-          }
-          Files.setLastModifiedTime(
-              incoming, FileTime.fromMillis(System.currentTimeMillis() - AGE_MS));
-        });
-    for (String name : changes.deleted()) {
-      // Only files that were unpacked here.
-      String other = writers.replace(name, artifact.task());
-      if (other != null && isFile(name)) {
-        if (!changes.upstream().contains(other)) {
-          throw conflict(other, artifact, name);
+  /** Each line has a task and one of its files, or a task alone if it is needed in any case. */
+  private Path sources() {
+    return record.resolveSibling(record.getFileName() + "-from");
+  }
+
+  /** The upstream tasks that contribute nothing any more, once these files are replaced. */
+  Set<String> replacedWith(Set<String> files) throws IOException {
+    Set<String> replaced = new TreeSet<>();
+    if (Files.exists(sources())) {
+      plan.inputs().forEach(input -> replaced.add(input.task()));
+      for (String line : Files.readAllLines(sources())) {
+        String[] parts = line.split(" ", 2);
+        if (!files.contains(parts[1])) {
+          replaced.remove(parts[0]);
         }
-        Files.delete(directory.resolve(name));
       }
     }
-  }
-
-  private static FileProblem conflict(String other, Artifact artifact, String name) {
-    return new FileProblem(
-        ErrorCode.FILE_CHANGED,
-        "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from"
-            .formatted(other, artifact.task(), name));
+    return replaced;
   }
 
   private boolean isFile(String name) {
@@ -101,7 +75,8 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
         + ","
         + file.lastModifiedTime()
         + ","
-        + Files.getAttribute(directory.resolve(name), "unix:ino");
+        + Files.getAttribute(directory.resolve(name), "unix:ino")
+        + (Files.isExecutable(directory.resolve(name)) ? ",x" : "");
   }
 
   /** What has become of each file since {@link #unpack}. */

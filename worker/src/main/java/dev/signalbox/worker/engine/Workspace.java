@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.files.Archives;
@@ -46,6 +47,9 @@ public final class Workspace {
 
   private static final String ASSETS = "assets";
 
+  /** Exists if the attempt has left the job's directory, and names the file that had changed. */
+  private static final String CHANGED_ASSET = "changed-asset";
+
   /** A task output may name a huge file only to report it. */
   private static final long NAMED_FILE_BYTES_MAX = 100L << 20;
 
@@ -59,8 +63,10 @@ public final class Workspace {
 
   private final Path home;
   private final Transfer transfer;
-  private final TaskSpec task;
   private final BlobPort blobs;
+
+  /** Changes when the attempt leaves the job's directory. */
+  private volatile TaskSpec task;
 
   /** The directory of a process that runs as another OS user; empty for all other attempts. */
   private volatile String userHome = "";
@@ -74,6 +80,9 @@ public final class Workspace {
     this.transfer = transfer;
     this.task = transfer.task();
     this.blobs = blobs;
+    if (changedAsset().isPresent()) {
+      leaveJobDirectory();
+    }
   }
 
   public boolean isInContainer() {
@@ -130,7 +139,7 @@ public final class Workspace {
 
   /** As the task sees it; empty for the engine's default. */
   public String workdirAsSeen() {
-    boolean own = task.workdir().isEmpty() && transfer.usesWorkdir();
+    boolean own = task.workdir().isEmpty() && (transfer.usesWorkdir() || hasAssetsInWorkdir());
     return own ? homeAsSeen() + "/" + WORK + subdirectory() : task.workdir();
   }
 
@@ -152,18 +161,68 @@ public final class Workspace {
     if (hasAssetsInWorkdir() || transfer.largeAssets().isPresent()) {
       writeAssets(order.assets(), home.resolve(assets));
     }
+    useOwnAssetsIfChanged(order);
     if (workdir().startsWith(home)) {
       Files.createDirectories(workdir());
     }
     // The engine reports a missing workdir.
-    if (Files.isDirectory(workdir()) && !transfer.plan().inputs().isEmpty()) {
+    boolean inPlace = transfer.plan().inPlace() && !task.workdir().isEmpty();
+    if (Files.isDirectory(workdir())
+        && !transfer.plan().inputs().isEmpty()
+        && !(inPlace && isCopied())) {
       Files.createDirectories(home);
-      received().unpack();
+      received().unpack(inPlace);
     }
     AttemptOrder staged = order.withTask(order.task().withWorkdir(workdirAsSeen()));
     return transfer.largeAssets().isEmpty()
         ? staged
         : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);
+  }
+
+  /** The job's directory may have the files of another version, or edits that were not applied. */
+  private void useOwnAssetsIfChanged(AttemptOrder order) throws IOException {
+    String directory = transfer.plan().shared().assetsIn();
+    if (directory.isEmpty() || isCopied() || hasAssetsInWorkdir()) {
+      return;
+    }
+    Optional<String> changed =
+        new OriginalAssets(Path.of(directory)).firstChanged(order.assets(), home.resolve(ASSETS));
+    if (changed.isPresent()) {
+      Files.writeString(Files.createDirectories(home).resolve(CHANGED_ASSET), changed.get());
+      leaveJobDirectory();
+      writeAssets(order.assets(), home.resolve(WORK));
+    }
+  }
+
+  private void leaveJobDirectory() {
+    Path below =
+        Path.of(transfer.plan().shared().assetsIn()).relativize(Path.of(transfer.task().workdir()));
+    task =
+        transfer
+            .task()
+            .withWorkdir("")
+            .withFiles(transfer.task().files().withWorkspace("./" + below));
+  }
+
+  private Optional<String> changedAsset() {
+    try {
+      return transfer.plan().shared().assetsIn().isEmpty()
+          ? Optional.empty()
+          : Optional.of(Files.readString(home.resolve(CHANGED_ASSET)));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Adds to the outcome's message that the attempt did not run in the job's directory, if so. */
+  public Outcome withNotice(Outcome outcome) {
+    return changedAsset()
+        .map(
+            name ->
+                outcome.withNote(
+                    "ran in a temporary directory with its version's assets, because %s has changed in %s"
+                        .formatted(name, transfer.plan().shared().assetsIn())))
+        .orElse(outcome);
   }
 
   private void writeAssets(Map<String, byte[]> small, Path directory) throws IOException {
@@ -313,13 +372,31 @@ public final class Workspace {
       Fate fate = isCopied() ? fateOfCopy(name, each.getValue()) : each.getValue();
       if (fate == Fate.DELETED) {
         deleted.add(name);
+        ArtifactMerge.parents(name)
+            .filter(parent -> !isCopied() && !Files.exists(workdir().resolve(parent)))
+            .forEach(deleted::add);
       } else if (fate == Fate.CHANGED && withUndeclared) {
         files.add(name, file, Files.isExecutable(file));
       } else if (fate == Fate.UNCHANGED && files.names().contains(name)) {
         unchanged.add(name);
       }
     }
-    return new Changes(Set.copyOf(transfer.plan().upstream()), deleted, unchanged);
+    Set<String> replacing = new TreeSet<>(files.names());
+    replacing.removeAll(unchanged);
+    replacing.addAll(deleted);
+    Set<String> named = new TreeSet<>();
+    if (!workdir().startsWith(home)) {
+      patterns().stream()
+          .map(PathPattern::toString)
+          .filter(files.names()::contains)
+          .forEach(named::add);
+    }
+    return new Changes(
+        Set.copyOf(transfer.plan().upstream()),
+        deleted,
+        unchanged,
+        received().replacedWith(replacing),
+        named);
   }
 
   /** Only what the task declares comes out of a container. */
@@ -331,7 +408,10 @@ public final class Workspace {
     if (!Files.isRegularFile(file)) {
       return Fate.DELETED;
     }
-    boolean same = here == Fate.UNCHANGED && Files.mismatch(file, workdir().resolve(name)) < 0;
+    boolean same =
+        here == Fate.UNCHANGED
+            && Files.mismatch(file, workdir().resolve(name)) < 0
+            && Files.isExecutable(file) == Files.isExecutable(workdir().resolve(name));
     return same ? Fate.UNCHANGED : Fate.CHANGED;
   }
 
@@ -352,8 +432,12 @@ public final class Workspace {
         if (!files.addMatches(collectedFrom(), PathPattern.of(pattern)) && problem.isEmpty()) {
           problem =
               ErrorCode.FILE_NOT_FOUND.message(
-                  "the task declares the artifact %s, but its working directory has no such file"
-                      .formatted(Quoting.quote(pattern)));
+                  "the task declares the artifact %s, but its working directory has no such file%s"
+                      .formatted(
+                          Quoting.quote(pattern),
+                          PathPattern.hint(pattern).isEmpty()
+                              ? ""
+                              : ": " + PathPattern.hint(pattern)));
         }
       }
       for (String name : namedFiles(outputs)) {

@@ -2,6 +2,7 @@ package dev.signalbox.worker.output;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.signalbox.core.job.Bounds;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
  */
 public final class Mask {
   /** What is shorter is found in words that are no secret. */
-  static final int BYTES_MIN = 8;
+  static final int BYTES_MIN = Bounds.MASKED_BYTES_MIN;
 
   /** The same for one line of a secret that has several. */
   private static final int LINE_CHARS_MIN = 16;

@@ -16,12 +16,12 @@ import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.jobfile.yaml.TextEncoding;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ public final class SecretCommand extends CommandGroup {
       },
       footer = {
         "",
-        "If the value is a single line, its trailing newline is removed.",
+        "A byte order mark is removed. If the value is a single line, so are trailing newlines.",
         "",
         "Examples:",
         "  signalbox secret set db-password",
@@ -85,8 +85,19 @@ public final class SecretCommand extends CommandGroup {
           @Nullable Path file,
       @Mixin NamespaceOption namespace,
       @Mixin TargetOptions target) {
-    new SharedValues(context, namespace, target)
-        .set(SecretServiceGrpc.getSetMethod(), name, file == null ? given(name) : read(file));
+    String value = file == null ? given(name) : read(file);
+    new SharedValues(context, namespace, target).set(SecretServiceGrpc.getSetMethod(), name, value);
+    if (value.indexOf('\n') < 0 && !value.equals(value.strip())) {
+      warn("the value starts or ends with white space, which is stored with it");
+    }
+    if (Bounds.bytes(value) < Bounds.MASKED_BYTES_MIN) {
+      warn("a value of fewer than " + Bounds.MASKED_BYTES_MIN + " bytes is not masked in logs");
+    }
+  }
+
+  private void warn(String text) {
+    context.terminal().flush();
+    context.terminal().printErr("signalbox: warning: " + text + "\n");
   }
 
   @Command(
@@ -206,10 +217,13 @@ public final class SecretCommand extends CommandGroup {
    * Editors and {@code echo} end a line, and no password ends so; a key file needs its last end.
    */
   private static String text(InputStream in) throws IOException {
-    byte[] bytes = in.readNBytes(Bounds.VALUE_BYTES_MAX + 1);
-    String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
-    return line.indexOf('\n') >= 0 ? text : line.endsWith("\r") ? line.replace("\r", "") : line;
+    // UTF-16 takes twice the space. The server checks the length of the text.
+    byte[] bytes = in.readNBytes(2 * Bounds.VALUE_BYTES_MAX + 4);
+    String text =
+        TextEncoding.decode(TextEncoding.toUtf8(bytes), StandardCharsets.UTF_8)
+            .orElseThrow(CharacterCodingException::new);
+    List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+    return lines.size() == 1 ? lines.getFirst() : lines.isEmpty() ? text.strip() : text;
   }
 
   private static CliException unreadable(String what, IOException e) {

@@ -6,15 +6,18 @@ import dev.signalbox.api.v1.BackfillServiceGrpc;
 import dev.signalbox.api.v1.ControlBackfillRequest;
 import dev.signalbox.api.v1.GetBackfillRequest;
 import dev.signalbox.api.v1.ListBackfillsRequest;
+import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.cli.render.BackfillText;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.source.JobSource;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import picocli.CommandLine.Command;
@@ -44,6 +47,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  signalbox backfill nightly --from 2026-01-01 --to 2026-01-31 --dry-run",
       "  signalbox backfill nightly --from 2026-01-01 --order newest --at-most 3",
+      "  signalbox backfill nightly --from 2026-01-01 --only missing,failed",
       "  signalbox backfill status b1"
     })
 public final class BackfillCommand extends ClientCommand {
@@ -103,7 +107,23 @@ public final class BackfillCommand extends ClientCommand {
           "Also run downstream jobs, for every scheduled time that depends on these runs.")
   private boolean downstream;
 
-  @Option(names = "--dry-run", description = "Print the planned runs without starting them.")
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "missing|failed",
+      description =
+          "Run only the times that have no retained run, or whose last run failed or was cancelled. Separate both with a comma.")
+  private List<String> only = new ArrayList<>();
+
+  @Option(
+      names = {"-p", "--param"},
+      paramLabel = "NAME=VALUE",
+      description = "Set a parameter of each run. May be repeated.")
+  private List<String> params = new ArrayList<>();
+
+  @Option(
+      names = "--dry-run",
+      description = "Print the times with their last outcomes, without starting anything.")
   private boolean dryRun;
 
   @Mixin private NamespaceOption namespace = new NamespaceOption();
@@ -123,6 +143,8 @@ public final class BackfillCommand extends ClientCommand {
       throw CliException.invalid("--at-most", atMost, "1 to 100");
     }
     String fullName = namespace.job(context, job);
+    RunRequest.Builder given = RunRequest.newBuilder();
+    JobSource.putParams(params, given);
     BackfillRequest request =
         BackfillRequest.newBuilder()
             .setJob(fullName)
@@ -134,6 +156,8 @@ public final class BackfillCommand extends ClientCommand {
             .setBeforeStart(beforeStart)
             .setQueue(FullName.ofQueue(FullName.namespace(fullName), queue))
             .setDryRun(dryRun)
+            .addAllOnly(only)
+            .putAllParams(given.getParamsMap())
             .setDownstream(downstream)
             .setRequestId("cli-" + UUID.randomUUID())
             .build();

@@ -9,6 +9,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.cli.text.Cells;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -73,6 +74,14 @@ public final class EventCommand extends CommandGroup {
     }
     var response = target.call(context, JobServiceGrpc.getSendEventMethod(), request.build());
     target.printer(context).line(response, text(response));
+    context.terminal().flush();
+    for (SendEventResponse.Ignored job : response.getIgnoredList()) {
+      context
+          .terminal()
+          .printErr(
+              "signalbox: %s is not started: %s\n"
+                  .formatted(job.getJob(), Cells.printable(job.getReason())));
+    }
     boolean allStarted = response.getStartedList().stream().allMatch(s -> s.getError().isEmpty());
     return allStarted ? ExitCode.SUCCEEDED : ExitCode.FAILED;
   }
@@ -87,7 +96,8 @@ public final class EventCommand extends CommandGroup {
   }
 
   private static String line(Started started) {
-    String outcome = started.getError().isEmpty() ? started.getRun() : started.getError();
+    String outcome =
+        started.getError().isEmpty() ? started.getRun() : Cells.printable(started.getError());
     return started.getJob() + ": " + outcome + (started.getExisting() ? " (already started)" : "");
   }
 }

@@ -36,6 +36,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  signalbox list",
       "  signalbox list --state failed,cancelled --since 24h",
+      "  signalbox list --unresolved",
       "  signalbox list --search report --cause schedule",
       "  signalbox list --name weather --limit 500 --json | jq -r .id"
     })
@@ -109,6 +110,12 @@ public final class ListCommand extends ClientCommand {
 
   @Option(names = "--late", description = "List only queued and running runs that are late.")
   private boolean late;
+
+  @Option(
+      names = "--unresolved",
+      description =
+          "List only failed runs that no later run has repaired or repeated, without ad hoc queries.")
+  private boolean unresolved;
 
   @Option(names = "--all", description = "Include interactive SQL sessions.")
   private boolean all;
@@ -187,7 +194,10 @@ public final class ListCommand extends ClientCommand {
     }
     namespace.filter(context, request, name, queue);
     request.setSessions(all).setSearch(search).setBackfill(backfill).setStartedBy(startedBy);
-    request.setLate(late).addAllCauses(causes.stream().map(String::strip).toList());
+    request
+        .setUnresolved(unresolved)
+        .setLate(late)
+        .addAllCauses(causes.stream().map(String::strip).toList());
     if (since != null) {
       request.setCreatedAfter(Times.timestamp(since(context, since)));
     }

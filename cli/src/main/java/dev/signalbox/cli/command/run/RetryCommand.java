@@ -1,14 +1,19 @@
 package dev.signalbox.cli.command.run;
 
 import dev.signalbox.api.v1.Job;
+import dev.signalbox.api.v1.PlanRetryRequest;
+import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunDetailsGrpc;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.cli.render.RetryText;
 import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.OutputOptions;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.source.JobSource;
+import dev.signalbox.cli.terminal.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -26,7 +31,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Retry a finished run as a new run and follow it until it finishes.",
       "",
-      "The new run has the same tasks and parameters, even if the job has changed since.",
+      "The new run has the same version of the job, unless you pass --latest, and the same",
+      "parameters. Tasks that do not run again pass on their earlier outputs and artifacts.",
       "With filters, all matching failed or cancelled runs are resubmitted, but not followed.",
       "Repeating the command within 24 hours does not create duplicate runs.",
       ""
@@ -39,7 +45,9 @@ import picocli.CommandLine.Parameters;
       "  signalbox retry r42",
       "  signalbox rerun r42 -p day=2026-02-01     rerun is an alias of retry",
       "  signalbox retry nightly --failed          unsuccessful tasks of the latest run",
+      "  signalbox retry r42 --failed --latest     continue with the corrected job",
       "  signalbox retry r42 --task load --downstream",
+      "  signalbox retry r42 --task load.north     one item of a loop",
       "  signalbox retry --queue etl --since 6h    recent failed runs in the queue"
     })
 public final class RetryCommand extends ClientCommand {
@@ -65,11 +73,22 @@ public final class RetryCommand extends ClientCommand {
   @Option(
       names = "--task",
       paramLabel = "TASK",
-      description = "Retry only this task, regardless of its outcome. May be repeated.")
+      description =
+          "Retry only this task, loop or loop item, regardless of its outcome. May be repeated.")
   private List<String> tasks = new ArrayList<>();
 
   @Option(names = "--downstream", description = "With --task, also retry its downstream tasks.")
   private boolean downstream;
+
+  @Option(
+      names = "--latest",
+      description = "Use the current version of the registered job. Tasks are matched by name.")
+  private boolean latest;
+
+  @Option(
+      names = "--dry-run",
+      description = "Print what would run and what has changed, without starting anything.")
+  private boolean dryRun;
 
   @Option(
       names = "--reason",
@@ -99,6 +118,10 @@ public final class RetryCommand extends ClientCommand {
         return all(session);
       }
       RunRequest request = request(filters.one(context, run), "cli-" + UUID.randomUUID());
+      if (dryRun) {
+        preview(session, request);
+        return ExitCode.SUCCEEDED;
+      }
       return new RunDisplay(context, session, target.json, shape, false).run(request);
     }
   }
@@ -111,6 +134,7 @@ public final class RetryCommand extends ClientCommand {
     List<Run> ended =
         known.stream()
             .filter(old -> ENDED_BADLY.contains(old.getState()) && !retried.contains(old.getId()))
+            .filter(old -> old.getRepairedBy().isEmpty() && old.getSupersededBy().isEmpty())
             .toList();
     if (ended.isEmpty()) {
       context.terminal().printErr("no failed runs match the filters\n");
@@ -120,11 +144,39 @@ public final class RetryCommand extends ClientCommand {
 
   private void submit(Session session, Run old) {
     // The same id gives the same run: so to repeat the command is safe.
-    String id = "retry-" + old.getId() + (failed ? "-failed" : "");
+    String id = "retry-" + old.getId() + (failed ? "-failed" : "") + (latest ? "-latest" : "");
+    if (dryRun) {
+      preview(session, request(old.getId(), id));
+      return;
+    }
     Job job = session.submit(request(old.getId(), id));
     target
         .printer(context)
-        .line(job, job.getId() + " retries " + old.getId() + " " + old.getName());
+        .line(
+            job,
+            job.getId()
+                + " retries "
+                + old.getId()
+                + " "
+                + old.getName()
+                + (job.getNewerVersion() == 0
+                    ? ""
+                    : "; " + RetryText.newerVersion(job.getNewerVersion())));
+  }
+
+  private void preview(Session session, RunRequest retry) {
+    PlanRetryRequest request =
+        PlanRetryRequest.newBuilder()
+            .setRun(retry.getRetry())
+            .setUnfinished(retry.getUnfinished())
+            .addAllTasks(tasks)
+            .setDownstream(downstream)
+            .addAllDone(done)
+            .setLatest(latest)
+            .addAllParams(params)
+            .build();
+    RetryPlan plan = session.call(RunDetailsGrpc.getPlanRetryMethod(), request);
+    target.printer(context).document(plan, () -> RetryText.plan(retry.getRetry(), plan));
   }
 
   private RunRequest request(String which, String requestId) {
@@ -137,6 +189,7 @@ public final class RetryCommand extends ClientCommand {
         .getRetryOptionsBuilder()
         .addAllTasks(tasks)
         .setDownstream(downstream)
+        .setLatest(latest)
         .addAllDone(done)
         .setReason(reason)
         .setAuthor(JobFiles.author(context));

@@ -6,12 +6,14 @@ import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.LogsRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.JsonView;
 import dev.signalbox.cli.follow.ResultShape;
 import dev.signalbox.cli.follow.SilentView;
 import dev.signalbox.cli.follow.TextView;
+import dev.signalbox.cli.render.RetryText;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
@@ -22,9 +24,13 @@ import dev.signalbox.cli.terminal.Style;
 import dev.signalbox.cli.text.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Submits a run and shows it to its end. */
 final class RunDisplay {
+  private static final Set<String> ENDED = Set.of("SUCCEEDED", "SKIPPED");
+
   private final ProcessContext context;
   private final Session session;
   private final boolean json;
@@ -48,7 +54,7 @@ final class RunDisplay {
     long startedAt = System.nanoTime();
     Job accepted = session.submit(request);
     Run started = run(session, request, accepted);
-    JobSpec spec = started.getSpec();
+    JobSpec spec = withoutBypassed(started);
     if (quiet) {
       return quietly(session, spec, accepted);
     }
@@ -65,6 +71,9 @@ final class RunDisplay {
     }
     if (!json) {
       WindowNotice.of(request, started).ifPresent(view::notice);
+      if (accepted.getNewerVersion() > 0) {
+        view.notice(RetryText.newerVersion(accepted.getNewerVersion()));
+      }
     }
     RunFollowing following = new RunFollowing(context, session, accepted, view);
     if (request.getSpec().getTasksList().stream().anyMatch(TaskSpec::getInput)) {
@@ -81,6 +90,28 @@ final class RunDisplay {
       }
     }
     return ended.exitCode();
+  }
+
+  /** The number of tasks decides whether log lines get a prefix, so only those that run count. */
+  private static JobSpec withoutBypassed(Run run) {
+    if (run.getTasksList().stream().noneMatch(Task::getBypassed)) {
+      return run.getSpec();
+    }
+    Set<String> idle =
+        run.getTasksList().stream()
+            .filter(
+                task ->
+                    task.getBypassed()
+                        || (task.getAttemptsCount() == 0 && ENDED.contains(task.getState())))
+            .map(Task::getName)
+            .collect(Collectors.toSet());
+    return run.getSpec().toBuilder()
+        .clearTasks()
+        .addAllTasks(
+            run.getSpec().getTasksList().stream()
+                .filter(task -> !idle.contains(task.getName()))
+                .toList())
+        .build();
   }
 
   /** What runs: of a document or a kept job the server tells what it has made of it. */

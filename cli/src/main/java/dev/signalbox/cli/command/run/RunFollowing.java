@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.follow.FollowView;
 import dev.signalbox.cli.follow.Follower;
+import dev.signalbox.cli.follow.TextView;
 import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.ProcessContext;
@@ -72,7 +73,13 @@ final class RunFollowing implements InterruptPolicy.Actions {
     Duration cancelTime = grace(spec).plus(BEYOND_GRACE);
     InterruptPolicy policy = new InterruptPolicy(isOurs(spec), cancelTime, this);
     Interrupts.onInterrupt(policy::interrupt);
-    JobStatus status = follower.follow();
+    JobStatus status;
+    try (var _ =
+        view instanceof TextView
+            ? new WaitNotices(session, job.getId(), view, context.clock().getZone())
+            : null) {
+      status = follower.follow();
+    }
     view.close();
     return new Ended(status, policy.interrupted());
   }

@@ -14,6 +14,7 @@ import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.text.Nearest;
+import java.time.ZoneId;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -95,15 +96,14 @@ public final class WhyCommand extends SingleRunCommand {
                     : Outcomes.summary(of, why.getStatus(), ""))
             .append('\n');
     for (WhyResponse.Reason reason : why.getReasonsList()) {
-      text.append("  ")
-          .append(reason.getTask().isEmpty() ? "" : reason.getTask() + ": ")
-          .append(Cells.printable(reason.getText()));
-      if (reason.hasUntil()) {
-        var zone = context.clock().getZone();
-        text.append(", at ").append(Times.clock(reason.getUntil(), zone));
-      }
-      text.append('\n');
+      text.append("  ").append(line(reason, context.clock().getZone())).append('\n');
     }
     return text.toString();
+  }
+
+  static String line(WhyResponse.Reason reason, ZoneId zone) {
+    return (reason.getTask().isEmpty() ? "" : reason.getTask() + ": ")
+        + Cells.printable(reason.getText())
+        + (reason.hasUntil() ? ", at " + Times.full(reason.getUntil(), zone) : "");
   }
 }

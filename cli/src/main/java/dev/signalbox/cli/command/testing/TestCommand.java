@@ -175,7 +175,9 @@ public final class TestCommand implements Callable<Integer> {
     List<String> files =
         named.isEmpty()
             ? List.of(path.replace(ENDING, ".yaml"))
-            : named.stream().map(name -> path.substring(0, slash) + name).toList();
+            : named.stream()
+                .map(name -> name.startsWith("/") ? name : path.substring(0, slash) + name)
+                .toList();
     return files.stream()
         .flatMap(file -> InputFile.read(context, file).documents().stream())
         .map(TestCommand::job)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.signalbox.api.members.v1.BackupPart;
 import dev.signalbox.api.v1.BackupRequest;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
@@ -26,6 +27,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -149,14 +151,24 @@ public record BackupSource(
     return new Pieces(piece -> parts.add(field.apply(BackupPart.newBuilder(), piece).build()));
   }
 
+  /** Each set of assets is written once, with the first finished run that refers to it. */
+  private Run withNewAssets(Run run, Set<String> written) {
+    int known = written.size();
+    if (run.state().terminal()) {
+      Assets.forEach(run.spec(), assets -> written.add(assets.id()));
+    }
+    return written.size() > known ? replica.history().withAssets(run) : run;
+  }
+
   /** Includes every run that ended before the state was copied, and some that ended later. */
   private void writeRuns(Parts parts, Set<Blob> used, boolean withOutputs) throws IOException {
+    Set<String> written = new HashSet<>();
     for (List<RunId> page = before(Long.MAX_VALUE);
         !page.isEmpty();
         page = before(page.getLast().value())) {
       for (RunId id : page) {
         // Empty if its retention has just ended.
-        Optional<Run> run = replica.history().find(id);
+        Optional<Run> run = replica.history().find(id).map(each -> withNewAssets(each, written));
         if (run.isPresent() && run.get().state().terminal()) {
           ByteString bytes = ByteString.copyFrom(RunCodec.encode(run.get()));
           parts.add(BackupPart.newBuilder().setRun(bytes).build());

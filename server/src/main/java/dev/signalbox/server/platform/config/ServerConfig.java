@@ -399,7 +399,7 @@ public record ServerConfig(
   }
 
   static boolean yesOrNo(String text) {
-    return switch (text) {
+    return switch (text.toLowerCase(Locale.ROOT)) {
       case "true" -> true;
       case "false" -> false;
       default -> throw new IllegalArgumentException("is neither true nor false");

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.search.RunSet;
@@ -21,6 +22,11 @@ public interface Archive {
   long durableIndex();
 
   Optional<Run> find(RunId run);
+
+  /** The assets that a finished run refers to; the reference itself if they are not here. */
+  default Assets findAssets(Assets reference) {
+    return reference;
+  }
 
   /** The runs below the id, newest first. */
   List<RunId> ids(long beforeId, int limit);

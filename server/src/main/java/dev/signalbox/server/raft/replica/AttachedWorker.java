@@ -119,7 +119,9 @@ public final class AttachedWorker {
             ? run
             : FirstRelease.withLiteralReferences(run);
     FilePlan files =
-        state.levels().of(run.id()).has(Feature.FILES) ? FilePlan.of(run, task) : FilePlan.NONE;
+        state.levels().of(run.id()).has(Feature.FILES)
+            ? FilePlan.of(run, task, state.jobs())
+            : FilePlan.NONE;
     var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
     return new WorkerPort.Held(
         key, given, task, TaskSecrets.of(given, task, state.values()), files, policy);

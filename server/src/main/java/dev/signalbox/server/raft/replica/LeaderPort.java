@@ -14,24 +14,25 @@ import java.util.concurrent.CompletionStage;
  * How a follower reaches the leader. The cluster layer implements it, and so does the simulator.
  */
 public interface LeaderPort extends Forwarder.Transport {
-  /** For a server that has no other members. */
-  LeaderPort NONE =
-      new LeaderPort() {
-        @Override
-        public long senderId() {
-          return 0;
-        }
+  /** For a server that has no other members. Each of its processes needs another id. */
+  static LeaderPort none(long senderId) {
+    return new LeaderPort() {
+      @Override
+      public long senderId() {
+        return senderId;
+      }
 
-        @Override
-        public List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
-          return Collections.nCopies(commands.size(), noLeader());
-        }
+      @Override
+      public List<CompletableFuture<Decision>> send(List<Command> commands, Origin origin) {
+        return Collections.nCopies(commands.size(), noLeader());
+      }
 
-        @Override
-        public CompletionStage<Long> readIndex(FeatureLevel level) {
-          return noLeader();
-        }
-      };
+      @Override
+      public CompletionStage<Long> readIndex(FeatureLevel level) {
+        return noLeader();
+      }
+    };
+  }
 
   /** Draws the random number that identifies this process as a sender. Called once. */
   long senderId();

@@ -1,5 +1,6 @@
 package dev.signalbox.server.raft.replica;
 
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.State;
@@ -18,6 +19,13 @@ record LocalHistory(ReplicatedState replica, Archive archive) implements RunHist
         .live(run)
         .or(() -> archive.find(run))
         .or(() -> replica.read(state -> state.run(run).or(() -> archive.find(run))));
+  }
+
+  @Override
+  public Run withAssets(Run run) {
+    return Assets.areWhole(run.spec())
+        ? run
+        : run.withAssets(replica.jobs().knownAssets(run.spec())).withAssets(archive::findAssets);
   }
 
   @Override

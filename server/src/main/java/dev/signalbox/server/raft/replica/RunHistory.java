@@ -12,6 +12,9 @@ import java.util.Optional;
 public interface RunHistory {
   Optional<Run> find(RunId run);
 
+  /** The run with the assets that it only refers to, as far as they can be found. */
+  Run withAssets(Run run);
+
   /** This server's runs below the id, newest first. It needs no index, so it is always quick. */
   List<RunId> ids(long beforeId, int limit);
 

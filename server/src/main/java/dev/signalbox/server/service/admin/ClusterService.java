@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.ServerInfo;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TransferLeaderRequest;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.cluster.ClusterAdmin;
 import dev.signalbox.server.raft.replica.Proposals;
@@ -63,6 +64,7 @@ public record ClusterService(
         .setPublicUrl(facts.web().publicUrl())
         .addAllHttpHosts(facts.web().hostNames())
         .setExitsWhenIdle(facts.web().exitsWhenIdle())
+        .setSupportedLevel(FeatureLevel.CURRENT.number())
         .setAccepting(refusal.isEmpty())
         .setRefusal(refusal.orElse(""))
         .build();

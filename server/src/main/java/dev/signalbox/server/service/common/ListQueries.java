@@ -37,7 +37,7 @@ public final class ListQueries {
   public static RunFilter filter(Caller caller, ListRequest request) {
     return new RunFilter(
         names(caller, request.getNamespace(), request.getName(), request.getSearch()),
-        choices("state", request.getStatesList(), RunState.class, RunState::name),
+        states(request),
         causes(request),
         name("queue", request.getQueue()),
         backfill(request.getBackfill()),
@@ -84,6 +84,13 @@ public final class ListQueries {
       chosen.add(Enum.valueOf(type, word));
     }
     return chosen;
+  }
+
+  /** Only a failed run can be unresolved, so no other needs to be read. */
+  private static Set<RunState> states(ListRequest request) {
+    Set<RunState> states =
+        choices("state", request.getStatesList(), RunState.class, RunState::name);
+    return request.getUnresolved() && states.isEmpty() ? Set.of(RunState.FAILED) : states;
   }
 
   /** Naming the cause "session" asks for sessions, too. */

@@ -1,6 +1,8 @@
 package dev.signalbox.server.service.common;
 
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.token.Token;
@@ -67,6 +69,18 @@ public record RunFinder(ReplicatedState replica, RunHistory history, TokenCodec 
     Run run = find(caller, reference).orElseThrow(() -> noSuchRun(caller, reference.run()));
     Roles.require(caller, role, run.spec().name());
     return run;
+  }
+
+  /** The run with its assets, which a stored run of a registered job only refers to. */
+  public Run withAssets(Run run) {
+    Run whole = history.withAssets(run);
+    if (!Assets.areWhole(whole.spec())) {
+      throw new ServiceException(
+          ErrorCode.ASSETS_DISCARDED,
+          "the assets of run %s have expired with that version of its job; run the job as it is now, or retry with --latest"
+              .formatted(run.id()));
+    }
+    return whole;
   }
 
   public Optional<Run> find(Caller caller, RunReference reference) {

@@ -17,6 +17,7 @@ import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
 import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -124,6 +125,7 @@ public final class RunMessages {
             .setCause(run.submission().cause().name().toLowerCase(Locale.ROOT))
             .setStartedBy(run.submission().origin().startedBy())
             .setLate(Lateness.isReported(run))
+            .setPartial(run.submission().origin().scope() == Origin.Scope.PART)
             .setJobVersion(run.submission().origin().version())
             .putAllParams(ValueType.visible(run.submission().effectiveParams()));
     Cause cause = run.submission().cause();
@@ -137,10 +139,7 @@ public final class RunMessages {
     }
     RunId retried = run.submission().origin().retried();
     if (retried != null) {
-      message
-          .setRetryOf(retried.toString())
-          .setRetryNote(run.submission().origin().note())
-          .setPartial(run.submission().origin().scope() == Origin.Scope.PART);
+      message.setRetryOf(retried.toString()).setRetryNote(run.submission().origin().note());
     }
     if (run.startedMs() > 0) {
       message.setStartTime(time(run.startedMs()));
@@ -158,10 +157,14 @@ public final class RunMessages {
         Task.newBuilder()
             .setName(run.taskSpec(index).name())
             .setKind(TaskGroups.kind(run.spec(), run.taskSpec(index)))
+            .setBypassed(Reuse.resultOf(run, index).isPresent())
             .setState(task.state().name())
             .setMessage(task.message().isEmpty() ? job(run, index) : task.message())
             .addAllNeeds(run.taskSpec(index).needs());
-    task.last().ifPresent(last -> message.putAllValues(ValueType.visible(last.values())));
+    message.putAllValues(ValueType.visible(run.values(index)));
+    Reuse.successOf(run, index)
+        .map(Reuse.Result::run)
+        .ifPresent(from -> message.setReusedFrom(from.toString()));
     task.attempts().stream()
         .skip(Math.max(0, task.attempts().size() - attemptsMax))
         .forEach(attempt -> message.addAttempts(attempt(attempt)));

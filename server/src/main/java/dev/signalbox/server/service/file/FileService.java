@@ -1,5 +1,8 @@
 package dev.signalbox.server.service.file;
 
+import com.google.common.base.Suppliers;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import dev.signalbox.api.v1.Artifact;
 import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.api.v1.ListArtifactsRequest;
@@ -11,6 +14,7 @@ import dev.signalbox.api.v1.WriteBlobResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Attempt;
@@ -30,6 +34,7 @@ import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.wire.BlobMessages;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,11 +43,40 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Artifacts, and the transfer of blobs. Every method may read a disk or wait. */
-public record FileService(RunFinder runs, BlobPermits permits) {
+public record FileService(
+    RunFinder runs, BlobPermits permits, Supplier<Cache<Blob, SortedMap<String, Long>>> indexes) {
   private static final int PAGE_BYTES_MAX = 1024 * 1024;
 
   /** Listing an archive may take calls to another server. */
   private static final int PAGE_ARCHIVES_MAX = 200;
+
+  private static final long INDEX_BYTES_MAX = 32 << 20;
+  private static final int ENTRY_BYTES = 100;
+
+  public FileService(RunFinder runs, BlobPermits permits) {
+    this(runs, permits, Suppliers.memoize(FileService::newCache));
+  }
+
+  /** Without it, each page of a long listing would read all headers of the archive again. */
+  private static Cache<Blob, SortedMap<String, Long>> newCache() {
+    return CacheBuilder.newBuilder()
+        .concurrencyLevel(1)
+        .expireAfterWrite(Duration.ofMinutes(1))
+        .maximumWeight(INDEX_BYTES_MAX)
+        .weigher(
+            (Blob _, SortedMap<String, Long> files) ->
+                files.keySet().stream().mapToInt(name -> name.length() + ENTRY_BYTES).sum())
+        .build();
+  }
+
+  private SortedMap<String, Long> index(Blob archive) {
+    SortedMap<String, Long> files = indexes.get().getIfPresent(archive);
+    if (files == null) {
+      files = refusing(() -> Archives.list(permits.blobs(), archive));
+      indexes.get().put(archive, files);
+    }
+    return files;
+  }
 
   public void register(OperationTable table) {
     table.blocking(FileServiceGrpc.getListArtifactsMethod(), this::list);
@@ -91,7 +125,7 @@ public record FileService(RunFinder runs, BlobPermits permits) {
       if (++archives > PAGE_ARCHIVES_MAX) {
         return page.setNextPageToken(of.getKey()).build();
       }
-      SortedMap<String, Long> files = refusing(() -> Archives.list(permits.blobs(), of.getValue()));
+      SortedMap<String, Long> files = index(of.getValue());
       var archive = permits.issue(caller, of.getValue());
       for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
         if (bytes > PAGE_BYTES_MAX) {
@@ -114,9 +148,10 @@ public record FileService(RunFinder runs, BlobPermits permits) {
   private static SortedMap<String, Blob> archives(Run run, String only) {
     SortedMap<String, Blob> archives = new TreeMap<>();
     boolean known = only.isEmpty();
+    TaskGroups groups = new TaskGroups(run.spec());
     for (int task = 0; task < run.tasks().size(); task++) {
       String name = run.taskSpec(task).name();
-      if (only.isEmpty() || (name + ".").startsWith(only + ".")) {
+      if (only.isEmpty() || groups.isPartOf(run.taskSpec(task), List.of(only))) {
         known = true;
         run.task(task).last().map(Attempt::artifacts).ifPresent(blob -> archives.put(name, blob));
       }

@@ -12,27 +12,33 @@ import dev.signalbox.api.v1.ListBackfillsResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.BackfillRange;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Reasons;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.text.Times;
+import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.raft.replica.ReplicatedState;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
@@ -42,13 +48,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Runs for times that are past. All of it may wait for other members. */
-public record BackfillService(ReplicatedState replica, JobService jobs) {
+public record BackfillService(ReplicatedState replica, JobService jobs, LaterRuns runs) {
   private static final List<String> ACTIONS =
       Arrays.stream(Backfill.Action.values()).map(Enum::name).toList();
 
@@ -62,15 +70,34 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
   // ---- changing ------------------------------------------------------------------------------
 
   public dev.signalbox.api.v1.Backfill begin(Caller caller, BackfillRequest request) {
-    BackfillOrder order = order(caller, request);
+    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
+    List<Tick> ticks =
+        ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
+    var times =
+        new BackfillTimes(
+            job.name(),
+            request.getNewestFirst() ? ticks.reversed() : ticks,
+            request.getOnlyList(),
+            runs);
+    BackfillOrder order = order(caller, request, times.chosen());
+    checkParams(job, order, ticks.getFirst());
     List<BackfillOrder> more =
         request.getDownstream() ? downstream(caller, order, request.getBeforeStart()) : List.of();
     authorize(caller, order);
     more.forEach(each -> authorize(caller, each));
     if (request.getDryRun()) {
-      return wouldRun(order)
-          .addAllDownstream(more.stream().map(each -> wouldRun(each).build()).toList())
+      return times
+          .preview(job.name())
+          .addAllDownstream(more.stream().map(this::preview).toList())
           .build();
+    }
+    if (order.ticks().isEmpty()) {
+      // A repeated request finds nothing left, because its own runs have started.
+      return replica
+          .backfills()
+          .ofRequest(order.requestId())
+          .map(this::whole)
+          .orElseGet(() -> dev.signalbox.api.v1.Backfill.newBuilder().setJob(job.name()).build());
     }
     // Those that come after others wait for them: so it is right however far this gets.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(order).toBuilder();
@@ -86,11 +113,25 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
   }
 
-  private static dev.signalbox.api.v1.Backfill.Builder wouldRun(BackfillOrder order) {
-    return dev.signalbox.api.v1.Backfill.newBuilder()
-        .setJob(order.job())
-        .setRuns(order.ticks().size())
-        .addAllWaiting(order.ticks().stream().map(BackfillService::message).toList());
+  private dev.signalbox.api.v1.Backfill preview(BackfillOrder order) {
+    return new BackfillTimes(order.job(), order.ticks(), List.of(), runs)
+        .preview(order.job())
+        .build();
+  }
+
+  private static void checkParams(RegisteredJob job, BackfillOrder order, Tick any) {
+    if (order.params().isEmpty()) {
+      return;
+    }
+    if (Parameters.OF_SCHEDULE.stream().anyMatch(order.params()::containsKey)) {
+      refuse("the backfill sets tick and the window of each run, so they cannot be parameters");
+    }
+    Submission run = Submission.of(job.spec()).withParams(order.paramsFor(any));
+    Parameters.problem(run.spec(), run.params()).ifPresent(BackfillService::refuse);
+    ApiErrors.rejectIfAny(SubmissionCheck.check(run));
+    if (TaskSize.ofTexts(order.params().values()) > Bounds.VALUE_BYTES_MAX) {
+      refuse("the parameters of a backfill can have at most 64 KiB together");
+    }
   }
 
   private dev.signalbox.api.v1.Backfill begin(BackfillOrder order) {
@@ -104,7 +145,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     List<BackfillOrder> orders = new ArrayList<>();
     Downstream.of(
             first,
-            replica.jobs(),
+            replica,
             System.currentTimeMillis(),
             beforeStart,
             job -> Roles.has(caller, Role.RUNNER, job))
@@ -119,6 +160,10 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
               String id =
                   UUID.nameUUIDFromBytes((first.requestId() + " " + job).getBytes(UTF_8))
                       .toString();
+              RegisteredJob registered = jobs.registered(caller, Role.RUNNER, job);
+              JobSpec spec = registered.spec();
+              Map<String, String> params = new TreeMap<>(first.params());
+              params.keySet().retainAll(spec.params().keySet());
               orders.add(
                   new BackfillOrder(
                       id,
@@ -127,13 +172,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
                       first.atMost(),
                       first.goesOn(),
                       ticks,
-                      first.startedBy()));
+                      first.startedBy(),
+                      params));
+              checkParams(registered, orders.getLast(), ticks.getFirst());
             });
     return orders;
   }
 
-  private BackfillOrder order(Caller caller, BackfillRequest request) {
-    RegisteredJob job = jobs.registered(caller, Role.RUNNER, request.getJob());
+  private static BackfillOrder order(Caller caller, BackfillRequest request, List<Tick> ticks) {
     int atMost = request.getAtMost() == 0 ? 1 : request.getAtMost();
     if (atMost < 1 || atMost > BackfillOrder.AT_MOST_MAX) {
       throw ApiErrors.badRequest(
@@ -148,16 +194,15 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
           "requestId has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
     String startedBy = Roles.author(caller, "");
-    List<Tick> ticks =
-        ticks(request.getBeforeStart() ? job.schedule().withoutStart() : job.schedule(), request);
     return new BackfillOrder(
         requestId(request, startedBy),
-        job.name(),
+        request.getJob(),
         request.getQueue(),
         atMost,
         request.getGoOn(),
-        request.getNewestFirst() ? ticks.reversed() : ticks,
-        startedBy);
+        ticks,
+        startedBy,
+        request.getParamsMap());
   }
 
   /** The ids of authenticated callers count per namespace. */
@@ -268,8 +313,17 @@ public record BackfillService(ReplicatedState replica, JobService jobs) {
     return answer.build();
   }
 
-  private static dev.signalbox.api.v1.Backfill whole(Backfill backfill) {
+  private dev.signalbox.api.v1.Backfill whole(Backfill backfill) {
     return brief(backfill)
+        .setWaitsFor(
+            replica
+                .read(
+                    state ->
+                        state
+                            .backfills()
+                            .get(backfill.number())
+                            .flatMap(now -> Reasons.of(state, now)))
+                .orElse(""))
         .addAllWaiting(
             backfill.order().ticks().stream()
                 .skip(backfill.begun())

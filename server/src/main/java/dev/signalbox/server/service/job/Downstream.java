@@ -1,16 +1,22 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobRegistry;
-import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.BackfillOrder;
+import dev.signalbox.core.schedule.Dependency;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -21,6 +27,7 @@ final class Downstream {
   private static final int AT_ONCE = 1_000;
 
   private final JobRegistry jobs;
+  private final FeatureLevel level;
   private final long nowMs;
   private final boolean beforeStart;
   private final Predicate<String> included;
@@ -29,10 +36,11 @@ final class Downstream {
   private final Map<String, List<Tick>> again = new LinkedHashMap<>();
 
   private Downstream(
-      JobRegistry jobs, long nowMs, boolean beforeStart, Predicate<String> included) {
+      ReplicatedState replica, long nowMs, boolean beforeStart, Predicate<String> included) {
     this.included = included;
     this.beforeStart = beforeStart;
-    this.jobs = jobs;
+    this.jobs = replica.jobs();
+    this.level = replica.levels().latest();
     this.nowMs = nowMs;
   }
 
@@ -42,13 +50,13 @@ final class Downstream {
    */
   static Map<String, List<Tick>> of(
       BackfillOrder first,
-      JobRegistry jobs,
+      ReplicatedState replica,
       long nowMs,
       boolean beforeStart,
       Predicate<String> included) {
-    Downstream all = new Downstream(jobs, nowMs, beforeStart, included);
+    Downstream all = new Downstream(replica, nowMs, beforeStart, included);
     all.again.put(first.job(), first.ticks());
-    jobs.followers().forEach(all::ticks);
+    all.jobs.followers().forEach(all::ticks);
     all.again.remove(first.job());
     all.again.values().removeIf(List::isEmpty);
     return all.again;
@@ -59,29 +67,42 @@ final class Downstream {
     if (known != null) {
       return known;
     }
-    TreeSet<Long> needed = new TreeSet<>();
-    jobs.needs(job).forEach(other -> ticks(other).forEach(tick -> needed.add(tick.timeMs())));
-    List<Tick> ticks =
-        needed.isEmpty() || !included.test(job)
-            ? List.of()
-            : touched(jobs.get(job).orElseThrow(), needed);
+    SortedMap<Long, Tick> touched = new TreeMap<>();
+    for (String other : included.test(job) ? jobs.needs(job) : List.<String>of()) {
+      List<Tick> upstream =
+          ticks(other).stream().sorted(Comparator.comparingLong(Tick::timeMs)).toList();
+      if (!upstream.isEmpty()) {
+        touched(jobs.get(job).orElseThrow().schedule(), upstream)
+            .forEach(tick -> touched.put(tick.timeMs(), tick));
+      }
+    }
+    List<Tick> ticks = List.copyOf(touched.values());
     again.put(job, ticks);
     return ticks;
   }
 
-  private List<Tick> touched(RegisteredJob job, NavigableSet<Long> needed) {
-    ScheduleTimes times =
-        new ScheduleTimes(beforeStart ? job.schedule().withoutStart() : job.schedule());
+  /** The past times of the schedule that need any of the upstream times, which are sorted. */
+  private List<Tick> touched(Schedule schedule, List<Tick> upstream) {
+    ScheduleTimes times = new ScheduleTimes(beforeStart ? schedule.withoutStart() : schedule);
     List<Tick> touched = new ArrayList<>();
-    long afterMs = needed.first() - 1;
+    Deque<Tick> open = new ArrayDeque<>(upstream);
+    long afterMs = Math.min(upstream.getFirst().timeMs(), upstream.getFirst().fromMs()) - 1;
+    // A window that is shifted forward ends after its scheduled time.
+    afterMs -=
+        times.after(afterMs, 1).ticks().stream()
+            .mapToLong(tick -> 2 * (tick.needsUntilMs() - tick.timeMs()))
+            .sum();
     while (touched.size() <= BackfillOrder.TICKS_MAX) {
       ScheduleTimes.Found next = times.after(afterMs, AT_ONCE);
       for (Tick tick : next.ticks()) {
-        if (tick.timeMs() > nowMs || tick.fromMs() >= needed.last()) {
+        Dependency dependency = Dependency.of(tick, schedule, level);
+        while (!open.isEmpty() && dependency.isAfter(open.element())) {
+          open.remove();
+        }
+        if (tick.timeMs() > nowMs || open.isEmpty()) {
           return touched;
         }
-        Long first = needed.higher(tick.fromMs());
-        if (first != null && first <= tick.needsUntilMs()) {
+        if (dependency.needs(open.element())) {
           touched.add(tick);
         }
       }

@@ -20,6 +20,7 @@ import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
@@ -168,6 +169,15 @@ final class JobPlan {
         .limit(PROBLEMS_TOLD)
         .forEach(name -> answer.addWarnings(Variables.missing(name)));
     wanted.values().forEach(this::warnOfMove);
+    wanted.keySet().stream()
+        .filter(name -> RunId.parse(FullName.name(name)).isPresent())
+        .limit(PROBLEMS_TOLD)
+        .forEach(
+            name ->
+                answer.addWarnings(
+                    "the job name "
+                        + name
+                        + " looks like a run id, so commands such as status and logs will read it as one; rename the job"));
     return this;
   }
 

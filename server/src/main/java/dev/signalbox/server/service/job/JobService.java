@@ -15,7 +15,6 @@ import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
@@ -24,7 +23,6 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
-import dev.signalbox.core.run.Run;
 import dev.signalbox.core.schedule.Delay;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
@@ -321,21 +319,6 @@ public record JobService(
         .setAuthor(job.latest().author())
         .setTime(RunMessages.time(job.latest().timeMs()))
         .setTasks(job.spec().tasks().size());
-  }
-
-  /** A run with its files, which it only refers to if its job has them. */
-  public Run withAssets(Run run) {
-    if (Assets.areWhole(run.spec())) {
-      return run;
-    }
-    Run whole = run.withAssets(replica.jobs().knownAssets(run.spec()));
-    if (!Assets.areWhole(whole.spec())) {
-      throw new ServiceException(
-          ErrorCode.ASSETS_DISCARDED,
-          "the files of run %s have expired with that version of its job; run the job as it is now"
-              .formatted(run.id()));
-    }
-    return whole;
   }
 
   /** The job of this name as it is now, if the caller has the role in its namespace. */

@@ -11,6 +11,7 @@ import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
@@ -83,7 +84,15 @@ public final class LogReading {
           "run %s has no task %s.%s"
               .formatted(run.id(), Quoting.quote(task), Nearest.hint(task, names)));
     }
-    return names.indexOf(task);
+    int index = names.indexOf(task);
+    Optional<Reuse.Result> result = Reuse.resultOf(run, index);
+    if (result.isPresent()) {
+      throw new ServiceException(
+          ErrorCode.TASK_NOT_FOUND,
+          "task %s does not run in %s: %s"
+              .formatted(Quoting.quote(task), run.id(), result.get().message()));
+    }
+    return index;
   }
 
   /**

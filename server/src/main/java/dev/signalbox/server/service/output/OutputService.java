@@ -15,6 +15,7 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -30,6 +31,7 @@ import dev.signalbox.server.store.output.OutputSource;
 import dev.signalbox.server.store.output.Positions;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.stream.IntStream;
 
 /** Serves windows of an attempt's log, and its SQL results. */
 final class OutputService {
@@ -68,10 +70,15 @@ final class OutputService {
    */
   private record Target(Run run, int task, int number) {
     static Target of(Run run, String task, int attempt) {
-      if (task.isEmpty() && run.tasks().size() > 1) {
+      int[] own =
+          IntStream.range(0, task.isEmpty() ? run.tasks().size() : 0)
+              .filter(each -> Reuse.resultOf(run, each).isEmpty())
+              .limit(2)
+              .toArray();
+      if (task.isEmpty() && own.length != 1) {
         throw ApiErrors.badRequest("run " + run.id() + " has several tasks; name one in task");
       }
-      int index = task.isEmpty() ? 0 : LogReading.taskIndex(run, task);
+      int index = task.isEmpty() ? own[0] : LogReading.taskIndex(run, task);
       int count = run.task(index).attempts().size();
       checkRange("attempt", attempt, Integer.MAX_VALUE);
       if (attempt > count && count > 0) {

@@ -10,7 +10,9 @@ import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
 import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
@@ -18,6 +20,7 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.job.JobService;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +33,9 @@ import java.util.UUID;
  * their request ids say which event has started which job.
  */
 public record EventService(JobService jobs, SubmitService runs, int batchMax) {
+  /** Each batch is in memory several times, and the limits on live runs apply between batches. */
+  private static final long BATCH_BYTES_MAX = 1 << 20;
+
   public void register(OperationTable table) {
     table.blocking(JobServiceGrpc.getSendEventMethod(), this::send);
   }
@@ -43,22 +49,67 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
     if (request.getId().length() > Bounds.NAME_CHARS_MAX) {
       throw ApiErrors.badRequest("id has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
-    List<RegisteredJob> starting =
-        jobs.replica().jobs().startedBy(request.getEvent(), request.getFieldsMap()).stream()
-            .filter(job -> Roles.has(caller, Role.RUNNER, job.name()))
-            .toList();
     SendEventResponse.Builder answer = SendEventResponse.newBuilder();
-    for (int first = 0; first < starting.size(); first += batchMax) {
-      List<RegisteredJob> batch =
-          starting.subList(first, Math.min(starting.size(), first + batchMax));
-      RunManyRequest.Builder all = RunManyRequest.newBuilder();
-      batch.forEach(job -> all.addRequests(run(job, request)));
-      RunManyResponse response = runs.runMany(caller, all.build()).toCompletableFuture().join();
-      for (int i = 0; i < batch.size(); i++) {
-        answer.addStarted(started(batch.get(i), response.getItems(i)));
+    List<RunRequest> batch = new ArrayList<>();
+    long bytes = 0;
+    for (RegisteredJob job : jobs.replica().jobs().listeningTo(request.getEvent())) {
+      if (!Roles.sees(caller, job.name()) || !starts(caller, job, request, answer)) {
+        continue;
+      }
+      RunRequest run = run(job, request);
+      batch.add(run);
+      bytes += run.getSerializedSize() + job.bytes();
+      if (batch.size() == batchMax || bytes >= BATCH_BYTES_MAX) {
+        submit(caller, batch, answer);
+        bytes = 0;
       }
     }
+    submit(caller, batch, answer);
     return answer.build();
+  }
+
+  /** Whether the event is to start the job. If it is not, the response gets the reason. */
+  private static boolean starts(
+      Caller caller, RegisteredJob job, SendEventRequest event, SendEventResponse.Builder answer) {
+    OnEvent on = job.schedule().on();
+    Map<String, String> fields =
+        new TreeMap<>(on.condition().isEmpty() ? Map.of() : job.spec().params());
+    fields.putAll(event.getFieldsMap());
+    if (!Roles.has(caller, Role.RUNNER, job.name())) {
+      answer
+          .addIgnoredBuilder()
+          .setJob(job.name())
+          .setReason("you are not a runner in its namespace");
+      return false;
+    }
+    try {
+      if (on.holdsFor(fields)) {
+        return true;
+      }
+      answer
+          .addIgnoredBuilder()
+          .setJob(job.name())
+          .setReason(
+              "its condition is false: " + Bounds.cut(on.condition(), Bounds.BRIEF_CHARS_MAX));
+    } catch (Condition.ConditionException e) {
+      answer
+          .addStartedBuilder()
+          .setJob(job.name())
+          .setError("its condition cannot be evaluated: " + e.getMessage());
+    }
+    return false;
+  }
+
+  /** Empties the batch. */
+  private void submit(Caller caller, List<RunRequest> batch, SendEventResponse.Builder answer) {
+    if (!batch.isEmpty()) {
+      RunManyRequest all = RunManyRequest.newBuilder().addAllRequests(batch).build();
+      RunManyResponse response = runs.runMany(caller, all).toCompletableFuture().join();
+      for (int i = 0; i < batch.size(); i++) {
+        answer.addStarted(started(batch.get(i).getJob(), response.getItems(i)));
+      }
+      batch.clear();
+    }
   }
 
   private static RunRequest run(RegisteredJob job, SendEventRequest event) {
@@ -82,9 +133,9 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
     return params;
   }
 
-  private static Started started(RegisteredJob job, RunManyResponse.Item item) {
+  private static Started started(String job, RunManyResponse.Item item) {
     return Started.newBuilder()
-        .setJob(job.name())
+        .setJob(job)
         .setRun(item.getJob().getId())
         .setExisting(item.getJob().getExisting())
         .setError(item.getError().getMessage())

@@ -45,11 +45,18 @@ record Explanations(RunFinder runs, Suspensions suspensions) {
       answer.addReasonsBuilder().setText(text);
     }
     if (suspensions.suspended().test(run.id())) {
-      answer.addReasonsBuilder().setText("its workflow is suspended: signalbox resume " + run.id());
+      answer
+          .addReasonsBuilder()
+          .setText("its workflow is suspended: signalbox resume " + run.id())
+          .setStalled(true);
     }
     for (Reason reason : replica.read(state -> reasons(caller, state, run.id()))) {
       WhyResponse.Reason.Builder told =
-          answer.addReasonsBuilder().setTask(reason.task()).setText(reason.text());
+          answer
+              .addReasonsBuilder()
+              .setTask(reason.task())
+              .setText(reason.text())
+              .setStalled(!reason.routine());
       if (reason.untilMs() > 0) {
         told.setUntil(RunMessages.time(reason.untilMs()));
       }

@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunRow;
+import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.RunMessages;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ final class ListedRuns {
   private final RunHistory history;
   private final Supplier<Cache<RunId, Listed>> finished = Suppliers.memoize(ListedRuns::newCache);
 
-  record Listed(RunRow row, Run message) {}
+  record Listed(RunRow row, Run message, LaterRuns.Work work) {}
 
   ListedRuns(RunHistory history) {
     this.history = history;
@@ -39,7 +40,9 @@ final class ListedRuns {
       return Optional.of(cached);
     }
     Optional<Listed> loaded =
-        history.find(id).map(run -> new Listed(RunRow.of(run), RunMessages.brief(run)));
+        history
+            .find(id)
+            .map(run -> new Listed(RunRow.of(run), RunMessages.brief(run), LaterRuns.Work.of(run)));
     loaded
         .filter(run -> run.row().traits().state().terminal())
         .ifPresent(run -> finished.get().put(id, run));

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Reads the runs that match a filter one by one, newest first. May read a disk. */
 final class MatchingRuns {
@@ -42,13 +43,17 @@ final class MatchingRuns {
         .batch();
   }
 
-  /** Empty at the end, or after too many candidates that did not match. */
-  Optional<ListedRuns.Listed> next() {
+  /**
+   * Empty at the end, or after too many candidates that did not match.
+   *
+   * @param select converts a run that passes the filter, or rejects it
+   */
+  <T> Optional<T> next(Function<ListedRuns.Listed, Optional<T>> select) {
     while (rejected < REJECTED_MAX && hasCandidates()) {
       RunId id = candidates.remove();
       position = id.value();
       // The run may have changed or expired since it was listed.
-      Optional<ListedRuns.Listed> run = runs.find(id).filter(found -> filter.matches(found.row()));
+      Optional<T> run = runs.find(id).filter(found -> filter.matches(found.row())).flatMap(select);
       if (run.isPresent()) {
         return run;
       }

@@ -1,51 +1,88 @@
 package dev.signalbox.server.service.run;
 
+import static dev.signalbox.server.service.run.TaskSelections.rejected;
+
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.run.RetryPlanner.Plan;
+import dev.signalbox.core.run.RetryPlanner.Selection;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.text.Nearest;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.validation.SpecCheck;
-import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.job.Diffs;
 import dev.signalbox.server.service.job.SubmissionRules;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Reads a request to do an ended run's work again. Lives for one request. */
+/** Reads a request to retry a run. Lives for one request. */
 final class Retries {
   private final RunRequest request;
   private final RetryOptions options;
-  private final Function<String, Run> runs;
+  private final RunFinder runs;
+  private final Caller caller;
+  private final Role role;
+  private final TaskSelections selections;
+  private final JobRegistry jobs;
   private final Run before;
 
-  /**
-   * @param runs finds a run with its assets, or refuses
-   */
-  Retries(RunRequest request, Function<String, Run> runs) {
+  /** Empty for an ad hoc run, and if the job was deleted. */
+  private final Optional<RegisteredJob> registered;
+
+  /** The submission with the names of its tasks, as {@link RetryPlan} describes them. */
+  private record Retry(
+      Submission submission, List<String> tasks, List<String> reused, List<String> leftOut) {}
+
+  Retries(RunRequest request, RunFinder runs, Caller caller, Role role) {
     this.request = request;
     this.options = request.getRetryOptions();
     this.runs = runs;
-    this.before = runs.apply(request.getRetry());
+    this.caller = caller;
+    this.role = role;
+    selections = new TaskSelections(runs.replica(), caller);
+    jobs = runs.replica().jobs();
+    Run found = runs.found(caller, role, request.getRetry());
+    before = options.getLatest() ? found : runs.withAssets(found);
+    registered =
+        found.submission().origin().version() > 0
+            ? jobs.get(found.spec().name())
+            : Optional.empty();
+  }
+
+  /** The current version of the submission's job; 0 if it has that version, or none. */
+  static int newerVersion(Submission submission, JobRegistry jobs) {
+    int own = submission.origin().version();
+    return jobs.get(submission.spec().name())
+        .map(job -> job.latest().number())
+        .filter(current -> own > 0 && current != own)
+        .orElse(0);
   }
 
   /**
@@ -53,83 +90,114 @@ final class Retries {
    *
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
-  Submission submission(Caller caller, JobRegistry jobs, SubmissionRules rules) {
-    check();
-    int version = before.submission().origin().version();
-    Optional<RegisteredJob> kept = version > 0 ? jobs.get(before.spec().name()) : Optional.empty();
-    JobSpec job = job();
+  Submission submission(SubmissionRules rules) {
+    return TaskSelections.checkSize(build(rules).submission());
+  }
 
-    Map<String, String> params =
-        new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
-    if (isWhole()) {
-      params.keySet().removeIf(Parameters::isOfTask);
-    } else {
-      params.putAll(Rerun.handedOn(before, job));
+  RetryPlan plan(SubmissionRules rules) {
+    Retry retry = build(rules);
+    JobSpec job = retry.submission().spec();
+    RetryPlan.Builder plan =
+        RetryPlan.newBuilder()
+            .addAllTasks(retry.tasks())
+            .addAllLeftOut(retry.leftOut())
+            .addAllReused(retry.reused())
+            .setVersion(retry.submission().origin().version())
+            .setNewerVersion(newerVersion(retry.submission(), jobs));
+    if (options.getLatest()) {
+      JobSpec old =
+          new RunComparisons(runs, caller).whole(runs.history().withAssets(before)).spec();
+      if (!old.equals(job)) {
+        plan.addAllDefinition(
+            Diffs.of(RunComparisons.definition(old), RunComparisons.definition(job)));
+      }
+      retry.reused().stream().filter(task -> differs(task, old, job)).forEach(plan::addChanged);
     }
-    Schedule schedule = kept.map(RegisteredJob::schedule).orElse(Schedule.NONE);
-    params.putAll(RunWindows.ofNamedTick(request.getParamsMap(), schedule));
-    Parameters.problem(isWhole() ? job : before.spec(), params)
-        .ifPresent(
-            problem -> {
-              throw refused("params", problem);
-            });
-
-    // Limits are about what runs beside it now.
-    JobSpec limited = kept.map(now -> job.withLimits(now.spec().limits())).orElse(job);
-    RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
-    return SpecConversion.retry(again, limited, before.submission().priority(), rules)
-        .withOrigin(new Origin(version, before.id(), 0, scope(job), note(caller)));
+    return plan.build();
   }
 
-  RetryPlan plan() {
-    check();
-    JobSpec job = job();
-    List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
-    // Only a retry of the unfinished tasks keeps generated tasks. The others generate them again.
-    Set<String> again =
-        request.getUnfinished() ? Set.copyOf(names) : Rerun.named(before.spec(), names);
-    Stream<TaskSpec> known =
-        before.spec().tasks().stream().filter(task -> again.contains(task.name()));
-    Stream<TaskSpec> others =
-        job.tasks().stream().filter(task -> before.spec().indexOf(task.name()) < 0);
-    return RetryPlan.newBuilder()
-        .addAllTasks(workNames(Stream.concat(known, others)))
-        .addAllLeftOut(workNames(Rerun.leftOut(before, job).stream()))
-        .build();
+  private static boolean differs(String task, JobSpec old, JobSpec now) {
+    return old.indexOf(task) >= 0
+        && now.indexOf(task) >= 0
+        && !old.tasks()
+            .get(old.indexOf(task))
+            .withNeeds()
+            .equals(now.tasks().get(now.indexOf(task)).withNeeds());
   }
 
-  private static List<String> workNames(Stream<TaskSpec> tasks) {
-    return tasks.filter(task -> !task.standsForOthers()).map(TaskSpec::name).toList();
-  }
-
-  private JobSpec job() {
-    return isWhole() ? whole() : request.getUnfinished() ? unfinished() : chosen();
-  }
-
-  /** The queue of the run that is retried, unless the new run has another name. */
+  /** The queue that needs no role: that of the job that runs, unless the run gets another name. */
   String queue() {
-    return request.getName().isEmpty() ? before.spec().queue() : "";
+    JobSpec job = options.getLatest() ? registered.orElseThrow().spec() : before.spec();
+    return request.getName().isEmpty() ? job.queue() : "";
+  }
+
+  private Retry build(SubmissionRules rules) {
+    check();
+    if (!isWhole() && !reusesResults()) {
+      return ofExpandedTasks(rules);
+    }
+    JobSpec job = options.getLatest() ? registered.orElseThrow().spec() : wholeJob();
+    Map<String, String> params = params(job);
+    params.keySet().removeIf(Parameters::isOfTask);
+    Submission next = convert(job, job, params, rules);
+    if (isWhole()) {
+      JobSpec known =
+          options.getLatest() || !before.submission().origin().hasWholeJob() ? job : before.spec();
+      return new Retry(
+          next.withOrigin(origin(job, Scope.WHOLE)),
+          workNames(known.tasks().stream()),
+          List.of(),
+          List.of());
+    }
+    var selection =
+        new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
+    Plan plan = selections.plan(next.withOrigin(origin(job, Scope.WHOLE)), chain(), selection);
+    if (plan.tasks().isEmpty()
+        && options.getDoneCount() == 0
+        && before.state() == RunState.SUCCEEDED) {
+      throw nothingFailed();
+    }
+    TaskSelections.requireInputs(
+        plan, "run the upstream task again with --task TASK --downstream, or retry the whole run");
+    Origin origin = origin(job, plan.leftOut().isEmpty() ? Scope.REST : Scope.PART);
+    return new Retry(
+        next.withOrigin(origin.withReuse(plan.reuse())),
+        plan.tasks(),
+        plan.reused(),
+        plan.leftOut());
   }
 
   private void check() {
     String run = "run " + before.id();
-    if (request.hasSpec() || request.hasDocument() || !request.getJob().isEmpty()) {
-      throw refused("retry", run + " defines what runs; omit the other job fields");
+    if (request.hasSpec()
+        || request.hasDocument()
+        || !request.getJob().isEmpty()
+        || request.getTasksCount() > 0) {
+      throw rejected("retry", run + " defines what runs; omit the other job fields");
     }
     if (!before.state().terminal()) {
-      throw refused("retry", run + " has not ended: wait for it, or cancel it first");
+      throw rejected("retry", run + " has not ended: wait for it, or cancel it first");
     }
     if (before.spec().tasks().stream().anyMatch(TaskSpec::input)) {
-      throw refused("retry", run + " had an input, which is not stored, so it cannot be retried");
+      throw rejected("retry", run + " had an input, which is not stored, so it cannot be retried");
     }
     if (request.getUnfinished() && options.getTasksCount() > 0) {
-      throw refused("tasks", "retry either these tasks or all failed tasks, not both");
+      throw rejected("tasks", "retry either these tasks or all failed tasks, not both");
     }
     if (options.getDownstream() && options.getTasksCount() == 0) {
-      throw refused("downstream", "name the tasks whose downstream tasks should run");
+      throw rejected("downstream", "name the tasks whose downstream tasks should run");
     }
     if (options.getDoneCount() > 0 && !request.getUnfinished()) {
-      throw refused("done", "it applies only to a retry of the failed tasks");
+      throw rejected("done", "it applies only to a retry of the failed tasks");
+    }
+    if (options.getLatest()) {
+      selections.requireLevel();
+      if (registered.isEmpty()) {
+        throw rejected(
+            "latest",
+            run
+                + " is not of a registered job, so there is no other version; register the job with: signalbox job apply");
+      }
     }
   }
 
@@ -137,35 +205,153 @@ final class Retries {
     return !request.getUnfinished() && options.getTasksCount() == 0;
   }
 
-  /** All tasks, also if the run itself did only some of an earlier one's. */
-  private JobSpec whole() {
-    Submission first = before.submission();
-    while (first.origin().scope() != Scope.WHOLE) {
-      first = runs.apply(String.valueOf(first.origin().retried())).submission();
+  /** Otherwise the retry has to continue with the tasks that the run has expanded. */
+  private boolean reusesResults() {
+    return options.getLatest()
+        || (runs.replica().levels().latest().has(Feature.REUSED_RESULTS)
+            && before.submission().origin().hasWholeJob()
+            && (!request.getUnfinished()
+                || before.spec().tasks().stream().noneMatch(this::isOutdatedJob)));
+  }
+
+  private boolean isOutdatedJob(TaskSpec task) {
+    return task.action() instanceof Action.SubJob nested
+        && nested.begun()
+        && jobs.get(nested.name())
+            .filter(job -> job.latest().number() == nested.version())
+            .isEmpty();
+  }
+
+  /** The run, and those that it retried back to one that has the whole job. */
+  private List<Run> chain() {
+    List<Run> chain = new ArrayList<>(List.of(before));
+    while (!chain.getLast().submission().origin().hasWholeJob()) {
+      RunId earlier = Objects.requireNonNull(chain.getLast().submission().origin().retried());
+      Run run =
+          runs.history()
+              .find(earlier)
+              .orElseThrow(
+                  () ->
+                      rejected(
+                          "retry",
+                          "run %s has only some tasks of its job, and the others have expired with run %s; retry it with --failed, or run the job again"
+                              .formatted(before.id(), earlier)));
+      Roles.require(caller, role, run.spec().name());
+      chain.add(run);
     }
-    return before.submission().spec().withTasks(first.spec().tasks());
+    return chain;
+  }
+
+  private JobSpec wholeJob() {
+    return before.submission().spec().withTasks(chain().getLast().submission().spec().tasks());
+  }
+
+  /** Those that the run was given, without any that the job no longer declares. */
+  private Map<String, String> params(JobSpec job) {
+    Map<String, String> params =
+        new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
+    if (options.getLatest()) {
+      params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
+    }
+    return params;
+  }
+
+  /** Applies the request's overrides, and checks the parameters against {@code declaring}. */
+  private Submission convert(
+      JobSpec job, JobSpec declaring, Map<String, String> params, SubmissionRules rules) {
+    Schedule schedule = registered.map(RegisteredJob::schedule).orElse(Schedule.NONE);
+    params.putAll(RunWindows.ofNamedTick(request.getParamsMap(), schedule));
+    Parameters.problem(declaring, params)
+        .ifPresent(
+            problem -> {
+              throw rejected("params", problem);
+            });
+    // Limits are about what runs beside it now.
+    JobSpec limited = registered.map(now -> job.withLimits(now.limits())).orElse(job);
+    RunRequest again = request.toBuilder().clearParams().putAllParams(params).build();
+    return SpecConversion.retry(again, limited, before.submission().priority(), rules);
+  }
+
+  private Origin origin(JobSpec job, Scope scope) {
+    int version =
+        options.getLatest()
+            ? registered.orElseThrow().latest().number()
+            : before.submission().origin().version();
+    boolean ownAssets =
+        version > 0 && !Assets.areWhole(jobs.withAssets(Assets.map(job, Assets::reference)));
+    if (ownAssets) {
+      selections.requireLevel();
+    }
+    return new Origin(version, before.id(), 0, scope, note()).withOwnAssets(ownAssets);
+  }
+
+  private Retry ofExpandedTasks(SubmissionRules rules) {
+    JobSpec job = request.getUnfinished() ? unfinished() : chosen();
+    Map<String, String> params = params(job);
+    params.putAll(Rerun.handedOn(before, job));
+    boolean completes = request.getUnfinished() || Rerun.completes(before, job);
+    Scope scope =
+        completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;
+    List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
+    // Only a retry of the unfinished tasks keeps generated tasks. The others generate them again.
+    Set<String> again =
+        request.getUnfinished() ? Set.copyOf(names) : Rerun.named(before.spec(), names);
+    Stream<TaskSpec> known =
+        before.spec().tasks().stream().filter(task -> again.contains(task.name()));
+    return new Retry(
+        convert(job, before.spec(), params, rules).withOrigin(origin(job, scope)),
+        workNames(known),
+        List.of(),
+        workNames(Rerun.leftOut(before, job).stream()));
+  }
+
+  private static List<String> workNames(Stream<TaskSpec> tasks) {
+    return tasks.filter(task -> !task.standsForOthers()).map(TaskSpec::name).toList();
   }
 
   private JobSpec unfinished() {
     requireKnown("done", options.getDoneList(), before.spec());
-    JobSpec job =
-        Rerun.unfinished(before)
-            .orElseThrow(
-                () -> refused("unfinished", "every task of run " + before.id() + " has succeeded"));
-
+    JobSpec job = Rerun.unfinished(before).orElseThrow(this::nothingFailed);
+    String advice = "; use --latest or --task, or retry the whole run";
     if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
-      throw refused(
-          "params",
-          "some tasks were generated from the old values; retry the whole run, or name tasks");
+      throw rejected("params", "some tasks were generated from the old values" + advice);
+    }
+    Optional<String> decided = Rerun.staleCondition(before, job, request.getParamsMap().keySet());
+    if (decided.isPresent()) {
+      throw rejected(
+          "params", "task " + decided.get() + " was skipped because of the old values" + advice);
+    }
+    Optional<String> expanded = Rerun.staleExpansion(job);
+    if (expanded.isPresent()) {
+      throw rejected(
+          "unfinished",
+          "task " + expanded.get() + " was expanded after a task that runs again" + advice);
     }
     return Rerun.withDone(job, options.getDoneList());
+  }
+
+  private ServiceException nothingFailed() {
+    boolean skipped = before.tasks().stream().anyMatch(task -> task.state() == TaskState.SKIPPED);
+    return rejected(
+        "unfinished",
+        skipped
+            ? "no task of run "
+                + before.id()
+                + " has failed; to run one that was skipped, use --task TASK --downstream"
+            : "every task of run " + before.id() + " has succeeded");
   }
 
   private JobSpec chosen() {
     JobSpec submitted = before.submission().spec();
     if (hasMadeTasks(submitted)) {
-      throw refused(
+      throw rejected(
           "tasks", "run " + before.id() + " was a partial retry; name the run that it retried");
+    }
+    for (String name : options.getTasksList()) {
+      if (before.spec().indexOf(name) >= 0 && submitted.indexOf(name) < 0) {
+        throw rejected(
+            "tasks", name + " was generated while the job ran; name the task that generated it");
+      }
     }
     requireKnown("tasks", options.getTasksList(), submitted);
     return Rerun.only(before, options.getTasksList(), options.getDownstream());
@@ -176,47 +362,24 @@ final class Retries {
   }
 
   private void requireKnown(String path, List<String> names, JobSpec job) {
-    for (String name : names) {
-      if (job.indexOf(name) < 0 && Rerun.named(job, List.of(name)).isEmpty()) {
-        List<String> known = job.tasks().stream().map(TaskSpec::name).toList();
-        throw refused(
-            path,
-            before.spec().indexOf(name) >= 0
-                ? name + " was generated while the job ran; name the task that generated it"
-                : "run "
-                    + before.id()
-                    + " has no task "
-                    + Quoting.quote(name)
-                    + Nearest.sentence(name, known));
-      }
-    }
+    TaskSelections.requireKnown(path, names, new TaskGroups(job).names(), "run " + before.id());
   }
 
-  private Scope scope(JobSpec job) {
-    if (isWhole()) {
-      return Scope.WHOLE;
-    }
-    boolean completes = request.getUnfinished() || Rerun.completes(before, job);
-    return completes && before.submission().origin().scope() != Scope.PART
-        ? Scope.REST
-        : Scope.PART;
-  }
-
-  private String note(Caller caller) {
-    StringBuilder note = new StringBuilder();
+  private String note() {
+    List<String> parts = new ArrayList<>();
     if (!isWhole()) {
-      note.append(request.getUnfinished() ? "(what failed" : "(")
-          .append(String.join(", ", options.getTasksList()))
-          .append(options.getDownstream() ? " and what follows" : "")
-          .append(options.getDoneCount() > 0 ? "; done by hand: " : "")
-          .append(String.join(", ", options.getDoneList()))
-          .append(") ");
+      String tasks =
+          request.getUnfinished() ? "what failed" : String.join(", ", options.getTasksList());
+      parts.add(tasks + (options.getDownstream() ? " and what follows" : ""));
     }
+    if (options.getDoneCount() > 0) {
+      parts.add("done by hand: " + String.join(", ", options.getDoneList()));
+    }
+    if (options.getLatest()) {
+      parts.add("latest version");
+    }
+    String what = parts.isEmpty() ? "" : "(" + String.join("; ", parts) + ") ";
     return Bounds.message(
-        note + RunControl.by(Roles.author(caller, options.getAuthor()), options.getReason()));
-  }
-
-  private static ServiceException refused(String path, String why) {
-    return ApiErrors.badSpec(List.of(new SpecCheck.Problem(path, why)));
+        what + RunControl.by(Roles.author(caller, options.getAuthor()), options.getReason()));
   }
 }

@@ -7,7 +7,6 @@ import dev.signalbox.api.v1.RunComparison.ValueChange;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.expression.ValueType;
-import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -77,26 +76,24 @@ record RunComparisons(RunFinder runs, Caller caller) {
         comparison.addParams(change.setName(name));
       }
     }
-    Submission old = whole(base);
-    Submission now = whole(run);
+    Submission old = whole(runs.history().withAssets(base));
+    Submission now = whole(runs.history().withAssets(run));
     // Priorities are left out, because backfills have their own.
     if (!old.spec().equals(now.spec())) {
-      comparison.addAllDefinition(Diffs.of(definition(old), definition(now)));
+      comparison.addAllDefinition(Diffs.of(definition(old.spec()), definition(now.spec())));
     }
     return comparison.build();
   }
 
-  private Diffs.Definition definition(Submission submission) {
-    JobSpec job = submission.spec();
+  static Diffs.Definition definition(JobSpec job) {
     JobSpec shown = job.withTasks(job.tasks().stream().map(RunMessages::redacted).toList());
-    Assets assets = runs.replica().jobs().knownAssets(job).apply(job.assets());
-    return new Diffs.Definition(JobWriter.yaml(shown, 0), assets);
+    return new Diffs.Definition(JobWriter.yaml(shown, 0), job.assets());
   }
 
   /** A retry of some tasks has only those, so the run that it retried has the whole job. */
-  private Submission whole(Run run) {
+  Submission whole(Run run) {
     Run found = run;
-    while (found.submission().origin().scope() != Origin.Scope.WHOLE) {
+    while (!found.submission().origin().hasWholeJob()) {
       Optional<Run> retried =
           Optional.ofNullable(found.submission().origin().retried())
               .flatMap(runs.history()::find)

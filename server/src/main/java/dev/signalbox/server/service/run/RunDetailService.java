@@ -35,7 +35,7 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Reads runs in parts. All calls may read a disk. */
-public record RunDetailService(RunFinder runs) {
+public record RunDetailService(RunFinder runs, RunService service) {
   private static final int SUMMARY_TASKS_MAX = 5;
   private static final int SUMMARY_ATTEMPTS_MAX = 10;
   private static final int SUMMARY_NEEDS_MAX = 100;
@@ -58,7 +58,7 @@ public record RunDetailService(RunFinder runs) {
   RunSummary summary(Caller caller, GetRequest request) {
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
     RunSummary.Builder summary = RunSummary.newBuilder().setHasAssets(Assets.areIn(run.spec()));
-    var head = RunMessages.brief(run).toBuilder();
+    var head = service.withOutlook(RunMessages.brief(run), run).toBuilder();
     run.submission().params().keySet().stream()
         .filter(Parameters::isOfTask)
         .forEach(head::removeParams);
@@ -87,8 +87,17 @@ public record RunDetailService(RunFinder runs) {
     retry
         .getRetryOptionsBuilder()
         .addAllTasks(request.getTasksList())
-        .setDownstream(request.getDownstream());
-    return new Retries(retry.build(), run -> runs.found(caller, Role.VIEWER, run)).plan();
+        .setDownstream(request.getDownstream())
+        .setLatest(request.getLatest())
+        .addAllDone(request.getDoneList());
+    for (String param : request.getParamsList()) {
+      String[] parts = param.split("=", 2);
+      if (parts.length < 2) {
+        throw ApiErrors.badRequest("params: " + Quoting.quote(param) + " is not NAME=VALUE");
+      }
+      retry.putParams(parts[0], parts[1]);
+    }
+    return new Retries(retry.build(), runs, caller, Role.VIEWER).plan(service.rules());
   }
 
   TaskGraph graph(Caller caller, GetRequest request) {

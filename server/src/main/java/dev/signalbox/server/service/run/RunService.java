@@ -8,12 +8,14 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.WhyResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.Handler;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.Sizing;
+import dev.signalbox.server.service.common.LaterRuns;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
@@ -25,9 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 /** Reads runs, live or from history. */
-public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns listed) {
+public record RunService(
+    RunFinder runs, SubmissionRules rules, ListedRuns listed, LaterRuns later) {
   public RunService(RunFinder runs, SubmissionRules rules) {
-    this(runs, rules, new ListedRuns(runs.history()));
+    this(runs, rules, new ListedRuns(runs.history()), new LaterRuns(runs.history()));
   }
 
   public void register(OperationTable table) {
@@ -87,7 +90,19 @@ public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns liste
 
   /** May read a disk or wait. */
   public dev.signalbox.api.v1.Run get(Caller caller, GetRequest request) {
-    return RunMessages.full(runs.found(caller, Role.VIEWER, request.getRun()));
+    Run run = runs.found(caller, Role.VIEWER, request.getRun());
+    return withOutlook(RunMessages.full(run), run);
+  }
+
+  /** Adds what has happened since the run failed: later runs, and a newer version of its job. */
+  dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run message, Run run) {
+    if (run.state() != RunState.FAILED && run.state() != RunState.CANCELLED) {
+      return message;
+    }
+    int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
+    return later.repairs().addTo(message, LaterRuns.Work.of(run)).toBuilder()
+        .setNewerVersion(newer)
+        .build();
   }
 
   /** May read a disk. */
@@ -97,13 +112,18 @@ public record RunService(RunFinder runs, SubmissionRules rules, ListedRuns liste
     int pageSize = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_DEFAULT);
     MatchingRuns matching = new MatchingRuns(listed, filter, beforeId, pageSize);
     ListResponse.Builder response = ListResponse.newBuilder();
+    LaterRuns.Repairs repairs = later.repairs();
     int bytes = 0;
     while (response.getRunsCount() < pageSize) {
-      Optional<ListedRuns.Listed> found = matching.next();
+      Optional<dev.signalbox.api.v1.Run> found =
+          matching.next(
+              run ->
+                  Optional.of(repairs.addTo(run.message(), run.work()))
+                      .filter(message -> message.getUnresolved() || !request.getUnresolved()));
       if (found.isEmpty()) {
         break;
       }
-      dev.signalbox.api.v1.Run brief = found.get().message();
+      dev.signalbox.api.v1.Run brief = found.get();
       bytes += sizing.bytes(brief);
       if (bytes > rules.limits().pageBytesMax() && response.getRunsCount() > 0) {
         return response

@@ -45,6 +45,9 @@ record StatisticsService(RunHistory history) {
   }
 
   RunCounts count(Caller caller, ListRequest request) {
+    if (request.getUnresolved()) {
+      throw ApiErrors.badRequest("unresolved runs can be listed, but not counted");
+    }
     return counts(ListQueries.filter(caller, request), RunTally.total()).getFirst();
   }
 
@@ -108,10 +111,9 @@ record StatisticsService(RunHistory history) {
   private List<RunRow> load(String job, int limit) {
     MatchingRuns runs =
         new MatchingRuns(new ListedRuns(history), RunFilter.ofJob(job), Long.MAX_VALUE, limit);
-    return Stream.generate(runs::next)
+    return Stream.generate(() -> runs.next(run -> Optional.of(run.row())))
         .limit(limit)
         .flatMap(Optional::stream)
-        .map(ListedRuns.Listed::row)
         .toList();
   }
 

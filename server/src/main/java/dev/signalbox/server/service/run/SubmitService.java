@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -127,15 +128,25 @@ public final class SubmitService {
   }
 
   private static boolean readsState(RunRequest request) {
-    return !request.getJob().isEmpty() || !request.getRetry().isEmpty();
+    return !request.getJob().isEmpty()
+        || !request.getRetry().isEmpty()
+        || request.getTasksCount() > 0;
   }
 
   private Submission submission(Caller caller, RunRequest request) {
     if (!request.getRetry().isEmpty()) {
-      Retries retry =
-          new Retries(request, run -> jobs.withAssets(runs.found(caller, Role.RUNNER, run)));
-      return authorized(caller, retry.submission(caller, replica.jobs(), rules), retry.queue());
+      Retries retry = new Retries(request, runs, caller, Role.RUNNER);
+      return authorized(caller, retry.submission(rules), retry.queue());
     }
+    Submission whole = ofJob(caller, request);
+    return request.getTasksCount() == 0
+        ? whole
+        : new TaskSelections(replica, caller)
+            .only(whole, request.getTasksList())
+            .withStartedBy(whole.origin().startedBy());
+  }
+
+  private Submission ofJob(Caller caller, RunRequest request) {
     if (request.getJob().isEmpty()) {
       return authorized(
           caller, SpecConversion.submission(request, jobs.submitter(caller), windows), "");
@@ -189,7 +200,7 @@ public final class SubmitService {
   private CompletionStage<Job> job(Submission submission, Decision decision) {
     return switch (decision) {
       case Decision.Accepted accepted when accepted.run() != null ->
-          CompletableFuture.completedStage(job(accepted.run(), false));
+          CompletableFuture.completedStage(withVersion(job(accepted.run(), false), submission));
       case Decision.Accepted accepted ->
           CompletableFuture.failedStage(new IllegalStateException("accepted without a run"));
       case Decision.Existing existing ->
@@ -203,6 +214,12 @@ public final class SubmitService {
       case Decision.Rejected rejected ->
           CompletableFuture.failedStage(ApiErrors.rejected(rejected));
     };
+  }
+
+  private Job withVersion(Job job, Submission submission) {
+    return submission.cause() == Cause.RETRY
+        ? job.toBuilder().setNewerVersion(Retries.newerVersion(submission, replica.jobs())).build()
+        : job;
   }
 
   /** Names the run that has the request id, so that a client that lost the response can find it. */

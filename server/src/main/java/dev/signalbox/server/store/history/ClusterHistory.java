@@ -9,6 +9,7 @@ import dev.signalbox.api.members.v1.ListRequest;
 import dev.signalbox.api.members.v1.ListResponse;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc.MembersBlockingStub;
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -53,6 +54,17 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
   }
 
   @Override
+  public Run withAssets(Run run) {
+    Run here = local.withAssets(run);
+    if (Assets.areWhole(here.spec())) {
+      return here;
+    }
+    FindRequest request = FindRequest.newBuilder().setRun(run.id().value()).setAssets(true).build();
+    return firstOf(member -> find(member, request).filter(found -> Assets.areWhole(found.spec())))
+        .orElse(here);
+  }
+
+  @Override
   public List<RunId> ids(long beforeId, int limit) {
     return local.ids(beforeId, limit);
   }
@@ -70,13 +82,12 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
 
   public Optional<Run> findElsewhere(RunId run) {
     FindRequest request = FindRequest.newBuilder().setRun(run.value()).build();
-    return firstOf(
-        member -> {
-          ByteString found = member.find(request).getRun();
-          return found.isEmpty()
-              ? Optional.empty()
-              : Optional.of(RunCodec.decode(found.toByteArray()));
-        });
+    return firstOf(member -> find(member, request));
+  }
+
+  private static Optional<Run> find(MembersBlockingStub member, FindRequest request) {
+    ByteString found = member.find(request).getRun();
+    return found.isEmpty() ? Optional.empty() : Optional.of(RunCodec.decode(found.toByteArray()));
   }
 
   /** Empty if no server with a complete history responds. */
@@ -110,6 +121,7 @@ public record ClusterHistory(RunHistory local, OtherServers others) implements R
   private FindResponse answer(FindRequest request) {
     return local
         .find(new RunId(request.getRun()))
+        .map(run -> request.getAssets() ? local.withAssets(run) : run)
         .map(run -> FindResponse.newBuilder().setRun(ByteString.copyFrom(RunCodec.encode(run))))
         .orElseGet(FindResponse::newBuilder)
         .build();

@@ -1,5 +1,6 @@
 package dev.signalbox.server.store.history;
 
+import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -24,6 +25,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
 
   private final History history;
+  private final RunAssets assets;
 
   /** Is there as long as runs may be missing that are young enough to be asked for. */
   private final Path gap;
@@ -34,6 +36,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   public HistoryArchive(Path dir, HistoryConfig config) throws IOException {
     this.history = History.open(dir, config);
+    this.assets = new RunAssets(dir.resolveSibling("history-assets"));
     this.gap = dir.resolveSibling(DataDir.HISTORY_GAP);
     this.lacksRuns = Files.exists(gap);
   }
@@ -46,6 +49,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   @Override
   public void append(long index, List<Run> ended) {
     ended.forEach(onEnded);
+    ended.forEach(assets::add);
     history.append(index, ended.stream().map(HistoryArchive::row).toList());
   }
 
@@ -57,6 +61,11 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   @Override
   public Optional<Run> find(RunId run) {
     return history.find(run.value()).map(row -> RunCodec.decode(row.body()));
+  }
+
+  @Override
+  public Assets findAssets(Assets reference) {
+    return assets.find(reference);
   }
 
   @Override
@@ -81,6 +90,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   @Override
   public void flush() throws IOException {
+    assets.flush();
     try {
       if (!history.flush(FLUSH_MAX)) {
         throw new IOException(
@@ -122,6 +132,8 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   /** Takes in runs that were missing. */
   public void restore(List<Run> ended) throws IOException {
+    ended.forEach(assets::add);
+    assets.flush();
     try {
       history.restore(ended.stream().map(HistoryArchive::row).toList());
     } catch (InterruptedException e) {
@@ -146,7 +158,12 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   public boolean expire(long endedBeforeMs, History.Dropping dropping)
       throws IOException, InterruptedException {
     dropGap(endedBeforeMs);
-    return history.expire(endedBeforeMs, dropping);
+    boolean more = history.expire(endedBeforeMs, dropping);
+    // Afterwards, because deleting runs frees the space that writing assets may need.
+    if (!more) {
+      assets.expire(endedBeforeMs);
+    }
+    return more;
   }
 
   private synchronized void dropGap(long endedBeforeMs) throws IOException {

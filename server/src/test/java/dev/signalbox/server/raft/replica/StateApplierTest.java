@@ -51,7 +51,7 @@ public final class StateApplierTest {
       new StateApplier.Ports(new NoRuns(), worker, clock, new Wakeups(), SETTINGS);
   private final StateApplier applier = new StateApplier(ports, Replay.DEFAULT);
   private final QuickLog log = new QuickLog();
-  private final Replica replica = new Replica(applier, log, LeaderPort.NONE, timers);
+  private final Replica replica = new Replica(applier, log, LeaderPort.none(1), timers);
 
   private void lead() {
     replica.start();

@@ -79,7 +79,10 @@ class UiRunPageTest {
   }
 
   private static List<String> tasksOf(Run run) {
-    return run.getTasksList().stream().map(Task::getName).toList();
+    return run.getTasksList().stream()
+        .filter(task -> task.getAttemptsCount() > 0)
+        .map(Task::getName)
+        .toList();
   }
 
   @Test
@@ -164,7 +167,7 @@ class UiRunPageTest {
   }
 
   @Test
-  void aGeneratedTaskIsRetriedThroughItsParent() throws Exception {
+  void aGeneratedTaskIsRetriedWithoutItsSiblings() throws Exception {
     ui.apply("inner", "tasks: {one: {script: 'true'}, two: {script: 'true'}}");
     ui.apply(
         "outer",
@@ -182,9 +185,9 @@ class UiRunPageTest {
     Map<String, List<String>> retried =
         Map.of(
             "plain.b", List.of("plain.b", "last"),
-            "late.b", List.of("late", "late.a", "late.b"),
-            "nested.two", List.of("nested", "nested.one", "nested.two"),
-            "each.b.one", List.of("each.b", "each.b.one", "each.b.two"));
+            "late.b", List.of("late.b"),
+            "nested.two", List.of("nested.two"),
+            "each.b.one", List.of("each.b.one"));
     for (var entry : retried.entrySet()) {
       page.navigate(ui.url("runs/" + run + "?task=" + entry.getKey()));
       button(page, "Retry from here…").click();
@@ -347,5 +350,30 @@ class UiRunPageTest {
     graph(page).evaluate("(graph) => graph.scrollTo(graph.scrollWidth, 0)");
     node(page, "t1999: Upstream failed").click();
     expect(page.getByText("This task did not run")).isVisible();
+  }
+
+  @Test
+  void aRetryUsesTheCorrectedJobAndRepairsTheRun() throws Exception {
+    String job = "tasks: {fetch: {script: 'true'}, load: {needs: fetch, script: 'exit %d'}}";
+    ui.apply("corrected", job.formatted(1));
+    String run = ui.awaitEnd(ui.startJob("corrected"));
+    ui.apply("corrected", job.formatted(0));
+    Page page = ui.open("runs?unresolved=true&name=corrected");
+    page.getByText(run, new Page.GetByTextOptions().setExact(true)).click();
+    expect(page.getByText("The job now has version 2")).isVisible();
+
+    button(page, "Retry…").click();
+    dialog(page).getByLabel("Use version 2").check();
+    expect(dialog(page).locator("ins")).containsText("exit 0");
+    ui.assertSound(page);
+    Run retry = retry(page);
+    assertThat(retry.getState()).isEqualTo("SUCCEEDED");
+    assertThat(tasksOf(retry)).containsExactly("load");
+
+    page.navigate(ui.url("runs/" + retry.getId() + "?task=fetch"));
+    link(page, "Open fetch in " + run).click();
+    expect(page.locator(".page-header")).containsText("Repaired by " + retry.getId());
+    page.navigate(ui.url("runs?unresolved=true&name=corrected"));
+    expect(page.getByText("No run matches")).isVisible();
   }
 }

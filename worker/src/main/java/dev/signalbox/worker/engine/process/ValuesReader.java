@@ -79,18 +79,13 @@ public record ValuesReader(
               .toString()
               .lines()
               .toList();
-      // What is handed on is part of the run, which everybody reads.
-      return read(
-          outcome,
-          secrets.isEmpty()
-              ? lines
-              : lines.stream().map(line -> Mask.hide(line, secrets)).toList());
+      return read(outcome, lines, secrets);
     } catch (CharacterCodingException e) {
       return refused("they are not valid UTF-8");
     }
   }
 
-  private static Outcome read(Outcome outcome, List<String> lines) {
+  private static Outcome read(Outcome outcome, List<String> lines, List<String> secrets) {
     Map<String, String> values = new TreeMap<>();
     for (String line : lines) {
       int equals = line.indexOf('=');
@@ -98,11 +93,18 @@ public record ValuesReader(
       if (line.isBlank()) {
         continue;
       }
+      String masked = secrets.isEmpty() ? line : Mask.hide(line, secrets);
       if (name.equals("state")) {
         return refused("\"state\" is reserved for the task's state: use another name");
       }
       if (!Bounds.isVariable(name) || line.indexOf('\0') >= 0) {
-        return refused("\"" + Bounds.cut(line, 60) + "\" is not NAME=VALUE");
+        return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME=VALUE");
+      }
+      // Every viewer can read outputs, and a masked value would mislead the tasks that get it.
+      if (!masked.equals(line)) {
+        return refused(
+            "the output \"%s\" contains the value of a secret. Give the secret to the later task instead, or use a variable if it is not secret"
+                .formatted(Mask.hide(name, secrets)));
       }
       values.put(name, line.substring(equals + 1));
     }

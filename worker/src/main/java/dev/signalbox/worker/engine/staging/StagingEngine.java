@@ -381,7 +381,7 @@ public final class StagingEngine implements Engine {
       if (attempt == null) {
         listener.ended(key, outcome, outputBytes, endedMs);
       } else {
-        attempt.ended(outcome, outputBytes, endedMs);
+        attempt.ended(attempt.workspace.withNotice(outcome), outputBytes, endedMs);
       }
     }
   }

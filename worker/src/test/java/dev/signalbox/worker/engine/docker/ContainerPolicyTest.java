@@ -11,6 +11,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.SharedDirectory;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Transfer;
 import dev.signalbox.worker.engine.Workspace;
@@ -109,7 +110,7 @@ class ContainerPolicyTest {
   /** Whether a file that a task output names is taken from the host. */
   @SuppressWarnings("NullAway") // Nothing is transferred.
   private boolean readsMount(boolean restricted) {
-    var plan = new FilePlan(List.of(), false, List.of(), List.of("file"));
+    var plan = new FilePlan(List.of(), false, List.of(), List.of("file"), SharedDirectory.NONE);
     var transfer =
         new Transfer(mounting(temp).withWorkdir("/data"), Optional.empty(), plan, restricted);
     return new Workspace(temp.resolve("home"), transfer, null)

@@ -1,0 +1,53 @@
+package dev.signalbox.cli.render;
+
+import dev.signalbox.api.v1.DiffLine;
+import dev.signalbox.api.v1.RetryPlan;
+import dev.signalbox.cli.text.Cells;
+import java.util.List;
+
+/** Retries as text for people. */
+public final class RetryText {
+  private static final int NAMES_MAX = 50;
+
+  private RetryText() {}
+
+  public static String newerVersion(int version) {
+    return "the job now has version " + version + "; to use it, retry with --latest";
+  }
+
+  public static String plan(String run, RetryPlan plan) {
+    StringBuilder text = new StringBuilder("retry of ").append(run);
+    text.append(plan.getVersion() == 0 ? "" : " with version " + plan.getVersion());
+    text.append("; nothing started (dry run)\n");
+    text.append(line("runs", plan.getTasksList()))
+        .append(line("reuses", plan.getReusedList()))
+        .append(line("reuses although changed", plan.getChangedList()))
+        .append(line("leaves undone", plan.getLeftOutList()));
+    if (plan.getNewerVersion() > 0) {
+      text.append(newerVersion(plan.getNewerVersion())).append('\n');
+    }
+    if (plan.getDefinitionCount() > 0) {
+      text.append("changes since the run:\n");
+    }
+    for (DiffLine line : plan.getDefinitionList()) {
+      String mark =
+          switch (line.getKind()) {
+            case "added" -> "+ ";
+            case "removed" -> "- ";
+            default -> "  ";
+          };
+      text.append(mark).append(Cells.printable(line.getText())).append('\n');
+    }
+    return text.toString();
+  }
+
+  private static String line(String label, List<String> tasks) {
+    if (tasks.isEmpty()) {
+      return "";
+    }
+    String more = tasks.size() > NAMES_MAX ? " and " + (tasks.size() - NAMES_MAX) + " more" : "";
+    return "  %s: %s%s\n"
+        .formatted(
+            label, String.join(", ", tasks.subList(0, Math.min(NAMES_MAX, tasks.size()))), more);
+  }
+}

@@ -1,0 +1,164 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.codec.Hashes;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.core.validation.Engines;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** What the run that is retried has recorded for each task, by the task's name. */
+public final class EarlierResults {
+  private static final Pattern NUMBERED = Pattern.compile(".*\\.[0-9]+");
+
+  /** The length of the hash that identifies an item. */
+  private static final int ITEM_CHARS = 16;
+
+  private final Map<String, Reuse.Result> results = new TreeMap<>();
+
+  /** The tasks as they ran, and those that were expanded as they were submitted. */
+  private final Map<String, TaskSpec> specs = new TreeMap<>();
+
+  /** The names of all tasks and loops, except for those in {@link #added}. */
+  private final Set<String> known = new TreeSet<>();
+
+  private final Set<String> added = new TreeSet<>();
+  private final Set<String> expanded = new TreeSet<>();
+  private final Set<String> finished = new TreeSet<>();
+  private final Map<String, String> statements = new TreeMap<>();
+
+  /**
+   * @param runs the run that is retried. If it does not have its whole job, the runs that it
+   *     retried follow, newest first. Empty for a run that is no retry
+   */
+  public EarlierResults(List<Run> runs, RunContext context) {
+    for (Run run : runs) {
+      TaskGroups groups = new TaskGroups(run.spec());
+      Reuse reuse = run.submission().origin().reuse();
+      if (reuse != null) {
+        inherit(reuse);
+      }
+      for (int task = 0; task < run.tasks().size(); task++) {
+        TaskSpec spec = run.taskSpec(task);
+        if (specs.putIfAbsent(spec.name(), spec) == null) {
+          record(run, task, context);
+        }
+        if (!added.contains(spec.name())) {
+          known.addAll(groups.lineage(spec));
+        }
+      }
+    }
+  }
+
+  /** Also the results that the run did not reach, because it failed or was cancelled before. */
+  private void inherit(Reuse reuse) {
+    added.addAll(reuse.added());
+    reuse
+        .results()
+        .forEach(
+            (task, result) -> {
+              if (result.kind() != Reuse.Kind.LEFT_OUT && !specs.containsKey(task)) {
+                results.put(task, result);
+              }
+            });
+  }
+
+  private void record(Run run, int task, RunContext context) {
+    TaskSpec spec = run.taskSpec(task);
+    TaskState state = run.task(task).state();
+    boolean partial = run.submission().origin().scope() == Origin.Scope.PART;
+    if (state == TaskState.SUCCEEDED
+        || (state == TaskState.SKIPPED && !partial && Triggers.failed(run, task).isEmpty())) {
+      finished.add(spec.name());
+    }
+    if (spec.standsForOthers()) {
+      expanded.add(spec.name());
+    } else if (Reuse.resultOf(run, task).isEmpty()) {
+      // Only a user skips a task that was due.
+      boolean skipped =
+          state == TaskState.SKIPPED
+              && Triggers.of(run, task, context) instanceof Triggers.Verdict.Start;
+      if (state == TaskState.SUCCEEDED || skipped) {
+        Reuse.Kind kind = skipped ? Reuse.Kind.SKIPPED : Reuse.Kind.SUCCEEDED;
+        Blob artifacts = run.artifacts(task).orElse(null);
+        results.put(
+            spec.name(),
+            new Reuse.Result(kind, run.id(), item(run, task), run.values(task), artifacts));
+      } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
+        Optional.ofNullable(run.values(task).get(ContainerOrder.RESUME_VALUE))
+            .or(() -> Optional.ofNullable(spec.env().get(ContainerOrder.FROM_VARIABLE)))
+            .ifPresent(statement -> statements.put(spec.name(), statement));
+      }
+    }
+  }
+
+  /** A hash of the items of the loops that a task is in; empty if its name says all. */
+  static String item(Run run, int task) {
+    StringBuilder items = new StringBuilder();
+    for (int at = task; at >= 0; at = run.spec().indexOf(run.taskSpec(at).parent())) {
+      TaskSpec spec = run.taskSpec(at);
+      String item = spec.env().get(FanOut.VARIABLE);
+      if (item != null) {
+        items.append(item);
+      } else if (NUMBERED.matcher(spec.name()).matches()) {
+        items.append(
+            switch (spec.action()) {
+              case Action.SubJob job -> new TreeMap<>(Parameters.withoutVariables(job.params()));
+              case Action.WaitFor wait -> wait.texts();
+              default -> "";
+            });
+      }
+      items.append(items.isEmpty() ? "" : "\0");
+    }
+    return items.isEmpty()
+        ? ""
+        : Hashes.sha256Hex(items.toString().getBytes(StandardCharsets.UTF_8))
+            .substring(0, ITEM_CHARS);
+  }
+
+  boolean isEmpty() {
+    return specs.isEmpty();
+  }
+
+  /** The recorded result for a task of the new run. */
+  Optional<Reuse.Result> resultFor(Run run, int task) {
+    return Optional.ofNullable(results.get(run.taskSpec(task).name()))
+        .filter(result -> result.item().equals(item(run, task)));
+  }
+
+  Optional<TaskSpec> spec(String task) {
+    return Optional.ofNullable(specs.get(task));
+  }
+
+  /** Whether a task with this lineage was added to the job after the first run. */
+  boolean isAdded(List<String> lineage) {
+    return !isEmpty() && lineage.stream().noneMatch(known::contains);
+  }
+
+  boolean wasExpanded(String task) {
+    return expanded.contains(task);
+  }
+
+  /** Whether the task has a result, or had no reason to run. */
+  boolean isFinished(String task) {
+    return finished.contains(task) || results.containsKey(task);
+  }
+
+  /** The statement at which a SQL program on Argo failed, unless the program has changed. */
+  Optional<String> statementFor(TaskSpec task) {
+    return spec(task.name())
+        .filter(before -> before.action().equals(task.action()))
+        .map(_ -> statements.get(task.name()));
+  }
+}

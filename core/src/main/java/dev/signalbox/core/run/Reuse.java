@@ -1,0 +1,210 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.sql.ContainerOrder;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a run takes from earlier runs, and which tasks it leaves out. The run has its whole job, and
+ * evaluates conditions and loops as any run does. A task with a result here ends with that result
+ * when it is due, instead of starting.
+ */
+public final class Reuse {
+  /** Ordinals are part of the disk format. */
+  public enum Kind {
+    /** It succeeded in an earlier run. */
+    SUCCEEDED,
+    /** A user skipped it in an earlier run. */
+    SKIPPED,
+    /** A user has done its work by hand. */
+    DONE,
+    /** It was not selected. */
+    LEFT_OUT
+  }
+
+  /**
+   * How a task ends without an attempt.
+   *
+   * @param run the run that produced the result; null if none did
+   * @param item tells apart the items of a loop that get the same numbered name in different runs
+   */
+  public record Result(
+      Kind kind,
+      @Nullable RunId run,
+      String item,
+      Map<String, String> values,
+      @Nullable Blob artifacts) {
+    public Result {
+      values = Bounds.copy(values);
+    }
+
+    static Result of(Kind kind, String item) {
+      return new Result(kind, null, item, Map.of(), null);
+    }
+
+    TaskState state() {
+      return kind == Kind.SUCCEEDED || kind == Kind.DONE ? TaskState.SUCCEEDED : TaskState.SKIPPED;
+    }
+
+    /** Runs store this text, so rewording it needs a feature level. */
+    public String message() {
+      return switch (kind) {
+        case SUCCEEDED -> "reused from " + run;
+        case SKIPPED -> "skipped in " + run;
+        case DONE -> "done by hand";
+        case LEFT_OUT -> "not selected";
+      };
+    }
+  }
+
+  private final Map<String, Result> results;
+  private final Set<String> forced;
+  private final Set<String> added;
+  private final Map<String, String> statements;
+  private final long valuesBytes;
+
+  /**
+   * The collections must be sorted. They are not copied, because the planner's trial run adds
+   * results as it goes.
+   *
+   * @param forced tasks that start even if a dependency is left out
+   * @param added tasks that the first run's job did not have
+   * @param statements for SQL programs on Argo, the statement to continue from
+   */
+  Reuse(
+      Map<String, Result> results,
+      Set<String> forced,
+      Set<String> added,
+      Map<String, String> statements) {
+    this.results = results;
+    this.forced = forced;
+    this.added = added;
+    this.statements = statements;
+    valuesBytes = results.values().stream().mapToLong(each -> Tasks.bytes(each.values())).sum();
+  }
+
+  /** The result that the run has for the task, whether or not the task has reached it. */
+  public static Optional<Result> resultOf(Run run, int task) {
+    Reuse reuse = run.submission().origin().reuse();
+    return reuse == null
+        ? Optional.empty()
+        : Optional.ofNullable(reuse.results.get(run.taskSpec(task).name()));
+  }
+
+  /** The result with which the task has succeeded without running. */
+  public static Optional<Result> successOf(Run run, int task) {
+    return resultOf(run, task).filter(_ -> run.task(task).state() == TaskState.SUCCEEDED);
+  }
+
+  /** By the name of the task. */
+  public Map<String, Result> results() {
+    return Collections.unmodifiableMap(results);
+  }
+
+  Set<String> added() {
+    return Collections.unmodifiableSet(added);
+  }
+
+  /** The size of all reused task outputs. */
+  public long valuesBytes() {
+    return valuesBytes;
+  }
+
+  /** Applies the forced starts and the statements to the tasks from this index on. */
+  JobSpec applyTo(JobSpec job, int from) {
+    if (forced.isEmpty() && statements.isEmpty()) {
+      return job;
+    }
+    List<TaskSpec> tasks = new ArrayList<>(job.tasks());
+    tasks.subList(from, tasks.size()).replaceAll(this::applyTo);
+    return job.withTasks(tasks);
+  }
+
+  private TaskSpec applyTo(TaskSpec task) {
+    TaskSpec changed = task;
+    if (forced.contains(task.name()) && !task.needs().isEmpty()) {
+      changed =
+          task.withWhen(
+              switch (task.when().rule()) {
+                case ALL_SUCCEEDED, NONE_FAILED -> TriggerRule.NONE_FAILED;
+                case ANY_FAILED, ALL_DONE -> TriggerRule.ALL_DONE;
+                case ALWAYS -> TriggerRule.ALWAYS;
+              });
+    }
+    String statement = statements.get(task.name());
+    if (statement == null) {
+      return changed;
+    }
+    Map<String, String> env = new TreeMap<>(task.env());
+    env.put(ContainerOrder.FROM_VARIABLE, statement);
+    return changed.withEnv(env);
+  }
+
+  void write(ByteWriter out) {
+    out.varint(results.size());
+    results.forEach(
+        (task, result) -> {
+          RunId run = result.run();
+          Blob artifacts = result.artifacts();
+          out.string(task).u8(result.kind().ordinal()).varint(run == null ? 0 : run.value());
+          out.string(result.item()).map(result.values()).bool(artifacts != null);
+          if (artifacts != null) {
+            artifacts.write(out);
+          }
+        });
+    out.strings(forced, forced.size()).strings(added, added.size()).map(statements);
+  }
+
+  static Reuse read(ByteReader in) {
+    Map<String, Result> results = new TreeMap<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      String task = in.string();
+      Kind kind = in.oneOf(Kind.values());
+      long run = in.varint();
+      results.put(
+          task,
+          new Result(
+              kind,
+              run == 0 ? null : new RunId(run),
+              in.string(),
+              in.map(),
+              in.bool() ? Blob.read(in) : null));
+    }
+    return new Reuse(
+        results, new TreeSet<>(in.strings()), new TreeSet<>(in.strings()), new TreeMap<>(in.map()));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Reuse reuse
+        && results.equals(reuse.results)
+        && forced.equals(reuse.forced)
+        && added.equals(reuse.added)
+        && statements.equals(reuse.statements);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(results, forced, added, statements);
+  }
+
+  @Override
+  public String toString() {
+    return "reuse of " + results.keySet();
+  }
+}

@@ -1,0 +1,121 @@
+"""Finding failures, retrying runs and backfilling jobs."""
+
+import uuid
+from collections.abc import Mapping, Sequence
+from datetime import date
+from typing import Any, TypedDict
+
+from signalbox import _api, _convert, _operations, _requests
+from signalbox._link import Link
+from signalbox._operations import Handle
+from signalbox._steps import Steps
+from signalbox.models import Backfill, RetryPlan, RunInfo
+
+_PAGE_MAX = 1000
+
+
+class RetryOptions(TypedDict, total=False):
+    """The options of `signalbox retry`. Without any, all tasks run again."""
+
+    failed: bool
+    latest: bool
+    tasks: str | Sequence[str]
+    downstream: bool
+    done: str | Sequence[str]
+    params: Mapping[str, object]
+    reason: str
+    request_id: str
+
+
+class BackfillOptions(TypedDict, total=False):
+    """The options of `signalbox backfill`."""
+
+    only: str | Sequence[str]
+    params: Mapping[str, object]
+    at_most: int
+    newest_first: bool
+    go_on: bool
+    downstream: bool
+    before_start: bool
+    dry_run: bool
+    request_id: str
+
+
+def _check_keys(options: Mapping[str, object], known: Mapping[str, object]) -> None:
+    if unknown := options.keys() - known.keys():
+        names = ", ".join(known)
+        raise TypeError(f"unexpected keyword argument {min(unknown)!r}; the options are {names}")
+
+
+def _retry_request(run: Handle, options: RetryOptions) -> Any:
+    _check_keys(options, RetryOptions.__annotations__)
+    done = _requests.names(options.get("done"))
+    return _api.message("RunRequest")(
+        retry=run.start,
+        unfinished=options.get("failed", False) or bool(done),
+        params=_requests.texts("params", options.get("params")),
+        request_id=options.get("request_id", ""),
+        retry_options={
+            "tasks": _requests.names(options.get("tasks")),
+            "downstream": options.get("downstream", False),
+            "done": done,
+            "latest": options.get("latest", False),
+            "reason": options.get("reason", ""),
+        },
+    )
+
+
+def retry(run: Handle, options: RetryOptions) -> Steps[Handle]:
+    return (yield from _operations.submit(run.link, _retry_request(run, options)))
+
+
+def plan_retry(run: Handle, options: RetryOptions) -> Steps[RetryPlan]:
+    request = _retry_request(run, options)
+    yield from _operations.require_level_4(run.link, "plan_retry()")
+    chosen = request.retry_options
+    query = {
+        "run": request.retry,
+        "unfinished": request.unfinished,
+        "tasks": chosen.tasks,
+        "downstream": chosen.downstream,
+        "done": chosen.done,
+        "latest": chosen.latest,
+        "params": [f"{name}={value}" for name, value in request.params.items()],
+    }
+    return _convert.retry_plan((yield from run.link.call("RunDetails/PlanRetry", query)))
+
+
+def list_runs(
+    link: Link, namespace: str, job: str | None, unresolved: bool, limit: int
+) -> Steps[list[RunInfo]]:
+    if unresolved:
+        yield from _operations.require_level_4(link, "unresolved")
+    scope = {"name": _requests.full_name(namespace, job)} if job else {"namespace": namespace}
+    found: list[RunInfo] = []
+    token = ""
+    while len(found) < limit:
+        size = min(_PAGE_MAX, limit - len(found))
+        request = {**scope, "unresolved": unresolved, "page_size": size, "page_token": token}
+        page = yield from link.call("Signalbox/List", request)
+        found += map(_convert.run_info, page.runs)
+        if not (token := page.next_page_token):
+            break
+    return found
+
+
+def backfill(
+    link: Link, job: str, start: str | date, end: str | date | None, options: BackfillOptions
+) -> Steps[Backfill]:
+    _check_keys(options, BackfillOptions.__annotations__)
+    request: dict[str, Any] = {
+        "request_id": f"python-{uuid.uuid4()}",
+        **options,
+        "job": job,
+        "from": start if isinstance(start, str) else start.isoformat(),
+        "to": end.isoformat() if isinstance(end, date) else end or "",
+        "only": _requests.names(options.get("only")),
+        "params": _requests.texts("params", options.get("params")),
+    }
+    if request["only"] or request["params"]:
+        yield from _operations.require_level_4(link, "only and params of a backfill")
+    return _convert.backfill((yield from link.call("BackfillService/Begin", request)))

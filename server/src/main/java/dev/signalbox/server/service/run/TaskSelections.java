@@ -1,0 +1,108 @@
+package dev.signalbox.server.service.run;
+
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.EarlierResults;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.RetryPlanner;
+import dev.signalbox.core.run.RetryPlanner.Plan;
+import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunContext;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.Roles;
+import java.util.Collection;
+import java.util.List;
+
+/** Plans a run of some of a job's tasks, and rejects one that cannot work. */
+record TaskSelections(ReplicatedState replica, Caller caller) {
+  private static final int PROBLEMS_MAX = 5;
+
+  void requireLevel() {
+    FeatureLevel level = replica.levels().latest();
+    if (!level.has(Feature.REUSED_RESULTS)) {
+      throw ApiErrors.rejected(Entry.rejection(level, Feature.REUSED_RESULTS));
+    }
+  }
+
+  /** A run that is no retry, with only the named tasks. */
+  Submission only(Submission whole, List<String> tasks) {
+    requireLevel();
+    Plan plan = plan(whole, List.of(), new Selection(tasks, false, List.of()));
+    requireInputs(
+        plan,
+        "add the upstream task with --task, or take its result from an earlier run with: signalbox retry RUN --task TASK");
+    Origin origin = whole.origin();
+    Origin.Scope scope = plan.leftOut().isEmpty() ? Origin.Scope.WHOLE : Origin.Scope.PART;
+    String note = Bounds.message("(" + String.join(", ", tasks) + ")");
+    return checkSize(
+        whole.withOrigin(
+            new Origin(origin.version(), null, 0, scope, note)
+                .withImpliedWindow(origin.impliedWindow())
+                .withReuse(plan.reuse())));
+  }
+
+  /** See {@link EarlierResults} for the runs. */
+  Plan plan(Submission next, List<Run> earlier, Selection selection) {
+    // The plan names the tasks of nested jobs.
+    Roles.requireSubJobs(caller, Role.VIEWER, next.spec(), replica.jobs()::subJobs);
+    var context =
+        new RunContext(
+            replica.jobs(), replica.state().values()::variable, replica.levels().latest());
+    Plan plan = RetryPlanner.plan(next, new EarlierResults(earlier, context), selection, context);
+    String owner =
+        earlier.isEmpty() ? "job " + next.spec().name() : "run " + earlier.getFirst().id();
+    if (!earlier.isEmpty()
+        && next.origin().version() != earlier.getFirst().submission().origin().version()) {
+      owner = "version " + next.origin().version() + " of job " + next.spec().name();
+    }
+    requireKnown("tasks", selection.tasks(), plan.names(), owner);
+    requireKnown("done", selection.done(), plan.names(), owner);
+    if (plan.tasks().isEmpty() && !selection.tasks().isEmpty()) {
+      throw rejected("tasks", "no task would run: a condition is false, or a loop has no items");
+    }
+    return plan;
+  }
+
+  static void requireKnown(
+      String path, List<String> names, Collection<String> known, String owner) {
+    for (String name : names) {
+      if (!known.contains(name)) {
+        throw rejected(
+            path, owner + " has no task " + Quoting.quote(name) + Nearest.sentence(name, known));
+      }
+    }
+  }
+
+  static void requireInputs(Plan plan, String advice) {
+    if (!plan.problems().isEmpty()) {
+      List<String> first = plan.problems().stream().distinct().limit(PROBLEMS_MAX).toList();
+      throw rejected("tasks", String.join("; ", first) + ". To continue, " + advice);
+    }
+  }
+
+  /** The reused outputs travel through the log together with the job. */
+  static Submission checkSize(Submission submission) {
+    if (Entry.encode(new Command.SubmitRun(submission)).length > Proposals.COMMAND_BYTES_MAX) {
+      throw rejected(
+          "tasks", "the job and the reused results exceed 3 MiB together; run all tasks");
+    }
+    return submission;
+  }
+
+  static ServiceException rejected(String path, String why) {
+    return ApiErrors.badSpec(List.of(new SpecCheck.Problem(path, why)));
+  }
+}

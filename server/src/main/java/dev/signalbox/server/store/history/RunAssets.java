@@ -1,0 +1,94 @@
+package dev.signalbox.server.store.history;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.server.platform.disk.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/**
+ * The assets of finished runs of registered jobs, which the history only refers to. There is one
+ * file for each set of assets, and its modification time is that of its last use.
+ */
+final class RunAssets {
+  private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
+
+  private final Path directory;
+  private final Map<String, Assets> unwritten = new ConcurrentHashMap<>();
+
+  RunAssets(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Called while the log is applied, so it touches no disk. */
+  void add(Run run) {
+    if (run.submission().origin().version() > 0) {
+      Assets.forEach(
+          run.spec(),
+          assets -> {
+            if (assets.isWhole() && ID.matcher(assets.id()).matches()) {
+              unwritten.put(assets.id(), assets);
+            }
+          });
+    }
+  }
+
+  /** Makes all that was added durable. */
+  synchronized void flush() throws IOException {
+    for (Assets assets : List.copyOf(unwritten.values())) {
+      Path file = directory.resolve(assets.id());
+      if (Files.exists(file)) {
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
+      } else {
+        ByteWriter out = new ByteWriter(assets.bytes() + 128);
+        assets.write(out);
+        Files.createDirectories(directory);
+        Disk.replace(file, out.toByteArray(), true);
+      }
+      unwritten.remove(assets.id());
+    }
+  }
+
+  /** Returns the reference itself if the files are not here. */
+  Assets find(Assets reference) {
+    if (reference.isWhole() || !ID.matcher(reference.id()).matches()) {
+      return reference;
+    }
+    Assets pending = unwritten.get(reference.id());
+    try {
+      return pending != null
+          ? pending
+          : Assets.read(new ByteReader(Files.readAllBytes(directory.resolve(reference.id()))));
+    } catch (NoSuchFileException e) {
+      return reference;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Deletes the assets that no run has used since the time. */
+  synchronized void expire(long beforeMs) throws IOException {
+    flush();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        for (Path file : files) {
+          if (Files.getLastModifiedTime(file).toMillis() < beforeMs) {
+            Files.delete(file);
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,312 @@
+package dev.signalbox.worker.engine;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Artifact;
+import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.run.SharedDirectory;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.files.Archives;
+import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.Changes;
+import dev.signalbox.files.Download;
+import dev.signalbox.files.FileProblem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Combines the artifacts of upstream tasks in a directory, as if those tasks had shared it. It
+ * reads the newest first, so each file is written once, and archives that later ones have replaced
+ * are not read at all.
+ */
+final class ArtifactMerge {
+  /** More than the resolution of any file system's clock, so that an edit changes the time. */
+  private static final long AGE_MS = 2_000;
+
+  /**
+   * The version of a file that counts.
+   *
+   * @param changes of the task, and of parallel tasks with the same version
+   */
+  private record Claim(String task, boolean deleted, List<Changes> changes) {
+    boolean supersedes(String other) {
+      return changes.stream().anyMatch(each -> each.upstream().contains(other));
+    }
+  }
+
+  private final Path directory;
+  private final FilePlan plan;
+  private final BlobPort blobs;
+
+  private final Map<String, Claim> claims = new TreeMap<>();
+
+  /** By path: the newest task whose archive has an entry that has not turned out to be a file. */
+  private final Map<String, String> directories = new TreeMap<>();
+
+  /** Tasks whose archives later tasks need, whatever becomes of the files here. */
+  private final Set<String> needed = new TreeSet<>();
+
+  /** Files that are used in place, and have none of the contents that were passed on. */
+  private final NavigableSet<String> altered = new TreeSet<>();
+
+  ArtifactMerge(Path directory, FilePlan plan, BlobPort blobs) {
+    this.directory = directory;
+    this.plan = plan;
+    this.blobs = blobs;
+  }
+
+  /** Writes the files. With {@code inPlace}, checks instead that they are still there. */
+  void run(boolean inPlace) throws IOException {
+    Set<String> replaced = new TreeSet<>();
+    List<Layer> layers = new ArrayList<>();
+    for (Artifact artifact : plan.inputs().reversed()) {
+      if (!replaced.contains(artifact.task()) || !hasAllUpstream()) {
+        Changes changes = Changes.read(new Download(blobs, artifact.archive()));
+        replaced.addAll(changes.replaced());
+        layers.add(new Layer(artifact, changes, inPlace));
+        layers.getLast().applyChanges();
+      }
+    }
+    for (Layer layer : layers) {
+      layer.applyUnchanged();
+    }
+    if (inPlace) {
+      checkShared();
+    }
+  }
+
+  private boolean hasAllUpstream() {
+    return plan.inputs().size() == plan.upstream().size();
+  }
+
+  /** By path, the task whose version of the file is in the directory. */
+  Map<String, String> writers() {
+    Map<String, String> writers = new TreeMap<>();
+    claims.forEach(
+        (name, claim) -> {
+          if (!claim.deleted()) {
+            writers.put(name, claim.task());
+          }
+        });
+    return writers;
+  }
+
+  /** The tasks that contribute something else than a file, such as a deletion. */
+  Set<String> needed() {
+    NavigableSet<String> files = new TreeSet<>(writers().keySet());
+    Set<String> all = new TreeSet<>(needed);
+    directories.forEach(
+        (name, task) -> {
+          if (files.subSet(name + "/", name + "0").isEmpty()) {
+            all.add(task);
+          }
+        });
+    return all;
+  }
+
+  private void checkShared() throws FileProblem {
+    for (SharedDirectory.Rival rival : plan.shared().rivals()) {
+      if (rival.sameJob() || claims.containsKey(rival.pattern())) {
+        throw new FileProblem(
+            ErrorCode.FILE_CHANGED,
+            "the task needs %s from %s, but %s runs in parallel and writes it in the same directory, %s. Give the artifacts different names, or let one task wait for the other"
+                .formatted(
+                    Quoting.quote(rival.pattern()), rival.producer(), rival.task(), directory));
+      }
+    }
+    if (!altered.isEmpty()) {
+      String name = altered.first();
+      throw new FileProblem(
+          ErrorCode.FILE_CHANGED,
+          "%s in %s is no longer the file that task %s has passed on: another task or run has changed it. Give the files different names, or set concurrency: 1"
+              .formatted(name, directory, writers().get(name)));
+    }
+  }
+
+  private boolean isFile(String name) {
+    return Files.isRegularFile(directory.resolve(name), LinkOption.NOFOLLOW_LINKS);
+  }
+
+  private boolean isBelowFile(String name) {
+    return parents(name).anyMatch(this::isFile);
+  }
+
+  /** The directories that a path leads through. */
+  static Stream<String> parents(String name) {
+    return IntStream.iterate(
+            name.indexOf('/'), slash -> slash > 0, slash -> name.indexOf('/', slash + 1))
+        .mapToObj(slash -> name.substring(0, slash));
+  }
+
+  /** Deletes a directory, unless there is a file below it. */
+  private static boolean deleteIfEmpty(Path top) throws IOException {
+    try (Stream<Path> below = Files.walk(top)) {
+      List<Path> all = below.toList().reversed();
+      return all.stream().allMatch(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
+          && all.stream().allMatch(each -> each.toFile().delete());
+    }
+  }
+
+  /** One archive. */
+  private final class Layer {
+    private final Artifact artifact;
+    private final String task;
+    private final Changes changes;
+    private final boolean inPlace;
+
+    Layer(Artifact artifact, Changes changes, boolean inPlace) {
+      this.artifact = artifact;
+      this.task = artifact.task();
+      this.changes = changes;
+      this.inPlace = inPlace;
+    }
+
+    void applyChanges() throws IOException {
+      for (String name : changes.deleted()) {
+        delete(name);
+      }
+      take(name -> !changes.unchanged().contains(name) && isCurrent(name));
+    }
+
+    /** A file that the task has only passed on counts if the task that wrote it is not an input. */
+    void applyUnchanged() throws IOException {
+      Predicate<String> missing =
+          name ->
+              changes.unchanged().contains(name) && !claims.containsKey(name) && !isBelowFile(name);
+      if (changes.unchanged().stream().anyMatch(missing)) {
+        take(missing);
+      }
+    }
+
+    private void take(Predicate<String> wanted) throws IOException {
+      if (inPlace) {
+        compare(wanted);
+      } else {
+        Archives.extract(new Download(blobs, artifact.archive()), directory, wanted, this::place);
+      }
+    }
+
+    private void delete(String name) throws IOException {
+      Claim claim = claims.get(name);
+      if (claim != null && (claim.supersedes(task) || (inPlace && !claim.deleted()))) {
+        return;
+      }
+      if (claim != null && !claim.deleted()) {
+        throw conflict(claim.task(), name);
+      }
+      // Without all upstream archives, the file that is there may be somebody else's.
+      if (!inPlace && isFile(name) && hasAllUpstream()) {
+        Files.delete(directory.resolve(name));
+      }
+      needed.add(task);
+      claims
+          .computeIfAbsent(name, _ -> new Claim(task, true, new ArrayList<>()))
+          .changes()
+          .add(changes);
+    }
+
+    /** Whether no later task has replaced the entry. */
+    private boolean isCurrent(String name) {
+      Claim claim = claims.get(name);
+      if (name.equals(Changes.ENTRY)
+          || isBelowNewerFile(name)
+          || (claim != null && claim.supersedes(task))) {
+        return false;
+      }
+      directories.putIfAbsent(name, task);
+      return true;
+    }
+
+    private boolean isBelowNewerFile(String name) {
+      return parents(name)
+          .map(claims::get)
+          .anyMatch(above -> above != null && !above.deleted() && above.supersedes(task));
+    }
+
+    private void place(String name, Path incoming) throws IOException {
+      Path target = directory.resolve(name);
+      Claim claim = claims.get(name);
+      if (isBelowFile(name)) {
+        throw notSameType(name);
+      }
+      if (claim != null && (claim.deleted() || Files.mismatch(incoming, target) >= 0)) {
+        throw conflict(claim.task(), name);
+      }
+      if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS) && !deleteIfEmpty(target)) {
+        throw notSameType(name);
+      }
+      add(name);
+      Files.setLastModifiedTime(incoming, FileTime.fromMillis(System.currentTimeMillis() - AGE_MS));
+    }
+
+    /**
+     * A directory or a wildcard also takes in what parallel tasks are writing, so those files are
+     * checked only if there are no such tasks.
+     */
+    private void compare(Predicate<String> wanted) throws IOException {
+      Predicate<String> checked =
+          name -> plan.shared().sequential() || changes.named().contains(name);
+      Set<String> names = new TreeSet<>(Archives.list(blobs, artifact.archive()).keySet());
+      names.removeIf(wanted.negate());
+      Map<String, Boolean> same =
+          names.stream().noneMatch(checked)
+              ? Map.of()
+              : Archives.compare(
+                  new Download(blobs, artifact.archive()), directory, checked.and(names::contains));
+      for (String name : names) {
+        Claim claim = claims.get(name);
+        boolean differs = !same.getOrDefault(name, true);
+        boolean bothNamed =
+            claim != null
+                && changes.named().contains(name)
+                && claim.changes().getFirst().named().contains(name);
+        if (claim != null && bothNamed && (differs || altered.contains(name))) {
+          throw conflict(claim.task(), name);
+        }
+        add(name);
+        if (differs) {
+          altered.add(name);
+        } else {
+          altered.remove(name);
+        }
+      }
+    }
+
+    private void add(String name) {
+      directories.remove(name);
+      Claim claim = claims.get(name);
+      if (claim != null && !claim.deleted()) {
+        claim.changes().add(changes);
+        needed.add(task);
+      } else {
+        claims.put(name, new Claim(task, false, new ArrayList<>(List.of(changes))));
+      }
+    }
+
+    private FileProblem conflict(String other, String name) {
+      return new FileProblem(
+          ErrorCode.FILE_CHANGED,
+          "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from"
+              .formatted(task, other, name));
+    }
+
+    private FileProblem notSameType(String name) {
+      return new FileProblem(
+          ErrorCode.FILE_CHANGED,
+          "the artifacts of task %s cannot be unpacked, because the path %s is needed both for a file and for a directory"
+              .formatted(task, name));
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.signalbox.worker.engine;
+
+import dev.signalbox.core.job.Assets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the assets of a job version with the files that they were read from. */
+record OriginalAssets(Path directory) {
+  /**
+   * The first asset that has changed or is gone. If all are gone, the job file had their text.
+   *
+   * @param large the directory with the unpacked large assets, which need not exist
+   */
+  Optional<String> firstChanged(Map<String, byte[]> small, Path large) throws IOException {
+    SortedSet<String> names = new TreeSet<>(small.keySet());
+    if (Files.isDirectory(large)) {
+      try (Stream<Path> files = Files.walk(large)) {
+        files
+            .filter(Files::isRegularFile)
+            .forEach(file -> names.add(large.relativize(file).toString()));
+      }
+    }
+    // A rendered template exists only among the assets.
+    names.removeIf(name -> Files.exists(directory.resolve(name + Assets.TEMPLATE)));
+    if (names.stream().noneMatch(name -> Files.exists(directory.resolve(name)))) {
+      return Optional.empty();
+    }
+    for (String name : names) {
+      if (!isSame(directory.resolve(name), small.get(name), large.resolve(name))) {
+        return Optional.of(name);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isSame(Path original, byte @Nullable [] small, Path large)
+      throws IOException {
+    if (!Files.isRegularFile(original)) {
+      return false;
+    }
+    return small == null
+        ? Files.mismatch(original, large) < 0
+        : Files.size(original) == small.length
+            && Arrays.equals(Files.readAllBytes(original), small);
+  }
+}
