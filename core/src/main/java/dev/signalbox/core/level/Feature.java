@@ -53,7 +53,14 @@ public enum Feature {
   BACKFILL_PARAMS(FeatureLevel.L4, "parameters for backfills"),
   /** Before, a loop whose dependencies were skipped together ran each item several times. */
   SINGLE_EXPANSION(FeatureLevel.L4, "loops that are expanded once"),
-  WIDER_MARKS(FeatureLevel.L4, "marks for loops over a plain list, and for wait-for tasks");
+  WIDER_MARKS(FeatureLevel.L4, "marks for loops over a plain list, and for wait-for tasks"),
+  EXPRESSIONS(FeatureLevel.L4, "typed parameters, and references with fields, defaults or filters"),
+  CONTROL_FLOW(FeatureLevel.L4, "the task keys, trigger rules and waits of release 0.4.0"),
+  POOLS(FeatureLevel.L4, "pools, task priorities and limits on parallel tasks"),
+  APPROVALS(FeatureLevel.L4, "approvals"),
+  TASK_STATE(FeatureLevel.L4, "task state"),
+  CALENDARS(FeatureLevel.L4, "calendars in schedules"),
+  JOB_METADATA(FeatureLevel.L4, "a job's description, owner and tags");
 
   private final FeatureLevel since;
   private final String description;

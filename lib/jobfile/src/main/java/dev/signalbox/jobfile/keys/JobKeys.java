@@ -89,6 +89,11 @@ public final class JobKeys {
               ConcurrencyKeys.TYPE,
               "The job's [concurrency limit](../guides/limits.md#job-concurrency): `3`, or `${params.customer}` for one run at a time for each customer.")
           .from(job -> job.spec().limits().ofRuns() ? job.spec().limits() : null);
+  public static final Key<Job, Integer> AT_MOST =
+      TABLE.key(
+          "at-most",
+          Type.integer(1, Bounds.TASKS_MAX),
+          "The maximum number of a run's tasks that [run at a time](../guides/limits.md#parallel-tasks).");
   public static final Key<Job, Integer> PRIORITY =
       TABLE
           .key(
