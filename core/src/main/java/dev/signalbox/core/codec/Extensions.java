@@ -48,6 +48,10 @@ public final class Extensions {
     return Optional.ofNullable(values.get(field)).map(ByteReader::new);
   }
 
+  public boolean isEmpty() {
+    return values.isEmpty();
+  }
+
   public void write(ByteWriter out) {
     if (!values.isEmpty()) {
       nested.forEach(out::uses);

@@ -2,6 +2,8 @@ package dev.signalbox.core.expression;
 
 import dev.signalbox.core.expression.ConditionParser.Token;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +42,7 @@ public sealed interface Condition {
   String value(Names names) throws ConditionException;
 
   /** The type of its value. */
-  default ValueType type(Names names) {
+  default ValueType type(Names names) throws ConditionException {
     return ValueType.BOOLEAN;
   }
 
@@ -78,9 +80,14 @@ public sealed interface Condition {
 
   /** Why the text is not a valid condition. An empty text means no condition, and is valid. */
   static Optional<String> problem(String text) {
+    return problem(text, false);
+  }
+
+  /** The same, where the operands may be expressions. */
+  static Optional<String> problem(String text, boolean expressions) {
     try {
       if (!text.isEmpty()) {
-        parse(text);
+        new ConditionParser(text, expressions ? List.of() : null).condition();
       }
       return Optional.empty();
     } catch (ConditionException e) {
@@ -90,7 +97,26 @@ public sealed interface Condition {
 
   /** Reads a condition. */
   static Condition parse(String text) throws ConditionException {
-    return new ConditionParser(text).condition();
+    return new ConditionParser(text, null).condition();
+  }
+
+  /** Reads a condition whose operands may be {@link Expression}s that read these tasks. */
+  static Condition parse(String text, List<String> sources) throws ConditionException {
+    return new ConditionParser(text, sources).condition();
+  }
+
+  /** Reads a condition of a task. */
+  static Condition parse(String text, TaskSpec task) throws ConditionException {
+    return task.get(TaskOption.EXPRESSIONS) ? parse(text, task.get(TaskOption.READS)) : parse(text);
+  }
+
+  /** The operands that are not literals. Empty for a text that is not a valid condition. */
+  static List<Expression> expressions(String text) {
+    try {
+      return text.isEmpty() ? List.of() : new ConditionParser(text, List.of()).expressions();
+    } catch (ConditionException e) {
+      return List.of();
+    }
   }
 
   /** Whether it holds. */
@@ -161,6 +187,37 @@ public sealed interface Condition {
     @Override
     public void collect(Set<String> names) {
       names.add(name);
+    }
+  }
+
+  /** An expression, with the tasks that it may read. */
+  record Computed(Expression expression, List<String> sources) implements Condition {
+    @Override
+    public ValueType type(Names names) throws ConditionException {
+      return expression.isPlain() && expression.root().equals("params")
+          ? names.type(expression.path())
+          : evaluate(names).type();
+    }
+
+    @Override
+    public String value(Names names) throws ConditionException {
+      TypedValue value = evaluate(names);
+      return value.isNull() ? "" : value.text();
+    }
+
+    private TypedValue evaluate(Names names) throws ConditionException {
+      try {
+        return expression.evaluate(names.values(), sources);
+      } catch (Parameters.UnknownParameterException e) {
+        throw new ConditionException(e.explanation());
+      }
+    }
+
+    @Override
+    public void collect(Set<String> names) {
+      if (expression.fallback() == null) {
+        names.add(expression.name(sources));
+      }
     }
   }
 

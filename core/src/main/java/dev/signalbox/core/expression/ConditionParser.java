@@ -2,9 +2,12 @@ package dev.signalbox.core.expression;
 
 import dev.signalbox.core.expression.Condition.ConditionException;
 import dev.signalbox.core.text.Quoting;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the text of a {@link Condition}: comparisons, joined by {@code && || !} and brackets. */
 final class ConditionParser {
@@ -43,11 +46,22 @@ final class ConditionParser {
   }
 
   private final String text;
+
+  /** The tasks that expressions may read; null if the operands are plain references. */
+  private final @Nullable List<String> sources;
+
+  private final List<Expression> expressions = new ArrayList<>();
   private int at;
   private int depth;
 
-  ConditionParser(String text) {
+  ConditionParser(String text, @Nullable List<String> sources) {
     this.text = text;
+    this.sources = sources;
+  }
+
+  List<Expression> expressions() throws ConditionException {
+    condition();
+    return expressions;
   }
 
   Condition condition() throws ConditionException {
@@ -119,17 +133,30 @@ final class ConditionParser {
     if (number.isPresent()) {
       return new Condition.Literal(number.get(), ValueType.NUMBER);
     }
-    Optional<String> name = take(NAME);
-    if (name.isPresent()) {
-      return new Condition.Reference(name.get());
-    }
     int before = at;
+    Optional<Condition> name =
+        sources == null ? take(NAME).map(Condition.Reference::new) : expression(sources);
+    if (name.isPresent()) {
+      return name.get();
+    }
+    at = before;
     Optional<String> word = take(WORD);
     if (word.equals(Optional.of("true")) || word.equals(Optional.of("false"))) {
       return new Condition.Literal(word.get(), ValueType.BOOLEAN);
     }
     at = before;
     throw unexpected("params.NAME, vars.NAME, tasks.NAME.VALUE, a number, or a quoted string");
+  }
+
+  private Optional<Condition> expression(List<String> tasks) {
+    Optional<Expression> found =
+        take(Expression.BRACES)
+            .map(braces -> braces.substring(2, braces.length() - 1))
+            .or(() -> take(WORD))
+            .flatMap(Expression::parse)
+            .filter(each -> !each.root().equals("each"));
+    found.ifPresent(expressions::add);
+    return found.map(each -> new Condition.Computed(each, tasks));
   }
 
   private boolean take(Token token) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.text.JsonArray;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ public final class Items {
     }
     if (type == ValueType.LIST) {
       return withoutEmpty(List.of(value.split(",", -1)));
+    }
+    if (new TypedValue(value, type).isNull()) {
+      throw new InvalidListException("is null; give it a default, such as :-[]");
     }
     // An object is one item.
     Optional<List<String>> array =

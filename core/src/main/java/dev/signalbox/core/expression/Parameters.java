@@ -6,6 +6,7 @@ import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.text.Nearest;
@@ -66,8 +67,20 @@ public final class Parameters {
   public static final class UnknownParameterException extends Exception {
     private static final long serialVersionUID = 1;
 
+    private final String explanation;
+
     UnknownParameterException(String message) {
+      this(message, message);
+    }
+
+    UnknownParameterException(String message, String explanation) {
       super(message);
+      this.explanation = explanation;
+    }
+
+    /** May say more than the message, which runs store and which therefore cannot change. */
+    public String explanation() {
+      return explanation;
     }
   }
 
@@ -98,6 +111,24 @@ public final class Parameters {
         + "=… >>\"$SIGNALBOX_VALUES\", or in SQL with: SELECT … AS \"values."
         + value
         + "\"";
+  }
+
+  /** Like {@link #missing(String)}, but says so if an output's task did not succeed. */
+  static String missing(String name, Map<String, String> inputs) {
+    String advice = "; give it a default, as in ${" + name + ":-0}";
+    if (!isOfTask(name)) {
+      return name.contains(".") && !isVariable(name)
+          ? name + " has no value" + advice
+          : missing(name);
+    }
+    String state = inputs.getOrDefault("tasks." + taskOf(name) + ".state", "succeeded");
+    return state.equals("succeeded")
+        ? missing(name)
+        : name + " has no value, because the state of its task is " + state + advice;
+  }
+
+  static boolean isReference(String path) {
+    return REFERENCE.matcher("${" + path + "}").matches();
   }
 
   /** A message that may come from {@link #missing}, as a run stores it at this level. */
@@ -156,12 +187,25 @@ public final class Parameters {
 
   /** All that a task refers to, in its texts and in its condition, as {@link #key} has them. */
   public static Set<String> references(TaskSpec task) {
+    return references(task, true);
+  }
+
+  /** The same without the references that have a default. */
+  public static Set<String> requiredReferences(TaskSpec task) {
+    return references(task, false);
+  }
+
+  private static Set<String> references(TaskSpec task, boolean withDefaults) {
     Set<String> names = new LinkedHashSet<>();
-    texts(task.action()).forEach(text -> references(text, names));
-    task.env().values().forEach(value -> references(value, names));
-    references(task.workdir(), names);
-    references(task.files().workspace(), names);
-    task.files().artifacts().forEach(pattern -> references(pattern, names));
+    if (task.get(TaskOption.EXPRESSIONS)) {
+      Expression.allIn(task).stream()
+          .filter(each -> withDefaults || each.fallback() == null)
+          .map(each -> each.name(task.get(TaskOption.READS)))
+          .filter(Parameters::isReference)
+          .forEach(name -> names.add(key(name)));
+      return names;
+    }
+    texts(task).forEach(text -> references(text, names));
     if (!task.fanOut().over().isEmpty()) {
       names.add(key(task.fanOut().over()));
     }
@@ -174,6 +218,16 @@ public final class Parameters {
       }
     }
     return names;
+  }
+
+  /** The texts of a task in which references are replaced. */
+  public static List<String> texts(TaskSpec task) {
+    List<String> texts = new ArrayList<>(texts(task.action()));
+    texts.addAll(task.env().values());
+    texts.add(task.workdir());
+    texts.add(task.files().workspace());
+    texts.addAll(task.files().artifacts());
+    return texts;
   }
 
   /** Those of an action in which references are replaced. */
@@ -244,7 +298,7 @@ public final class Parameters {
     for (TaskSpec task : spec.tasks()) {
       // The parameters of a job within this one are its own.
       if (task.parent().isEmpty()) {
-        names.addAll(references(task));
+        names.addAll(requiredReferences(task));
       }
     }
     references(spec.limits().key(), names);
@@ -335,7 +389,7 @@ public final class Parameters {
   /** The task with every reference replaced. */
   public static TaskSpec resolve(TaskSpec task, Map<String, String> params)
       throws UnknownParameterException {
-    Substitution values = new Substitution(REFERENCE, params, Map.of());
+    Substitution values = new Substitution(REFERENCE, params, Map.of()).of(task);
     Action action = task.action();
     if (action instanceof Action.Command(List<String> argv)) {
       List<String> resolved = new ArrayList<>(argv.size());
@@ -370,13 +424,14 @@ public final class Parameters {
   public static Map<String, String> environment(
       TaskSpec task, Map<String, String> params, Map<String, String> secrets)
       throws UnknownParameterException {
-    return new Substitution(IN_ENV, params, secrets).in(task.env());
+    return new Substitution(IN_ENV, params, secrets).of(task).in(task.env());
   }
 
-  /** The texts with every reference replaced. */
-  public static Map<String, String> resolve(Map<String, String> texts, Map<String, String> params)
+  /** Texts of the task, with every reference replaced. */
+  public static Map<String, String> resolve(
+      TaskSpec task, Map<String, String> texts, Map<String, String> params)
       throws UnknownParameterException {
-    return new Substitution(REFERENCE, params, Map.of()).in(texts);
+    return new Substitution(REFERENCE, params, Map.of()).of(task).in(texts);
   }
 
   /**

@@ -1,10 +1,14 @@
 package dev.signalbox.core.expression;
 
 import dev.signalbox.core.expression.Parameters.UnknownParameterException;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces the references in the texts of one task, in a single pass. A short text can name a long
@@ -17,6 +21,7 @@ final class Substitution {
   private final Pattern references;
   private final Map<String, String> params;
   private final Map<String, String> secrets;
+  private @Nullable TaskSpec expressionsOf;
   private long inserted;
 
   /**
@@ -26,6 +31,12 @@ final class Substitution {
     this.references = references;
     this.params = params;
     this.secrets = secrets;
+  }
+
+  /** Also evaluates expressions, if the task has them. */
+  Substitution of(TaskSpec task) {
+    expressionsOf = task.get(TaskOption.EXPRESSIONS) ? task : null;
+    return this;
   }
 
   Map<String, String> in(Map<String, String> texts) throws UnknownParameterException {
@@ -40,15 +51,11 @@ final class Substitution {
     if (!text.contains("${")) {
       return text;
     }
-    Matcher matcher = references.matcher(text);
+    Matcher matcher = (expressionsOf == null ? references : Expression.BRACES).matcher(text);
     StringBuilder resolved = new StringBuilder();
     while (matcher.find()) {
-      boolean secret = matcher.group(1) == null;
-      String name = secret ? matcher.group(2) : Parameters.key(matcher.group(1));
-      String value = (secret ? secrets : params).get(name);
-      if (value == null) {
-        throw new UnknownParameterException(Parameters.missing(name));
-      }
+      String name = nameOf(matcher);
+      String value = expressionsOf == null ? valueOf(matcher) : evaluate(matcher, expressionsOf);
       inserted += value.length();
       if (inserted > INSERTED_CHARS_MAX) {
         throw new UnknownParameterException(
@@ -59,5 +66,28 @@ final class Substitution {
       matcher.appendReplacement(resolved, Matcher.quoteReplacement(value));
     }
     return matcher.appendTail(resolved).toString();
+  }
+
+  private String evaluate(Matcher braces, TaskSpec task) throws UnknownParameterException {
+    Optional<Expression> expression = Expression.parse(braces.group(1), task);
+    if (expression.isPresent()) {
+      return expression.get().evaluate(params, task.get(TaskOption.READS)).text();
+    }
+    Matcher reference = references.matcher(braces.group());
+    return reference.matches() ? valueOf(reference) : braces.group();
+  }
+
+  private static String nameOf(Matcher reference) {
+    return reference.group(1) == null ? reference.group(2) : Parameters.key(reference.group(1));
+  }
+
+  private String valueOf(Matcher reference) throws UnknownParameterException {
+    String name = nameOf(reference);
+    String value = (reference.group(1) == null ? secrets : params).get(name);
+    if (value == null) {
+      throw new UnknownParameterException(
+          Parameters.missing(name), Parameters.missing(name, params));
+    }
+    return value;
   }
 }

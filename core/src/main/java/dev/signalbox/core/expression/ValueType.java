@@ -1,6 +1,7 @@
 package dev.signalbox.core.expression;
 
 import dev.signalbox.core.job.Parameter;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -14,7 +15,9 @@ public enum ValueType {
   NUMBER,
   BOOLEAN,
   /** Exact items, joined by commas. */
-  LIST;
+  LIST,
+  /** A JSON array, object, boolean or null. */
+  JSON;
 
   private static final String PREFIX = "_sb_type_";
 
@@ -30,8 +33,22 @@ public enum ValueType {
       case "TEXT" -> TEXT;
       case "NUMBER" -> NUMBER;
       case "LIST" -> LIST;
+      case "JSON" -> JSON;
       default -> UNKNOWN;
     };
+  }
+
+  /** The parameters, with the types of those that are declared as lists or objects. */
+  public static Map<String, String> withDeclared(
+      Map<String, String> params, List<Parameter> declared) {
+    if (declared.stream().noneMatch(each -> each.type().isJson())) {
+      return params;
+    }
+    Map<String, String> all = new TreeMap<>(params);
+    declared.stream()
+        .filter(each -> each.type().isJson())
+        .forEach(each -> all.put(key(each.name()), JSON.name()));
+    return all;
   }
 
   /** The outputs or parameters that users see. */
@@ -44,11 +61,12 @@ public enum ValueType {
     return visible;
   }
 
-  static ValueType of(Parameter.Type declared) {
+  public static ValueType of(Parameter.Type declared) {
     return switch (declared) {
       case TEXT, DATE -> TEXT;
       case INTEGER, NUMBER -> NUMBER;
       case BOOLEAN -> BOOLEAN;
+      case LIST, OBJECT -> JSON;
     };
   }
 }

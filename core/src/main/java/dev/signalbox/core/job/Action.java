@@ -125,17 +125,37 @@ public sealed interface Action {
    * @param url what must answer with success; empty if it waits for a file
    * @param contains a text that the answer must have in it; empty for any answer
    * @param everyMs from one look to the next
+   * @param time an ISO time to wait for, or empty
+   * @param delayMs a duration to wait for, or 0
+   * @param question what an approval asks, or empty
    */
-  record WaitFor(String file, String url, String contains, long everyMs) implements Action {
+  record WaitFor(
+      String file,
+      String url,
+      String contains,
+      long everyMs,
+      String time,
+      long delayMs,
+      String question)
+      implements Action {
     public static final String KIND = "wait-for";
     public static final long EVERY_MS_DEFAULT = 30_000;
     public static final long EVERY_MS_MIN = 1_000;
 
     private static final Pattern URL = Pattern.compile("(https?://[^/@\\s]+(/\\S*)?|\\$\\{\\S+)");
 
+    public WaitFor(String file, String url, String contains, long everyMs) {
+      this(file, url, contains, everyMs, "", 0, "");
+    }
+
     @Override
     public String kind() {
       return KIND;
+    }
+
+    /** Whether it checks a file or a URL. */
+    public boolean isProbe() {
+      return time.isEmpty() && delayMs == 0 && question.isEmpty();
     }
 
     /** Whether the text may be its URL. Log lines and messages name it, so it has no password. */
@@ -154,6 +174,10 @@ public sealed interface Action {
       texts.put("file", file);
       texts.put("url", url);
       texts.put("contains", contains);
+      if (!isProbe()) {
+        texts.put("time", time);
+        texts.put("question", question);
+      }
       return texts;
     }
 
@@ -162,12 +186,16 @@ public sealed interface Action {
           texts.getOrDefault("file", ""),
           texts.getOrDefault("url", ""),
           texts.getOrDefault("contains", ""),
-          everyMs);
+          everyMs,
+          texts.getOrDefault("time", ""),
+          delayMs,
+          texts.getOrDefault("question", ""));
     }
 
     /** For people: without what may be a secret in a URL. */
     public String what() {
-      return Bounds.message(url.isEmpty() ? file : url.replaceFirst("[?#].*", ""));
+      return Bounds.message(
+          url.isEmpty() ? file + time + question : url.replaceFirst("[?#].*", ""));
     }
   }
 }

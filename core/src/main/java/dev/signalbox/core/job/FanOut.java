@@ -70,7 +70,8 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
       for (int number = made.size() + 1; !Bounds.isName(name) || !taken.add(name); number++) {
         name = task.name() + "." + number;
       }
-      made.add(task(task, name, item));
+      TaskSpec copy = task(task, name, item);
+      made.add(task.get(TaskOption.EXPRESSIONS) ? copy.with(TaskOption.ITEM, List.of(item)) : copy);
     }
     return made;
   }

@@ -1,7 +1,13 @@
 package dev.signalbox.core.job;
 
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.codec.Extensions;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.text.JsonArray;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,10 +18,13 @@ import java.util.Optional;
  * @param type of its values
  * @param choices the only values; empty if others are right, too
  * @param help for people
+ * @param constraints further limits on its values
  */
-public record Parameter(String name, Type type, List<String> choices, String help) {
+public record Parameter(
+    String name, Type type, List<String> choices, String help, Constraints constraints) {
   public static final int CHOICES_MAX = 100;
   public static final int HELP_BYTES_MAX = 1_024;
+  private static final Extensions.Field CONSTRAINTS = new Extensions.Field(1, Feature.EXPRESSIONS);
 
   /** Values are texts all the same; their type says which texts are right. */
   public enum Type {
@@ -23,7 +32,9 @@ public record Parameter(String name, Type type, List<String> choices, String hel
     INTEGER("a whole number"),
     NUMBER("a number such as 2.5"),
     BOOLEAN("true or false"),
-    DATE("a date such as 2026-01-31");
+    DATE("a date such as 2026-01-31"),
+    LIST("a JSON array such as [\"a\", \"b\"]"),
+    OBJECT("a JSON object such as {\"a\": 1}");
 
     private final String form;
 
@@ -36,6 +47,10 @@ public record Parameter(String name, Type type, List<String> choices, String hel
       return name().toLowerCase(Locale.ROOT);
     }
 
+    public boolean isJson() {
+      return this == LIST || this == OBJECT;
+    }
+
     private boolean fits(String value) {
       return switch (this) {
         case TEXT -> true;
@@ -43,6 +58,8 @@ public record Parameter(String name, Type type, List<String> choices, String hel
         case NUMBER -> value.matches("-?[0-9]{1,300}(\\.[0-9]{1,300})?");
         case BOOLEAN -> value.equals("true") || value.equals("false");
         case DATE -> isDate(value);
+        case LIST -> JsonArray.items(value).isPresent();
+        case OBJECT -> value.strip().startsWith("{") && JsonArray.isJson(value);
       };
     }
 
@@ -59,11 +76,45 @@ public record Parameter(String name, Type type, List<String> choices, String hel
     choices = Bounds.copy(choices);
   }
 
+  public Parameter(String name, Type type, List<String> choices, String help) {
+    this(name, type, choices, help, Constraints.NONE);
+  }
+
   /** What the value should be instead; empty if it is right. */
   public Optional<String> problem(String value) {
-    if (!choices.isEmpty() && !choices.contains(value)) {
-      return Optional.of("one of " + String.join(", ", choices));
+    List<String> items =
+        type == Type.LIST ? JsonArray.items(value).orElse(List.of()) : List.of(value);
+    String each = type == Type.LIST ? "a list whose items are each " : "";
+    if (!choices.isEmpty() && !choices.containsAll(items)) {
+      return Optional.of(each + "one of " + String.join(", ", choices));
     }
-    return type.fits(value) ? Optional.empty() : Optional.of(type.form);
+    if (!type.fits(value)) {
+      return Optional.of(type.form);
+    }
+    return items.stream().allMatch(constraints::matches)
+        ? constraints.rangeProblem(type, value)
+        : Optional.of(each + "a match for " + constraints.pattern());
+  }
+
+  void write(ByteWriter out) {
+    if (type.isJson() || !constraints.equals(Constraints.NONE)) {
+      new Extensions().put(CONSTRAINTS, constraints::write).write(out);
+    }
+    out.string(name).u8(type.ordinal()).strings(choices, choices.size()).string(help);
+  }
+
+  static List<Parameter> read(ByteReader in, int count) {
+    List<Parameter> parameters = new ArrayList<>();
+    while (parameters.size() < count) {
+      Constraints constraints =
+          Extensions.read(in, List.of(CONSTRAINTS))
+              .get(CONSTRAINTS)
+              .map(Constraints::read)
+              .orElse(Constraints.NONE);
+      parameters.add(
+          new Parameter(
+              in.string(), in.oneOf(Type.values()), in.strings(), in.string(), constraints));
+    }
+    return parameters;
   }
 }

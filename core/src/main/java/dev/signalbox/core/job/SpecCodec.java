@@ -26,6 +26,7 @@ public final class SpecCodec {
 
   private static final int WAIT_FOR = 8;
   private static final int SUB_JOB_WITH_ASSETS = 9;
+  private static final int WAIT_FOR_TIME_OR_APPROVAL = 10;
 
   /** Where the job's name is to come: its assets come first. No name is like it. */
   private static final String ASSETS = "/";
@@ -74,7 +75,7 @@ public final class SpecCodec {
       if (declared == 0) {
         limits = readLimits(in);
       } else {
-        parameters = readParameters(in, declared);
+        parameters = Parameter.read(in, declared);
       }
       name = in.string();
     }
@@ -95,10 +96,7 @@ public final class SpecCodec {
   /** Before the name, which is never empty: an empty one says that they are there. */
   private static void writeParameters(List<Parameter> parameters, ByteWriter out) {
     out.string("").varint(parameters.size());
-    for (Parameter parameter : parameters) {
-      out.string(parameter.name()).u8(parameter.type().ordinal());
-      out.strings(parameter.choices(), parameter.choices().size()).string(parameter.help());
-    }
+    parameters.forEach(parameter -> parameter.write(out));
   }
 
   private static RunLimits readLimits(ByteReader in) {
@@ -108,16 +106,6 @@ public final class SpecCodec {
         in.oneOf(RunLimits.WhenFull.values()),
         in.varint(),
         in.varint());
-  }
-
-  private static List<Parameter> readParameters(ByteReader in, int declared) {
-    List<Parameter> parameters = new ArrayList<>();
-    for (int count = declared; count > 0; count--) {
-      String name = in.string();
-      Parameter.Type type = in.oneOf(Parameter.Type.values());
-      parameters.add(new Parameter(name, type, in.strings(), in.string()));
-    }
-    return parameters;
   }
 
   private static void writeTask(TaskSpec task, ByteWriter out) {
@@ -155,7 +143,7 @@ public final class SpecCodec {
       out.strings(task.runsOn(), task.runsOn().size());
     }
     if (rule != 0) {
-      out.u8(task.when().rule().ordinal());
+      task.when().writeRules(out);
     }
     if (condition != 0) {
       out.string(task.when().condition());
@@ -164,9 +152,16 @@ public final class SpecCodec {
       writeContainer(task.container(), out);
     }
     if (fanOut != 0) {
-      FanOut each = task.fanOut();
-      out.string(each.over()).strings(each.items(), each.items().size());
-      out.varint(each.atMost()).string(each.of());
+      writeLoop(task, out);
+    }
+  }
+
+  private static void writeLoop(TaskSpec task, ByteWriter out) {
+    FanOut each = task.fanOut();
+    out.string(each.over()).strings(each.items(), each.items().size());
+    out.varint(each.atMost()).string(each.of());
+    if (each.atMost() > 0 && task.action() instanceof Action.SubJob) {
+      out.uses(Feature.POOLS);
     }
   }
 
@@ -211,13 +206,11 @@ public final class SpecCodec {
             : new ResourceLimits(in.varint(), in.varint(), in.varint(), in.varint(), in.string());
     boolean input = (has & HAS_INPUT) != 0;
     List<String> runsOn = (has & HAS_RUNS_ON) == 0 ? List.of() : in.strings();
-    TriggerRule rule =
-        (has & HAS_RULE) == 0 ? TriggerRule.ALL_SUCCEEDED : in.oneOf(TriggerRule.values());
+    List<TriggerRule> rules =
+        (has & HAS_RULE) == 0 ? Trigger.SUCCESS.rules() : Trigger.readRules(in);
     String condition = (has & HAS_CONDITION) == 0 ? "" : in.string();
     Trigger when =
-        rule == TriggerRule.ALL_SUCCEEDED && condition.isEmpty()
-            ? Trigger.SUCCESS
-            : new Trigger(rule, condition);
+        (has & (HAS_RULE | HAS_CONDITION)) == 0 ? Trigger.SUCCESS : new Trigger(rules, condition);
     Container container = (has & HAS_CONTAINER) == 0 ? Container.NONE : readContainer(in);
     FanOut fanOut =
         (has & HAS_FAN_OUT) == 0
@@ -244,8 +237,18 @@ public final class SpecCodec {
           assets.write(out);
         }
       }
-      case Action.WaitFor(String file, String url, String contains, long everyMs) ->
-          out.u8(WAIT_FOR).string(file).string(url).string(contains).varint(everyMs);
+      case Action.WaitFor wait when wait.isProbe() ->
+          out.u8(WAIT_FOR)
+              .string(wait.file())
+              .string(wait.url())
+              .string(wait.contains())
+              .varint(wait.everyMs());
+      case Action.WaitFor wait ->
+          out.uses(Feature.CONTROL_FLOW)
+              .u8(WAIT_FOR_TIME_OR_APPROVAL)
+              .string(wait.time())
+              .varint(wait.delayMs())
+              .string(wait.question());
     }
   }
 
@@ -272,6 +275,9 @@ public final class SpecCodec {
           new Action.SubJob(in.word(), in.map(), in.count(Integer.MAX_VALUE), Assets.NONE);
       case SUB_JOB_WITH_ASSETS ->
           new Action.SubJob(in.word(), in.map(), in.count(Integer.MAX_VALUE), Assets.read(in));
+      case WAIT_FOR_TIME_OR_APPROVAL ->
+          new Action.WaitFor(
+              "", "", "", Action.WaitFor.EVERY_MS_DEFAULT, in.string(), in.varint(), in.string());
       case WAIT_FOR -> new Action.WaitFor(in.string(), in.string(), in.string(), in.varint());
       default -> throw new MalformedException("an action of kind " + kind);
     };

@@ -1,11 +1,17 @@
 package dev.signalbox.core.job;
 
 import java.util.AbstractList;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.RandomAccess;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +35,10 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
    * @param dependents the places of those that need a task, by its place
    */
   private record Lookup(
-      Map<String, Integer> places, List<List<Integer>> dependents, boolean hasArtifacts) {}
+      Map<String, Integer> places,
+      List<List<Integer>> dependents,
+      Map<String, List<Integer>> readers,
+      boolean hasArtifacts) {}
 
   public static TaskGraph of(List<TaskSpec> tasks) {
     return tasks instanceof TaskGraph graph ? graph : new TaskGraph(List.copyOf(tasks));
@@ -58,6 +67,41 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return tasks.size() == 1 ? List.of() : lookup().dependents().get(place);
   }
 
+  /** The places of the tasks that may read this one's outputs. Some may come twice. */
+  public List<Integer> readers(int place) {
+    List<Integer> others = tasks.size() == 1 ? null : lookup().readers().get(get(place).name());
+    return others == null
+        ? dependents(place)
+        : Stream.concat(dependents(place).stream(), others.stream()).toList();
+  }
+
+  /** The places of the tasks that this one needs. */
+  public List<Integer> needs(int place) {
+    return get(place).needs().stream().map(this::place).filter(need -> need >= 0).toList();
+  }
+
+  /** The tasks that this one depends on, directly or not. */
+  public BitSet upstream(int place) {
+    return reachable(place, this::needs);
+  }
+
+  public BitSet downstream(int place) {
+    return reachable(place, this::dependents);
+  }
+
+  private static BitSet reachable(int start, IntFunction<List<Integer>> next) {
+    BitSet found = new BitSet();
+    Deque<Integer> open = new ArrayDeque<>(next.apply(start));
+    while (!open.isEmpty()) {
+      int task = open.remove();
+      if (!found.get(task)) {
+        found.set(task);
+        open.addAll(next.apply(task));
+      }
+    }
+    return found;
+  }
+
   /** Whether any task declares or has inherited artifacts. */
   public boolean hasArtifacts() {
     return tasks.size() == 1 ? hasArtifacts(tasks.getFirst()) : lookup().hasArtifacts();
@@ -78,10 +122,14 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
 
   private Lookup look() {
     Map<String, Integer> places = LinkedHashMap.newLinkedHashMap(tasks.size());
+    Map<String, List<Integer>> readers = new TreeMap<>();
     List<List<Integer>> dependents = new ArrayList<>(tasks.size());
     for (int place = 0; place < tasks.size(); place++) {
       places.putIfAbsent(tasks.get(place).name(), place);
       dependents.add(new ArrayList<>(0));
+      for (String source : get(place).get(TaskOption.READS)) {
+        readers.computeIfAbsent(get(place).sibling(source), _ -> new ArrayList<>()).add(place);
+      }
     }
     for (int place = 0; place < tasks.size(); place++) {
       for (String need : tasks.get(place).needs()) {
@@ -91,6 +139,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
         }
       }
     }
-    return new Lookup(places, dependents, tasks.stream().anyMatch(TaskGraph::hasArtifacts));
+    return new Lookup(
+        places, dependents, readers, tasks.stream().anyMatch(TaskGraph::hasArtifacts));
   }
 }

@@ -24,7 +24,71 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           FileSpec::write,
           FileSpec::bytes);
 
-  private static final List<TaskOption<?>> ALL = List.of(FILES);
+  /**
+   * Its references may have fields, defaults and filters. In other tasks those are literal text.
+   */
+  public static final TaskOption<Boolean> EXPRESSIONS = flag(2, Feature.EXPRESSIONS);
+
+  /** The upstream tasks whose outputs its expressions read, as its own job names them. */
+  public static final TaskOption<List<String>> READS = texts(3, Feature.EXPRESSIONS);
+
+  /** The item of a loop's task that has expressions, as a list of one. */
+  public static final TaskOption<List<String>> ITEM = texts(4, Feature.EXPRESSIONS);
+
+  /** Its failure does not fail the run. */
+  public static final TaskOption<Boolean> OPTIONAL = flag(5, Feature.CONTROL_FLOW);
+
+  public static final TaskOption<ExitCodes> EXIT_CODES =
+      of(6, Feature.CONTROL_FLOW, ExitCodes.NONE, ExitCodes::read, ExitCodes::write);
+  public static final TaskOption<OnTimeout> ON_TIMEOUT =
+      of(
+          7,
+          Feature.CONTROL_FLOW,
+          OnTimeout.FAIL,
+          in -> in.oneOf(OnTimeout.values()),
+          (value, out) -> out.u8(value.ordinal()));
+  public static final TaskOption<Repeat> REPEAT =
+      of(8, Feature.CONTROL_FLOW, Repeat.NONE, Repeat::read, Repeat::write);
+
+  /** The set-up tasks that it cleans up after, as its own job names them. */
+  public static final TaskOption<List<String>> TEARS_DOWN = texts(9, Feature.CONTROL_FLOW);
+
+  /** Its job starts as a separate run, instead of being nested. */
+  public static final TaskOption<Boolean> DETACHED = flag(10, Feature.CONTROL_FLOW);
+
+  public static final TaskOption<PoolUse> POOL =
+      of(11, Feature.POOLS, PoolUse.NONE, PoolUse::read, PoolUse::write);
+
+  /** Added to the priority of its run. */
+  public static final TaskOption<Integer> PRIORITY = number(12, Feature.POOLS);
+
+  /** How many tasks of its job may run at a time in one run; 0 is any number. */
+  public static final TaskOption<Integer> JOB_AT_MOST = number(13, Feature.POOLS);
+
+  public static final TaskOption<ApprovalForm> APPROVAL =
+      of(14, Feature.APPROVALS, ApprovalForm.NONE, ApprovalForm::read, ApprovalForm::write);
+
+  /** The outputs that are stored for later runs, with their initial values. */
+  public static final TaskOption<Map<String, String>> STATE =
+      of(15, Feature.TASK_STATE, Map.of(), ByteReader::map, (state, out) -> out.map(state));
+
+  private static final List<TaskOption<?>> ALL =
+      List.of(
+          FILES,
+          EXPRESSIONS,
+          READS,
+          ITEM,
+          OPTIONAL,
+          EXIT_CODES,
+          ON_TIMEOUT,
+          REPEAT,
+          TEARS_DOWN,
+          DETACHED,
+          POOL,
+          PRIORITY,
+          JOB_AT_MOST,
+          APPROVAL,
+          STATE);
   private static final List<Extensions.Field> FIELDS =
       ALL.stream().map(option -> option.field).toList();
 
@@ -51,6 +115,41 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
     this.size = size;
   }
 
+  private static <T> TaskOption<T> of(
+      int tag,
+      Feature feature,
+      T fallback,
+      Function<ByteReader, T> reader,
+      BiConsumer<T, ByteWriter> writer) {
+    return new TaskOption<>(
+        new Extensions.Field(tag, feature),
+        fallback,
+        reader,
+        writer,
+        value -> {
+          ByteWriter out = new ByteWriter(16);
+          writer.accept(value, out);
+          return out.size() + Bounds.TEXT_BYTES;
+        });
+  }
+
+  private static TaskOption<Boolean> flag(int tag, Feature feature) {
+    return of(tag, feature, false, _ -> true, (_, _) -> {});
+  }
+
+  private static TaskOption<Integer> number(int tag, Feature feature) {
+    return of(tag, feature, 0, ByteReader::zigzagInt, (number, out) -> out.zigzag(number));
+  }
+
+  private static TaskOption<List<String>> texts(int tag, Feature feature) {
+    return of(
+        tag,
+        feature,
+        List.of(),
+        ByteReader::strings,
+        (texts, out) -> out.strings(texts, texts.size()));
+  }
+
   /** What a task's options count toward the size of its job. */
   public static long bytes(TaskSpec task) {
     return task.options().keySet().stream().mapToLong(option -> option.sizeIn(task)).sum();
@@ -67,7 +166,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   static Map<TaskOption<?>, Object> read(ByteReader in) {
     Extensions block = Extensions.read(in, FIELDS);
     Map<TaskOption<?>, Object> options = Map.of();
-    for (TaskOption<?> option : ALL) {
+    for (TaskOption<?> option : block.isEmpty() ? List.<TaskOption<?>>of() : ALL) {
       options = option.readInto(options, block);
     }
     return options;
@@ -75,7 +174,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
 
   @SuppressWarnings("unchecked") // Only setIn adds values, each of its option's type.
   T valueIn(Map<TaskOption<?>, Object> options) {
-    return (T) options.getOrDefault(this, fallback);
+    return options.isEmpty() ? fallback : (T) options.getOrDefault(this, fallback);
   }
 
   Map<TaskOption<?>, Object> setIn(Map<TaskOption<?>, Object> options, T value) {

@@ -210,6 +210,9 @@ public record TaskSpec(
   }
 
   public <T> TaskSpec with(TaskOption<T> option, T value) {
+    if (get(option).equals(value)) {
+      return this;
+    }
     return new TaskSpec(
         name,
         needs,
@@ -241,5 +244,63 @@ public record TaskSpec(
   /** Whether others were made of it, with which it ends: it has no attempt of its own. */
   public boolean standsForOthers() {
     return fanOut.standsForOthers(name) || (action instanceof Action.SubJob job && job.begun());
+  }
+
+  /** Whether it is a loop that is not expanded yet, or a nested job. */
+  public boolean expands() {
+    return fanOut.isDue() || (action instanceof Action.SubJob && !startsRun());
+  }
+
+  /** Whether it starts another job as a separate run. */
+  public boolean startsRun() {
+    return get(TaskOption.DETACHED);
+  }
+
+  public boolean isApproval() {
+    return action instanceof Action.WaitFor wait && !wait.question().isEmpty();
+  }
+
+  /** Whether an attempt can end it as skipped. */
+  public boolean maySkipItself() {
+    return !get(TaskOption.EXIT_CODES).skip().isEmpty()
+        || get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP
+        || (isApproval() && get(TaskOption.OPTIONAL));
+  }
+
+  /** Whether another attempt fits into its run's record, after so many. */
+  public boolean hasRoomAfter(int attempts) {
+    return attempts <= Bounds.RETRIES_MAX + get(TaskOption.REPEAT).atMost();
+  }
+
+  /** The name in the run of a task of the same job, which may be nested. */
+  public String sibling(String task) {
+    return parent.isEmpty() ? task : parent + "." + task;
+  }
+
+  /** Without the settings that only a program has. */
+  public TaskSpec withoutSettings() {
+    return new TaskSpec(
+            name,
+            needs,
+            when,
+            action,
+            Map.of(),
+            "",
+            RetryPolicy.NONE,
+            0,
+            GRACE_MS_DEFAULT,
+            ResourceLimits.NONE,
+            false,
+            List.of(),
+            Container.NONE,
+            fanOut,
+            parent,
+            options)
+        .withFiles(FileSpec.NONE.withInherited(files().inherited()));
+  }
+
+  /** How long an attempt may last, by its timeout or its delay; 0 is no limit. */
+  public long attemptMs() {
+    return action instanceof Action.WaitFor wait && wait.delayMs() > 0 ? wait.delayMs() : timeoutMs;
   }
 }

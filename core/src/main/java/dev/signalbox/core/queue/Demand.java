@@ -35,12 +35,18 @@ final class Demand {
 
   private final List<String> labels;
   private final boolean slot;
+  private final List<Claim> claims;
   private final TreeMap<Line, TreeSet<QueuePosition>> lines = new TreeMap<>();
 
   Demand(Requirements asked) {
     String all = asked.labels();
     this.labels = all.isEmpty() ? List.of() : List.of(all.split(",", -1));
     this.slot = asked.slot();
+    this.claims = asked.claims();
+  }
+
+  List<Claim> claims() {
+    return claims;
   }
 
   /** Whether each of these tasks takes a slot. */

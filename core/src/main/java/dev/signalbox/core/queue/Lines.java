@@ -2,6 +2,7 @@ package dev.signalbox.core.queue;
 
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -13,6 +14,7 @@ import dev.signalbox.core.validation.DefaultEngines;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,6 +44,7 @@ public final class Lines {
   private DefaultEngines engines = DefaultEngines.NONE;
   private volatile WorkerPolicy policy = WorkerPolicy.NONE;
   private final Namespaces namespaces = new Namespaces();
+  private final Pools pools = new Pools();
 
   private final Function<Submission, RunLimits> limits;
 
@@ -85,6 +88,22 @@ public final class Lines {
 
   public void configure(DefaultEngines defaults) {
     engines = defaults;
+  }
+
+  public Pools pools() {
+    return pools;
+  }
+
+  /** By pool, the number of ready tasks and queued runs that wait for it. */
+  public Map<String, Integer> waitingForPools() {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Demand demand : demands.values()) {
+      int count = demand.lines().values().stream().mapToInt(Collection::size).sum();
+      demand.claims().stream()
+          .filter(claim -> claim.kind() == Claim.Kind.POOL)
+          .forEach(claim -> counts.merge(claim.name(), count, Integer::sum));
+    }
+    return counts;
   }
 
   public Namespaces namespaces() {
@@ -253,15 +272,15 @@ public final class Lines {
 
   /** From now on it can be chosen. */
   private void offer(Waiting run) {
-    run.beginnings().forEach((asked, task) -> demand(asked).add(run.line(), run.at(task)));
+    run.beginnings().forEach((asked, place) -> demand(asked).add(run.line(), place));
   }
 
   private void withdraw(Waiting run) {
     run.beginnings()
         .forEach(
-            (asked, task) -> {
+            (asked, place) -> {
               Demand demand = demand(asked);
-              demand.remove(run.line(), run.at(task));
+              demand.remove(run.line(), place);
               dropIfEmpty(asked, demand);
             });
   }
@@ -283,7 +302,9 @@ public final class Lines {
   /** One task of a RUNNING run. */
   public void enlist(Run run, int task) {
     if (assignable(run, task)) {
-      demand(Requirements.of(run.taskSpec(task))).add(Demand.Line.begun(run), position(run, task));
+      demand(Requirements.of(run, task)).add(Demand.Line.begun(run), position(run, task));
+    } else if (run.task(task).live().isPresent()) {
+      pools.count(Requirements.of(run, task).claims(), 1);
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
     holder(run, task)
@@ -292,10 +313,12 @@ public final class Lines {
 
   public void delist(Run run, int task) {
     if (assignable(run, task)) {
-      Requirements asked = Requirements.of(run.taskSpec(task));
+      Requirements asked = Requirements.of(run, task);
       Demand demand = demand(asked);
       demand.remove(Demand.Line.begun(run), position(run, task));
       dropIfEmpty(asked, demand);
+    } else if (run.task(task).live().isPresent()) {
+      pools.count(Requirements.of(run, task).claims(), -1);
     }
     TaskRef ref = new TaskRef(run.id().value(), task);
     holder(run, task)
@@ -323,8 +346,11 @@ public final class Lines {
     return queues.computeIfAbsent(run.spec().queue(), name -> new QueueLine(name, 0));
   }
 
-  private static QueuePosition position(Run run, int task) {
-    return new QueuePosition(run.submission().priority(), run.id().value(), task);
+  static QueuePosition position(Run run, int task) {
+    return new QueuePosition(
+        run.submission().priority() + run.taskSpec(task).get(TaskOption.PRIORITY),
+        run.id().value(),
+        task);
   }
 
   private static boolean assignable(Run run, int task) {

@@ -4,6 +4,7 @@ import dev.signalbox.core.run.WorkerId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ public final class Placement {
   }
 
   /** One of those that may be next. */
-  private record Candidate(Demand.Line line, long ahead, Choice choice) {
+  private record Candidate(Demand.Line line, long ahead, Choice choice, List<Claim> claims) {
     /** Whether it goes before another one that wants the same. */
     boolean before(@Nullable Candidate other) {
       if (other == null || ahead != other.ahead) {
@@ -77,7 +78,10 @@ public final class Placement {
     for (Candidate each : candidates(lines, able)) {
       Candidate atSlots =
           new Candidate(
-              each.line(), namespaces.aheadAtSlots(each.line().namespace()), each.choice());
+              each.line(),
+              namespaces.aheadAtSlots(each.line().namespace()),
+              each.choice(),
+              each.claims());
       first = atSlots.before(first) ? atSlots : first;
     }
     return first == null ? waits(lines, able) : Optional.of(first.choice());
@@ -86,23 +90,75 @@ public final class Placement {
   /** Of each queue that has room the next run, and the next task of each namespace. */
   private static Collection<Candidate> candidates(Lines lines, Workers able) {
     TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
+    for (Candidate one : withinPools(lines, heads(lines, able))) {
+      Demand.Line want = one.line().begun() ? one.line() : new Demand.Line(one.line().queue(), "");
+      next.merge(want, one, (before, now) -> now.before(before) ? now : before);
+    }
+    return next.values();
+  }
+
+  /** The first task of each line that nothing but the other tasks in its pool can delay. */
+  private static List<Candidate> heads(Lines lines, Workers able) {
+    List<Candidate> heads = new ArrayList<>(2);
     for (Demand demand : lines.demands()) {
-      WorkerSlots worker = demand.isEmpty() ? null : able.best(demand);
+      WorkerSlots worker =
+          demand.isEmpty() || !isEligible(demand, lines.pools()) ? null : able.best(demand);
       if (worker == null) {
         continue;
       }
       for (var waiting : demand.lines().entrySet()) {
         Demand.Line line = waiting.getKey();
         if (line.begun() ? demand.takesSlots() : lines.hasRoom(line.queue())) {
-          Choice choice = new Choice(waiting.getValue().first(), worker);
-          Candidate one =
-              new Candidate(line, lines.namespaces().ahead(line.queue(), line.namespace()), choice);
-          Demand.Line want = line.begun() ? line : new Demand.Line(line.queue(), "");
-          next.merge(want, one, (before, now) -> now.before(before) ? now : before);
+          heads.add(
+              new Candidate(
+                  line,
+                  lines.namespaces().ahead(line.queue(), line.namespace()),
+                  new Choice(waiting.getValue().first(), worker),
+                  demand.claims()));
         }
       }
     }
-    return next.values();
+    return heads;
+  }
+
+  private static boolean isEligible(Demand demand, Pools pools) {
+    for (Claim claim : demand.claims()) {
+      if (claim.kind() == Claim.Kind.POOL
+          ? claim.weight() > pools.slots(claim)
+          : !pools.hasRoom(claim)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Only the first task of a pool may take its slots, so that light tasks cannot starve a heavy
+   * one.
+   */
+  private static List<Candidate> withinPools(Lines lines, List<Candidate> heads) {
+    if (lines.pools().sizes().isEmpty()) {
+      return heads;
+    }
+    List<Candidate> allowed = new ArrayList<>();
+    Map<String, Candidate> firsts = new TreeMap<>();
+    for (Candidate one : heads) {
+      one.claims().stream()
+          .filter(claim -> claim.kind() == Claim.Kind.POOL)
+          .findFirst()
+          .ifPresentOrElse(
+              pool ->
+                  firsts.merge(
+                      pool.name(),
+                      one,
+                      (a, b) ->
+                          a.choice().position().compareTo(b.choice().position()) <= 0 ? a : b),
+              () -> allowed.add(one));
+    }
+    firsts.values().stream()
+        .filter(one -> one.claims().stream().allMatch(lines.pools()::hasRoom))
+        .forEach(allowed::add);
+    return allowed;
   }
 
   /** The next task that takes no slot. */

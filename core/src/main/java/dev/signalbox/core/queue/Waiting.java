@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * @param line in which it waits
  * @param beginnings by what it asks for, the first task that it can begin with
  */
-record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, Integer> beginnings)
+record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePosition> beginnings)
     implements Comparable<Waiting> {
   static Waiting of(Run run) {
     return new Waiting(
@@ -22,14 +22,17 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, Integer>
         beginnings(run));
   }
 
-  private static Map<Requirements, Integer> beginnings(Run run) {
+  private static Map<Requirements, QueuePosition> beginnings(Run run) {
     if (run.tasks().size() == 1) {
-      return Map.of(Requirements.of(run.taskSpec(0)), 0);
+      return Map.of(Requirements.of(run, 0), Lines.position(run, 0));
     }
-    TreeMap<Requirements, Integer> beginnings = new TreeMap<>();
+    TreeMap<Requirements, QueuePosition> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       if (mayComeFirst(run, task)) {
-        beginnings.putIfAbsent(Requirements.of(run.taskSpec(task)), task);
+        beginnings.merge(
+            Requirements.of(run, task),
+            Lines.position(run, task),
+            (a, b) -> a.compareTo(b) <= 0 ? a : b);
       }
     }
     return beginnings;
@@ -45,11 +48,6 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, Integer>
   /** The same for all that can begin when this one can. */
   String kind() {
     return line.queue() + " " + beginnings.keySet();
-  }
-
-  /** Its place among those that ask for the same as this task. */
-  QueuePosition at(int task) {
-    return new QueuePosition(place.priority(), place.run(), task);
   }
 
   @Override

@@ -50,9 +50,13 @@ public record Adoption(int number, long startedMs) {
     return all.subList(first, all.size());
   }
 
-  /** The attempts that count against the task's retries. */
+  /** The attempts that count against the task's retries. Each repetition has its own. */
   public static int tries(Task task) {
-    return (int) task.attempts().stream().filter(attempt -> !isHandedOver(attempt)).count();
+    return (int)
+        task.attempts().reversed().stream()
+            .takeWhile(attempt -> attempt.state() != AttemptState.SUCCEEDED)
+            .filter(attempt -> !isHandedOver(attempt))
+            .count();
   }
 
   public boolean hasStarted() {

@@ -1,11 +1,13 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Engines;
 import java.util.ArrayDeque;
@@ -51,7 +53,7 @@ public final class Artifacts {
     if (sources == null || upstream.isEmpty()) {
       return upstream;
     }
-    List<String> names = sources.stream().map(source -> fullName(task, source)).toList();
+    List<String> names = sources.stream().map(source -> task.sibling(source)).toList();
     TaskGroups groups = new TaskGroups(run.spec());
     return upstream.stream()
         .filter(
@@ -111,7 +113,7 @@ public final class Artifacts {
     return !reader.needs().isEmpty()
         && hasOwnDirectory(reader)
         && outputsReadBy(reader).stream()
-            .map(reference -> run.spec().indexOf(fullName(reader, Parameters.taskOf(reference))))
+            .map(reference -> run.spec().indexOf(reader.sibling(Parameters.taskOf(reference))))
             .anyMatch(task -> task >= 0 && run.artifacts(task).isPresent());
   }
 
@@ -122,10 +124,10 @@ public final class Artifacts {
       return List.of();
     }
     Set<String> names = new TreeSet<>();
-    for (int dependent : run.spec().tasks().dependents(task)) {
+    for (int dependent : run.spec().tasks().readers(task)) {
       TaskSpec reader = run.taskSpec(dependent);
       for (String reference : hasOwnDirectory(reader) ? outputsReadBy(reader) : Set.<String>of()) {
-        if (fullName(reader, Parameters.taskOf(reference)).equals(producer.name())) {
+        if (reader.sibling(Parameters.taskOf(reference)).equals(producer.name())) {
           names.add(reference.substring(reference.lastIndexOf('.') + 1));
         }
       }
@@ -142,13 +144,11 @@ public final class Artifacts {
     if (reader.action() instanceof Action.Sql sql && sql.text().contains("'tasks.")) {
       OUTPUT_IN_SQL.matcher(sql.text()).results().forEach(each -> references.add(each.group(1)));
     }
+    if (reader.get(TaskOption.EXPRESSIONS)) {
+      Expression.inSql(reader).forEach(each -> references.add(each.path()));
+    }
     references.removeIf(name -> !Parameters.isOfTask(name));
     return references;
-  }
-
-  /** A task of a job within the run names other tasks as that job does. */
-  private static String fullName(TaskSpec reader, String task) {
-    return reader.parent().isEmpty() ? task : reader.parent() + "." + task;
   }
 
   /** Every blob that the run refers to; some may come twice. */

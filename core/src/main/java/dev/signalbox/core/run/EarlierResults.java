@@ -6,7 +6,9 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.validation.Engines;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +39,17 @@ public final class EarlierResults {
   private final Set<String> expanded = new TreeSet<>();
   private final Set<String> finished = new TreeSet<>();
   private final Map<String, String> statements = new TreeMap<>();
+  private final Map<String, String> params;
 
   /**
    * @param runs the run that is retried. If it does not have its whole job, the runs that it
    *     retried follow, newest first. Empty for a run that is no retry
    */
   public EarlierResults(List<Run> runs, RunContext context) {
+    params =
+        runs.isEmpty()
+            ? Map.of()
+            : Parameters.withoutVariables(runs.getFirst().submission().params());
     for (Run run : runs) {
       TaskGroups groups = new TaskGroups(run.spec());
       Reuse reuse = run.submission().origin().reuse();
@@ -79,7 +86,7 @@ public final class EarlierResults {
     TaskState state = run.task(task).state();
     boolean partial = run.submission().origin().scope() == Origin.Scope.PART;
     if (state == TaskState.SUCCEEDED
-        || (state == TaskState.SKIPPED && !partial && Triggers.failed(run, task).isEmpty())) {
+        || (state == TaskState.SKIPPED && !partial && Upstream.failure(run, task).isEmpty())) {
       finished.add(spec.name());
     }
     if (spec.standsForOthers()) {
@@ -95,12 +102,31 @@ public final class EarlierResults {
         results.put(
             spec.name(),
             new Reuse.Result(kind, run.id(), item(run, task), run.values(task), artifacts));
+      } else if (state == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
+        results.put(
+            spec.name(),
+            new Reuse.Result(Reuse.Kind.FAILED, run.id(), item(run, task), Map.of(), null));
       } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
         Optional.ofNullable(run.values(task).get(ContainerOrder.RESUME_VALUE))
             .or(() -> Optional.ofNullable(spec.env().get(ContainerOrder.FROM_VARIABLE)))
             .ifPresent(statement -> statements.put(spec.name(), statement));
       }
     }
+  }
+
+  /** Whether work has succeeded after the task, which another try of the task would repeat. */
+  private static boolean hasContinued(Run run, int task) {
+    return run.spec().tasks().downstream(task).stream()
+        .anyMatch(
+            next ->
+                run.task(next).state() == TaskState.SUCCEEDED
+                    && !run.taskSpec(next).standsForOthers()
+                    && run.taskSpec(next).when().rule() != TriggerRule.ALWAYS);
+  }
+
+  /** Whether the retry has other parameters than the run, so that its approvals no longer count. */
+  boolean hasOtherParams(Submission next) {
+    return !params.equals(Parameters.withoutVariables(next.params()));
   }
 
   /** A hash of the items of the loops that a task is in; empty if its name says all. */
@@ -111,6 +137,8 @@ public final class EarlierResults {
       String item = spec.env().get(FanOut.VARIABLE);
       if (item != null) {
         items.append(item);
+      } else if (spec.get(TaskOption.EXPRESSIONS) && spec.fanOut().isOfItem()) {
+        spec.get(TaskOption.ITEM).forEach(items::append);
       } else if (NUMBERED.matcher(spec.name()).matches()) {
         items.append(
             switch (spec.action()) {

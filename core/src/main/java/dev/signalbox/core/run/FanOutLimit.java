@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.FanOut;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -16,14 +17,19 @@ final class FanOutLimit {
     return atMost > 0 && task >= atMost && together(run, task, task - atMost);
   }
 
-  /** The task that may begin because this one has ended. */
-  static OptionalInt next(Run run, int ended) {
+  /**
+   * The task that may begin because this one has ended. Nested jobs wait while they run, and while
+   * they are {@code expanding}.
+   */
+  static OptionalInt next(Run run, int ended, List<Integer> expanding) {
     if (run.taskSpec(ended).fanOut().atMost() == 0) {
       return OptionalInt.empty();
     }
     int next = ended + 1;
     while (next < run.tasks().size() && together(run, ended, next)) {
-      if (run.task(next).state() == TaskState.WAITING) {
+      if (run.task(next).state() == TaskState.WAITING
+          && !run.taskSpec(next).standsForOthers()
+          && !expanding.contains(next)) {
         return OptionalInt.of(next);
       }
       next++;

@@ -1,13 +1,19 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What a task of a run may read. A task of a job within the run reads the parameters of that job,
@@ -20,14 +26,69 @@ final class Inputs {
 
   static Map<String, String> of(Run run, int task) {
     TaskSpec reader = run.taskSpec(task);
-    String item = reader.env().get(FanOut.VARIABLE);
-    if (item == null || !(reader.action() instanceof Action.Sql)) {
+    // SQL has no environment.
+    String item = reader.action() instanceof Action.Sql ? reader.env().get(FanOut.VARIABLE) : null;
+    if (item == null && !RunFacts.areReadBy(reader)) {
       return withoutItem(run, task);
     }
-    // SQL has no environment.
     Map<String, String> all = new TreeMap<>(withoutItem(run, task));
-    all.put("each", item);
+    if (item != null) {
+      all.put("each", item);
+    }
+    // A separate worker gets these among the run's parameters.
+    if (RunFacts.areReadBy(reader) && !all.containsKey("run.id")) {
+      all.putAll(RunFacts.of(run));
+      reader.get(TaskOption.ITEM).forEach(own -> all.put("each", own));
+      copy(reader.get(TaskOption.STATE), "state.", all);
+      copy(run.task(task).stored(), "state.", all);
+      run.task(task).attempts().forEach(attempt -> copy(attempt.values(), "self.", all));
+      reader.get(TaskOption.READS).forEach(source -> read(run, reader, source, all));
+    }
     return all;
+  }
+
+  private static void copy(Map<String, String> values, String prefix, Map<String, String> into) {
+    ValueType.visible(values)
+        .forEach(
+            (name, text) ->
+                new TypedValue(text, ValueType.of(values, name)).putInto(into, prefix + name));
+  }
+
+  /** Adds the state and the outputs of any upstream task. */
+  private static void read(Run run, TaskSpec reader, String name, Map<String, String> into) {
+    int source = run.spec().indexOf(reader.sibling(name));
+    if (source < 0) {
+      return;
+    }
+    String prefix = OF_TASKS + name + ".";
+    TaskState state = run.task(source).state();
+    into.put(prefix + "state", state.name().toLowerCase(Locale.ROOT));
+    copy(values(run, source), prefix, into);
+    if (Upstream.isLoop(run.taskSpec(source)) && state.terminal()) {
+      for (String reference : Artifacts.outputsReadBy(reader)) {
+        if (Parameters.taskOf(reference).equals(name) && !into.containsKey(reference)) {
+          ofItems(run, source, reference.substring(prefix.length()))
+              .ifPresent(array -> array.putInto(into, reference));
+        }
+      }
+    }
+  }
+
+  /** One output of each item, or null for an item without it. Empty if no item has it. */
+  private static Optional<TypedValue> ofItems(Run run, int loop, String output) {
+    List<Optional<TypedValue>> items =
+        run.taskSpec(loop).needs().stream()
+            .map(item -> TypedValue.find(values(run, run.spec().indexOf(item)), output))
+            .toList();
+    if (!items.isEmpty() && items.stream().allMatch(Optional::isEmpty)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new TypedValue(
+            items.stream()
+                .map(item -> item.map(TypedValue::json).orElse("null"))
+                .collect(Collectors.joining(",", "[", "]")),
+            ValueType.JSON));
   }
 
   private static Map<String, String> withoutItem(Run run, int task) {
@@ -35,7 +96,8 @@ final class Inputs {
     if (!reader.parent().isEmpty()) {
       return ofSubJob(run, task, reader.parent());
     }
-    Map<String, String> params = run.submission().effectiveParams();
+    Map<String, String> params =
+        ValueType.withDeclared(run.submission().effectiveParams(), run.spec().parameters());
     if (reader.needs().isEmpty()) {
       return params;
     }
@@ -70,7 +132,11 @@ final class Inputs {
       String prefix = OF_TASKS + need + ".";
       values(run, needed).forEach((name, value) -> all.put(prefix + name, value));
       String known = reader.parent().isEmpty() ? need : need.substring(shared(reader, need));
-      if (asked.contains(OF_TASKS + known + ".state")) {
+      // The state also explains why an output is missing.
+      boolean explains =
+          run.task(needed).state() != TaskState.SUCCEEDED
+              && asked.stream().anyMatch(name -> name.startsWith(OF_TASKS + known + "."));
+      if (explains || asked.contains(OF_TASKS + known + ".state")) {
         all.put(prefix + "state", run.task(needed).state().name().toLowerCase(Locale.ROOT));
       }
     }
@@ -85,7 +151,13 @@ final class Inputs {
   /** A job within the run hands on what its tasks do; of the same name, the last one's. */
   private static Map<String, String> values(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
-    if (!(spec.action() instanceof Action.SubJob) || Reuse.resultOf(run, task).isPresent()) {
+    if (spec.get(TaskOption.EXPRESSIONS) && run.task(task).state() != TaskState.SUCCEEDED) {
+      // What its unfinished attempts have written is only for its next attempt.
+      return Map.of();
+    }
+    if (!(spec.action() instanceof Action.SubJob)
+        || spec.startsRun()
+        || Reuse.resultOf(run, task).isPresent()) {
       return run.values(task);
     }
     Map<String, String> all = new TreeMap<>();

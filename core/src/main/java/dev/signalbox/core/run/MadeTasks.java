@@ -1,14 +1,17 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.Items;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.TypedValue;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
@@ -24,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -123,7 +127,7 @@ final class MadeTasks {
 
   /** Gives what stands for the tasks that it adds. */
   private TaskSpec forItems(TaskSpec one, Map<String, String> inputs) throws Impossible {
-    List<String> items = items(one.fanOut(), inputs);
+    List<String> items = items(one, inputs);
     if (tasks.size() + items.size() > Bounds.TASKS_MAX) {
       throw new Impossible(
           "with " + items.size() + " items the run has more than " + Bounds.TASKS_MAX + " tasks");
@@ -132,9 +136,15 @@ final class MadeTasks {
       throw new Impossible("the task's name is too long to be counted for each item");
     }
     FanOut done = new FanOut("", List.of(), one.fanOut().atMost(), one.name());
-    TaskSpec plain = one.withFanOut(done).withWhen(new Trigger(one.when().rule(), ""));
+    TaskSpec plain = one.withFanOut(done).withWhen(one.when().withCondition(""));
     reserve(TaskSize.ofCopies(plain, items));
     List<TaskSpec> made = FanOut.tasks(plain, items, names);
+    if (one.action() instanceof Action.SubJob && context.level().has(Feature.TASK_STATE)) {
+      // The state of the nested tasks belongs to the item, whatever its position is.
+      for (int i = 0; i < made.size(); i++) {
+        made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
+      }
+    }
     tasks.addAll(made);
     // What it would do, and the values it would take for that, are theirs now.
     return plain
@@ -146,20 +156,18 @@ final class MadeTasks {
         .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
-  private List<String> items(FanOut fanOut, Map<String, String> inputs) throws Impossible {
+  private List<String> items(TaskSpec task, Map<String, String> inputs) throws Impossible {
+    FanOut fanOut = task.fanOut();
     if (fanOut.over().isEmpty()) {
       return fanOut.items();
     }
-    String value = inputs.get(Parameters.key(fanOut.over()));
-    if (value == null) {
-      throw new Impossible("there is no " + fanOut.over() + " to take its items from");
-    }
+    TypedValue value = list(task, inputs);
     List<String> items;
     try {
       items =
           context.level().has(Feature.EXACT_VALUES)
-              ? Items.of(value, ValueType.of(inputs, fanOut.over()))
-              : Items.commaSeparated(value);
+              ? Items.of(value.text(), value.type())
+              : Items.commaSeparated(value.text());
     } catch (Items.InvalidListException e) {
       throw new Impossible(fanOut.over() + " " + e.getMessage());
     }
@@ -167,6 +175,24 @@ final class MadeTasks {
       throw new Impossible("an item of " + fanOut.over() + " holds ${, which would be replaced");
     }
     return items;
+  }
+
+  private static TypedValue list(TaskSpec task, Map<String, String> inputs) throws Impossible {
+    String over = task.fanOut().over();
+    Optional<Expression> expression =
+        Expression.parse(over).filter(_ -> task.get(TaskOption.EXPRESSIONS));
+    try {
+      if (expression.isPresent()) {
+        return expression.get().evaluate(inputs, task.get(TaskOption.READS));
+      }
+    } catch (Parameters.UnknownParameterException e) {
+      throw new Impossible(e.explanation());
+    }
+    String value = inputs.get(Parameters.key(over));
+    if (value == null) {
+      throw new Impossible("there is no " + over + " to take its items from");
+    }
+    return new TypedValue(value, ValueType.of(inputs, over));
   }
 
   // ---- of another job ------------------------------------------------------------------------
@@ -196,7 +222,7 @@ final class MadeTasks {
             ? kept.spec().tasks().stream().mapToLong(TaskSize::of).sum()
             : 0;
     reserve(reserved);
-    Map<String, String> params = params(kept, call, inputs);
+    Map<String, String> params = params(kept, one, call, inputs);
     JobVersion version = kept.latest();
     List<TaskSpec> made = new ArrayList<>(kept.spec().tasks().size());
     long size = version.assets().bytes() + TaskSize.ofTexts(params.values());
@@ -228,10 +254,12 @@ final class MadeTasks {
 
   /** All parameters of the job, which is given them as any run of it would be. */
   private Map<String, String> params(
-      RegisteredJob kept, Action.SubJob call, Map<String, String> inputs) throws Impossible {
+      RegisteredJob kept, TaskSpec task, Action.SubJob call, Map<String, String> inputs)
+      throws Impossible {
     JobSpec job = kept.spec();
     try {
-      Submission alone = Submission.of(job).withParams(Parameters.resolve(call.params(), inputs));
+      Submission alone =
+          Submission.of(job).withParams(Parameters.resolve(task, call.params(), inputs));
       if (!kept.schedule().isNone() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
         alone = alone.withWindowOf(inputs);
       }
@@ -247,7 +275,7 @@ final class MadeTasks {
       if (!found.problem().isEmpty()) {
         throw new Impossible("job " + job.name() + " cannot run: " + found.problem());
       }
-      return alone.withVariables(found).effectiveParams();
+      return ValueType.withDeclared(alone.withVariables(found).effectiveParams(), job.parameters());
     } catch (Parameters.UnknownParameterException e) {
       throw new Impossible(Parameters.stored(e, context.level()));
     }
@@ -262,7 +290,7 @@ final class MadeTasks {
     TaskSpec made = task.withName(prefix + task.name()).withParent(parent.name());
     return task.needs().isEmpty()
         ? made.withNeeds(parent.needs().toArray(String[]::new))
-            .withWhen(new Trigger(parent.when().rule(), task.when().condition()))
+            .withWhen(parent.when().withCondition(task.when().condition()))
         : made.withNeeds(task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
   }
 

@@ -1,5 +1,7 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Bounds;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedBy the authenticated caller that asked for it; empty if there was none
  * @param reuse what it takes from earlier runs; null if it runs all tasks of its job
  * @param ownAssets its submission has the assets, because its version is no longer registered
+ * @param facts the {@link RunFacts} that do not follow from the rest of the run
  */
 public record Origin(
     int version,
@@ -24,7 +27,8 @@ public record Origin(
     boolean impliedWindow,
     String startedBy,
     @Nullable Reuse reuse,
-    boolean ownAssets) {
+    boolean ownAssets,
+    Map<String, String> facts) {
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Scope {
     WHOLE,
@@ -46,27 +50,41 @@ public record Origin(
   }
 
   public Origin(int version, @Nullable RunId retried, long backfill, Scope scope, String note) {
-    this(version, retried, backfill, scope, note, false, "", null, false);
+    this(version, retried, backfill, scope, note, false, "", null, false, Map.of());
   }
 
   public Origin withImpliedWindow(boolean implied) {
     return new Origin(
-        version, retried, backfill, scope, note, implied, startedBy, reuse, ownAssets);
+        version, retried, backfill, scope, note, implied, startedBy, reuse, ownAssets, facts);
   }
 
   public Origin withStartedBy(String caller) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, caller, reuse, ownAssets);
+        version, retried, backfill, scope, note, impliedWindow, caller, reuse, ownAssets, facts);
   }
 
   public Origin withReuse(@Nullable Reuse other) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets);
+        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets, facts);
+  }
+
+  Origin withFacts(Map<String, String> others) {
+    return new Origin(
+        version,
+        retried,
+        backfill,
+        scope,
+        note,
+        impliedWindow,
+        startedBy,
+        reuse,
+        ownAssets,
+        Bounds.copy(others));
   }
 
   public Origin withOwnAssets(boolean own) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own);
+        version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own, facts);
   }
 
   /** False for a retry that was submitted with only the tasks that run again. */

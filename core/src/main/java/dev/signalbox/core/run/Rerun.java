@@ -7,6 +7,7 @@ import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.sql.ContainerOrder;
@@ -159,7 +160,7 @@ public final class Rerun {
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskState state = run.task(task).state();
       boolean skippedForNothing =
-          state == TaskState.SKIPPED && Triggers.failed(run, task).isEmpty();
+          state == TaskState.SKIPPED && Upstream.failure(run, task).isEmpty();
       if (skippedForNothing) {
         idle.add(run.taskSpec(task).name());
       } else if (state != TaskState.SUCCEEDED) {
@@ -227,8 +228,8 @@ public final class Rerun {
     }
     return switch (task.when().rule()) {
       case ALL_SUCCEEDED -> true;
-      case NONE_FAILED -> state.failure() || Triggers.failed(run, index).isPresent();
-      case ALL_DONE, ANY_FAILED, ALWAYS -> false;
+      case NONE_FAILED -> state.failure() || Upstream.failure(run, index).isPresent();
+      default -> false;
     };
   }
 
@@ -276,5 +277,18 @@ public final class Rerun {
     TaskSpec left =
         needs.length == task.needs().size() ? task : withInherited(task).withNeeds(needs);
     return needs.length == 0 ? left.withWhen(TriggerRule.ALL_SUCCEEDED) : left;
+  }
+
+  /** Whether cutting the job keeps the meaning of its tasks. */
+  public static boolean supports(JobSpec job) {
+    return job.tasks().stream()
+        .allMatch(
+            task ->
+                task.when().isBasic()
+                    && !task.isApproval()
+                    && !task.maySkipItself()
+                    && !task.get(TaskOption.OPTIONAL)
+                    && task.get(TaskOption.READS).isEmpty()
+                    && task.get(TaskOption.TEARS_DOWN).isEmpty());
   }
 }

@@ -1,12 +1,10 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
-import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -59,6 +57,9 @@ public final class RetryPlanner {
   private final Selection selection;
   private final Set<String> chosen;
 
+  /** Tasks that run again for the sake of others, without outdating the results after them. */
+  private final Set<String> repeated;
+
   /** The plan's results, and an assumed success for each task that runs. */
   private final Map<String, Reuse.Result> assumed = new TreeMap<>();
 
@@ -83,7 +84,9 @@ public final class RetryPlanner {
   private Run trial;
   private TaskGroups groups;
 
-  private RetryPlanner(Submission next, EarlierResults earlier, Selection selection) {
+  private RetryPlanner(
+      Submission next, EarlierResults earlier, Selection selection, Set<String> repeated) {
+    this.repeated = new TreeSet<>(repeated);
     this.earlier = earlier;
     this.selection = selection;
     chosen = new TreeSet<>(selection.tasks());
@@ -95,10 +98,24 @@ public final class RetryPlanner {
   /** Plans a submission that has its whole job. */
   public static Plan plan(
       Submission next, EarlierResults earlier, Selection selection, RunContext context) {
-    RetryPlanner planner =
-        new RetryPlanner(next.withVariables(context.variablesOf(next)), earlier, selection);
-    new RunRules(planner.trial, 0, context, planner::apply).withResults(planner::onDue).begin();
-    return planner.result(next.spec());
+    Submission whole = next.withVariables(context.variablesOf(next));
+    Set<String> repeated = new TreeSet<>();
+    while (true) {
+      RetryPlanner planner = new RetryPlanner(whole, earlier, selection, repeated);
+      new RunRules(planner.trial, 0, context, planner::apply).withResults(planner::onDue).begin();
+      RetryGuards guards = new RetryGuards(planner.trial, planner.running, context);
+      repeated.addAll(guards.setUpsAndTeardowns());
+      if (earlier.hasOtherParams(next)) {
+        repeated.addAll(guards.approvalsInUse());
+      }
+      if (repeated.equals(planner.repeated)) {
+        planner.problems.addAll(
+            0,
+            guards.bypassedApprovals(
+                planner.results, planner.forced(next.spec()), planner.blocked));
+        return planner.result(next.spec());
+      }
+    }
   }
 
   /** The chosen tasks that depend on one that was not chosen. */
@@ -107,6 +124,9 @@ public final class RetryPlanner {
     new TaskGroups(job).members(chosen).forEach(task -> members.add(task.name()));
     Set<String> forced = new TreeSet<>(chosen);
     forced.addAll(members);
+    if (!chosen.isEmpty()) {
+      forced.addAll(repeated);
+    }
     job.tasks().stream()
         .filter(task -> members.containsAll(task.needs()))
         .forEach(task -> forced.remove(task.name()));
@@ -139,7 +159,7 @@ public final class RetryPlanner {
     boolean uncertain = anyNeed(task, stale) || anyNeed(task, running);
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
-    } else if (state == TaskState.FAILED) {
+    } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
       // Its condition or its expansion failed. New outputs may change that.
       stale.set(task);
       if (!decided.get(task)) {
@@ -151,7 +171,8 @@ public final class RetryPlanner {
           problems.add("task " + spec.name() + ": " + trial.task(task).message());
         }
       }
-    } else if (!decided.get(task) && anyNeed(task, stale)) {
+    } else if (!decided.get(task)
+        && (anyNeed(task, stale) || (RunFacts.areReadBy(spec) && !chosen.isEmpty()))) {
       // The assumed results have skipped it, but the real ones may not.
       decide(task);
     }
@@ -177,10 +198,11 @@ public final class RetryPlanner {
     stale.set(task, stale.get(task) || anyNeed(task, stale));
     boolean isChosen = groups.isPartOf(spec, chosen);
     Optional<Reuse.Result> recorded = earlier.resultFor(trial, task);
-    if (recorded.isPresent() && !isChosen && !stale.get(task)) {
+    boolean isRepeated = groups.isPartOf(spec, repeated);
+    if (recorded.isPresent() && !isChosen && !isRepeated && !stale.get(task)) {
       return reuse(task, recorded.get());
     }
-    boolean expands = spec.fanOut().isDue() || spec.action() instanceof Action.SubJob;
+    boolean expands = spec.expands();
     if (expands && !stale.get(task) && hasDecidableParts(spec)) {
       return Optional.empty();
     }
@@ -188,7 +210,7 @@ public final class RetryPlanner {
       stale.set(task);
       return give(task, Reuse.Kind.DONE);
     }
-    if (!isChosen && !follows(task)) {
+    if (!isChosen && !isRepeated && !follows(task)) {
       return leaveOut(task);
     }
     running.set(task);
@@ -205,8 +227,7 @@ public final class RetryPlanner {
   }
 
   private boolean follows(int task) {
-    TriggerRule rule = trial.taskSpec(task).when().rule();
-    boolean needsSuccess = rule == TriggerRule.ALL_SUCCEEDED || rule == TriggerRule.NONE_FAILED;
+    boolean needsSuccess = trial.taskSpec(task).when().needsSuccess();
     return chosen.isEmpty()
         || (selection.downstream()
             && anyNeed(task, running)
@@ -219,7 +240,10 @@ public final class RetryPlanner {
       earlier.statementFor(spec).ifPresent(statement -> statements.put(spec.name(), statement));
     }
     // A new task does not undo the successes that follow it.
-    if (isChosen || !added.contains(spec.name())) {
+    boolean onlyRepeated =
+        groups.isPartOf(spec, repeated)
+            && recorded.filter(each -> each.state() == TaskState.SUCCEEDED).isPresent();
+    if (isChosen || !(added.contains(spec.name()) || onlyRepeated)) {
       stale.set(task);
     }
     Map<String, String> values = recorded.map(Reuse.Result::values).orElse(Map.of());
@@ -247,7 +271,7 @@ public final class RetryPlanner {
 
   /** A task that handles a failure has nothing to do once the failure is repaired. */
   private boolean isOwed(TaskSpec task) {
-    return !earlier.isFinished(task.name()) && task.when().rule() != TriggerRule.ANY_FAILED;
+    return !earlier.isFinished(task.name()) && !task.when().needsFailure();
   }
 
   private Optional<Reuse.Result> give(int task, Reuse.Kind kind) {
@@ -266,7 +290,8 @@ public final class RetryPlanner {
       int source = trial.spec().indexOf(nested + Parameters.taskOf(name));
       // SQL reads a missing output as NULL, and may expect that of a task that has run.
       boolean required =
-          source >= 0 && (Parameters.references(unconditional).contains(name) || isLeftOut(source));
+          source >= 0
+              && (Parameters.requiredReferences(unconditional).contains(name) || isLeftOut(source));
       if (required && !running.get(source) && !trial.inputs(task).containsKey(name)) {
         problems.add(
             "task %s reads %s, but %s does not run and has no such output"

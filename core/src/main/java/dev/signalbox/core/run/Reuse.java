@@ -34,7 +34,9 @@ public final class Reuse {
     /** A user has done its work by hand. */
     DONE,
     /** It was not selected. */
-    LEFT_OUT
+    LEFT_OUT,
+    /** It is optional, and an earlier run has continued after its failure. */
+    FAILED
   }
 
   /**
@@ -58,7 +60,11 @@ public final class Reuse {
     }
 
     TaskState state() {
-      return kind == Kind.SUCCEEDED || kind == Kind.DONE ? TaskState.SUCCEEDED : TaskState.SKIPPED;
+      return switch (kind) {
+        case SUCCEEDED, DONE -> TaskState.SUCCEEDED;
+        case SKIPPED, LEFT_OUT -> TaskState.SKIPPED;
+        case FAILED -> TaskState.FAILED;
+      };
     }
 
     /** Runs store this text, so rewording it needs a feature level. */
@@ -66,6 +72,7 @@ public final class Reuse {
       return switch (kind) {
         case SUCCEEDED -> "reused from " + run;
         case SKIPPED -> "skipped in " + run;
+        case FAILED -> "failed in " + run;
         case DONE -> "done by hand";
         case LEFT_OUT -> "not selected";
       };
@@ -137,14 +144,12 @@ public final class Reuse {
 
   private TaskSpec applyTo(TaskSpec task) {
     TaskSpec changed = task;
-    if (forced.contains(task.name()) && !task.needs().isEmpty()) {
+    if (forced.contains(task.name())
+        && !task.needs().isEmpty()
+        && task.when().rule() != TriggerRule.ALWAYS) {
       changed =
           task.withWhen(
-              switch (task.when().rule()) {
-                case ALL_SUCCEEDED, NONE_FAILED -> TriggerRule.NONE_FAILED;
-                case ANY_FAILED, ALL_DONE -> TriggerRule.ALL_DONE;
-                case ALWAYS -> TriggerRule.ALWAYS;
-              });
+              task.when().needsSuccess() ? TriggerRule.NONE_FAILED : TriggerRule.ALL_DONE);
     }
     String statement = statements.get(task.name());
     if (statement == null) {

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import java.util.ArrayList;
@@ -168,6 +169,21 @@ public record Run(
     return stop.requested() && (stop == StopCause.AT_ONCE || !goesOn);
   }
 
+  /**
+   * Whether the task has failed or was cancelled, and is neither optional nor in an optional job.
+   */
+  public boolean failsRun(int task) {
+    TaskState end = task(task).state();
+    for (int at = task;
+        at >= 0 && end == TaskState.FAILED && !stopped(task);
+        at = spec.indexOf(taskSpec(at).parent())) {
+      if (taskSpec(at).get(TaskOption.OPTIONAL)) {
+        return false;
+      }
+    }
+    return end.failure();
+  }
+
   /** Whether it was found to be late: else a run that goes on by itself has nothing to say. */
   public boolean isLate() {
     return !state.terminal() && !stop.requested() && !message.isEmpty();
@@ -187,7 +203,8 @@ public record Run(
   public Run only(int task) {
     Task now = task(task);
     TaskSpec one = taskSpec(task);
-    boolean reads = !one.needs().isEmpty() || !one.parent().isEmpty();
+    boolean reads =
+        !one.needs().isEmpty() || !one.parent().isEmpty() || one.get(TaskOption.EXPRESSIONS);
     JobSpec alone =
         new JobSpec(
                 spec.name(),

@@ -10,6 +10,7 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.level.Feature;
 import java.nio.ByteBuffer;
@@ -58,8 +59,13 @@ public final class RunCodec {
   private static final Extensions.Field REUSE = new Extensions.Field(3, Feature.REUSED_RESULTS);
   private static final Extensions.Field OWN_ASSETS =
       new Extensions.Field(4, Feature.REUSED_RESULTS);
+  private static final Extensions.Field FACTS = new Extensions.Field(5, Feature.EXPRESSIONS);
+
   private static final List<Extensions.Field> ORIGIN_FIELDS =
-      List.of(IMPLIED_WINDOW, STARTED_BY, REUSE, OWN_ASSETS);
+      List.of(IMPLIED_WINDOW, STARTED_BY, REUSE, OWN_ASSETS, FACTS);
+
+  /** Of tasks. */
+  private static final Extensions.Field STORED = new Extensions.Field(1, Feature.TASK_STATE);
 
   private RunCodec() {}
 
@@ -196,6 +202,9 @@ public final class RunCodec {
     if (origin.ownAssets()) {
       fields.put(OWN_ASSETS, value -> {});
     }
+    if (!origin.facts().isEmpty()) {
+      fields.put(FACTS, value -> value.map(origin.facts()));
+    }
     return fields;
   }
 
@@ -237,6 +246,7 @@ public final class RunCodec {
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
         .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
+        .withFacts(fields.get(FACTS).map(ByteReader::map).orElse(Map.of()))
         .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
@@ -246,6 +256,7 @@ public final class RunCodec {
     Submission submission =
         submitted
             .withParams(Parameters.withoutVariables(submitted.params()))
+            .withOrigin(submitted.origin().withFacts(Map.of()))
             .withoutImpliedWindow()
             .withStartedBy("")
             .withFormOf(Assets.map(submitted.spec(), Assets::reference));
@@ -268,6 +279,9 @@ public final class RunCodec {
   }
 
   private static void writeTask(Task task, ByteWriter out) {
+    if (!task.stored().isEmpty()) {
+      new Extensions().put(STORED, value -> value.map(task.stored())).write(out);
+    }
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
     for (Attempt a : task.attempts()) {
@@ -282,10 +296,12 @@ public final class RunCodec {
   }
 
   private static Task readTask(ByteReader in) {
+    Map<String, String> stored =
+        Extensions.read(in, List.of(STORED)).get(STORED).map(ByteReader::map).orElse(Map.of());
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();
     long notBeforeMs = in.varint();
-    int count = in.count(Bounds.RETRIES_MAX + 1);
+    int count = in.count(Bounds.RETRIES_MAX + Repeat.COUNT_MAX + 1);
     if (count == 0 && message.isEmpty() && notBeforeMs == 0) {
       return switch (state) {
         case WAITING -> Task.WAITING;
@@ -297,7 +313,7 @@ public final class RunCodec {
     for (int i = 0; i < count; i++) {
       attempts.add(readAttempt(in));
     }
-    return new Task(state, message, notBeforeMs, attempts);
+    return new Task(state, message, notBeforeMs, attempts, stored);
   }
 
   private static Attempt readAttempt(ByteReader in) {

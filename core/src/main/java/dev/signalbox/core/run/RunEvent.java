@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.JobSpec;
+import java.util.Map;
 
 /** What has happened to one run. Tasks are named by their index. */
 public sealed interface RunEvent {
@@ -32,6 +33,9 @@ public sealed interface RunEvent {
 
   record TaskEnded(RunId run, int task, TaskState state, String message, long timeMs)
       implements RunEvent {}
+
+  /** The next attempt of the task gets this state from earlier runs. */
+  record StateRead(RunId run, int task, Map<String, String> values) implements RunEvent {}
 
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs)
       implements RunEvent {}

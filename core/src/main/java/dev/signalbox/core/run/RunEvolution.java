@@ -21,6 +21,7 @@ public final class RunEvolution {
       case RunEvent.TasksMade e -> WHOLE_RUN;
       case RunEvent.TaskReady e -> e.task();
       case RunEvent.TaskDue e -> e.task();
+      case RunEvent.StateRead e -> e.task();
       case RunEvent.TaskEnded e -> e.task();
       case RunEvent.AttemptAssigned e -> e.task();
       case RunEvent.AttemptWaiting e -> e.task();
@@ -49,6 +50,7 @@ public final class RunEvolution {
               e.task(),
               run.task(e.task()).ended(e.state(), e.message()),
               Change.of(e.task(), e.state(), e.timeMs()));
+      case RunEvent.StateRead e -> run.with(e.task(), run.task(e.task()).withStored(e.values()));
       case RunEvent.AttemptAssigned e -> assigned(run, e);
       case RunEvent.AttemptWaiting e -> {
         Task task = run.task(e.task());
@@ -73,7 +75,7 @@ public final class RunEvolution {
       Task task = tasks.get(i);
       if (task.notBeforeMs() > 0) {
         tasks.set(i, task.ready(later(task.notBeforeMs(), byMs)));
-      } else if (task.live().isPresent() && run.taskSpec(i).timeoutMs() > 0) {
+      } else if (task.live().isPresent() && run.taskSpec(i).attemptMs() > 0) {
         tasks.set(i, task.withLast(last(task).moved(byMs)));
       }
     }

@@ -1,13 +1,10 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.error.FrozenText;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.text.Spans;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * The rules within one run: what follows when an attempt has ended, or when the run is to stop.
@@ -132,31 +130,24 @@ public final class RunRules {
    * @param random 0 to 1, for the jitter of a retry
    */
   public void attemptEnded(int task, Outcome reported, double random) {
-    Outcome outcome = bounded(reported);
+    Outcome outcome = new AttemptRules(run, task, nowMs, context).recorded(reported);
     boolean whole =
         run.attemptsTotal() <= Bounds.WHOLE_MESSAGES_MAX
             || !context.level().has(Feature.BRIEF_MESSAGES);
     emit(new RunEvent.AttemptEnded(run.id(), task, whole ? outcome : outcome.brief(), nowMs));
-    if (outcome.state() == AttemptState.SUCCEEDED) {
-      end(task, TaskState.SUCCEEDED, "");
-    } else if (run.stopped(task)) {
-      boolean cancelled = outcome.state() == AttemptState.CANCELLED;
-      end(task, cancelled ? TaskState.CANCELLED : TaskState.FAILED, outcome.message());
-    } else if (hasRetries(task)
-        && context.level().has(Feature.COMMITTED_SQL)
-        && CommittedSql.lostItsRows(run.taskSpec(task), outcome)) {
-      end(task, TaskState.FAILED, describe(task, outcome) + CommittedSql.NOT_RETRIED);
-    } else if (hasRetries(task) || goesOnWaiting(task, outcome)) {
-      retry(task, random);
-    } else {
-      end(task, TaskState.FAILED, describe(task, outcome));
-      if (!context.level().has(Feature.TRIGGER_RULES)) {
-        skipDownstream();
+    switch (new AttemptRules(run, task, nowMs, context).after(outcome, random)) {
+      case AttemptRules.Next.Again(long delayMs) ->
+          emit(new RunEvent.TaskReady(run.id(), task, delayMs > 0 ? nowMs + delayMs : 0, nowMs));
+      case AttemptRules.Next.End(TaskState state, String message) -> {
+        end(task, state, message);
+        if (state == TaskState.FAILED
+            && !run.stopped(task)
+            && !context.level().has(Feature.TRIGGER_RULES)) {
+          skipDownstream();
+        }
+        settle(List.of(task));
+        finishIfDone();
       }
-    }
-    if (run.task(task).state().terminal()) {
-      settle(List.of(task));
-      finishIfDone();
     }
   }
 
@@ -168,56 +159,6 @@ public final class RunRules {
       Triggers.blocked(run)
           .forEach((task, need) -> end(task, TaskState.SKIPPED, FrozenText.NEEDS + need));
     } while (run.changes().size() > changes);
-  }
-
-  private boolean hasRetries(int task) {
-    return Adoption.tries(run.task(task)) < run.taskSpec(task).attemptsMax()
-        && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
-  }
-
-  /** A task that only waits has lost nothing with its worker: it looks again from another one. */
-  private boolean goesOnWaiting(int task, Outcome outcome) {
-    return outcome.state() == AttemptState.LOST
-        && run.taskSpec(task).action() instanceof Action.WaitFor
-        && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
-  }
-
-  /** What a run's tasks hand on is kept with it, so there is a limit for all of them together. */
-  private Outcome bounded(Outcome outcome) {
-    if (outcome.values().isEmpty()) {
-      return outcome;
-    }
-    Reuse reuse = run.submission().origin().reuse();
-    long reused = reuse == null ? 0 : reuse.valuesBytes();
-    long bytes = reused + run.tasks().valuesBytes() + Tasks.bytes(outcome.values());
-    if (bytes <= Outcome.RUN_VALUES_BYTES_MAX) {
-      return outcome;
-    }
-    String limit = Outcome.RUN_VALUES_BYTES_MAX + " bytes";
-    String current =
-        "the run's task outputs exceed "
-            + limit
-            + "; write large data to a file, and output its name";
-    String earlier =
-        "the tasks of the run have handed on more than "
-            + limit
-            + ": write what is long to a file, and hand on its name";
-    return Outcome.failed(
-        ErrorCode.TASK_OUTPUTS_TOO_LARGE, context.level().wording(current, earlier));
-  }
-
-  private void retry(int task, double random) {
-    long delay = run.taskSpec(task).retry().delayMs(Adoption.tries(run.task(task)), random);
-    emit(new RunEvent.TaskReady(run.id(), task, delay > 0 ? nowMs + delay : 0, nowMs));
-  }
-
-  private String describe(int task, Outcome outcome) {
-    String what = outcome.message().isEmpty() ? outcome.state().name() : outcome.message();
-    if (outcome.state() == AttemptState.TIMED_OUT) {
-      what = "timed out after " + Spans.text(run.taskSpec(task).timeoutMs());
-    }
-    int attempts = run.task(task).attempts().size();
-    return attempts == 1 ? what : what + " (attempt " + attempts + ")";
   }
 
   // ---- the graph -----------------------------------------------------------------------------
@@ -258,12 +199,14 @@ public final class RunRules {
       }
       int over = unsettled.remove();
       for (int task : Triggers.concerned(run, over)) {
-        if (endsBefore(task)) {
+        if (run.task(task).state() == TaskState.WAITING && endsBefore(task)) {
           unsettled.add(task);
         }
       }
       if (makeRoom) {
-        FanOutLimit.next(run, over).stream().filter(this::endsOnEntry).forEach(unsettled::add);
+        FanOutLimit.next(run, over, makers).stream()
+            .filter(this::endsOnEntry)
+            .forEach(unsettled::add);
       }
     }
   }
@@ -290,8 +233,8 @@ public final class RunRules {
 
   /** Lets the next item of a limited loop start. Returns whether it has a result instead. */
   private boolean endsOnEntry(int task) {
-    if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start && !reuses(task)) {
-      emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
+    if (Triggers.of(run, task, context) instanceof Triggers.Verdict.Start) {
+      admit(task);
     }
     return run.task(task).state().terminal();
   }
@@ -311,23 +254,31 @@ public final class RunRules {
     return run.submission().origin().reuse() != null
         && run.taskSpec(task).needs().stream()
             .map(run.spec()::indexOf)
-            .anyMatch(
-                part ->
-                    isLeftOut(part)
-                        || (standsForOthers(part) && run.task(part).state() == TaskState.SKIPPED));
+            .anyMatch(part -> isLeftOut(part) || (standsForOthers(part) && hasPartLeftOut(part)));
   }
 
   private void start(int task) {
     TaskSpec spec = run.taskSpec(task);
     if (standsForOthers(task) && hasPartLeftOut(task)) {
       end(task, TaskState.SKIPPED, "some of its tasks were not selected");
+    } else if (Upstream.isLoop(spec)
+        && spec.maySkipItself()
+        && Upstream.results(run, spec.needs()).contains(Upstream.Result.SKIPPED)) {
+      end(task, TaskState.SKIPPED, "an item was skipped");
     } else if (standsForOthers(task)) {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
-    } else if (spec.fanOut().isDue() || spec.action() instanceof Action.SubJob) {
-      if (!reuses(task)) {
-        makers.add(task);
-      }
-    } else if (!FanOutLimit.waits(run, task) && !reuses(task)) {
+    } else if (!FanOutLimit.waits(run, task)) {
+      admit(task);
+    }
+  }
+
+  private void admit(int task) {
+    if (reuses(task)) {
+      return;
+    }
+    if (run.taskSpec(task).expands()) {
+      makers.add(task);
+    } else {
       emit(new RunEvent.TaskReady(run.id(), task, 0, nowMs));
     }
   }
@@ -382,7 +333,7 @@ public final class RunRules {
       return;
     }
     // What was skipped was not needed, unless something has failed.
-    boolean succeeded = run.tasks().stream().noneMatch(t -> t.state().failure());
+    boolean succeeded = IntStream.range(0, run.tasks().size()).noneMatch(run::failsRun);
     // Whoever asked to stop too late gets what has become of it.
     RunState end =
         succeeded
@@ -398,7 +349,9 @@ public final class RunRules {
 
   private String failure() {
     for (int task = 0; task < run.tasks().size(); task++) {
-      if (run.task(task).state() == TaskState.FAILED && !standsForOthers(task)) {
+      if (run.task(task).state() == TaskState.FAILED
+          && !standsForOthers(task)
+          && run.failsRun(task)) {
         return "task " + run.taskSpec(task).name() + ": " + run.task(task).message();
       }
     }

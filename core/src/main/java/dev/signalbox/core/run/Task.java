@@ -1,7 +1,9 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Bounds;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -11,8 +13,14 @@ import java.util.Optional;
  * @param message for people
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
+ * @param stored its state from earlier runs, as read for its last attempt
  */
-public record Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
+public record Task(
+    TaskState state,
+    String message,
+    long notBeforeMs,
+    List<Attempt> attempts,
+    Map<String, String> stored) {
   /** Shared by all tasks that wait, of which there may be millions. */
   public static final Task WAITING = new Task(TaskState.WAITING, "", 0, List.of());
 
@@ -21,6 +29,15 @@ public record Task(TaskState state, String message, long notBeforeMs, List<Attem
 
   public Task {
     attempts = List.copyOf(attempts);
+    stored = Bounds.copy(stored);
+  }
+
+  public Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
+    this(state, message, notBeforeMs, attempts, Map.of());
+  }
+
+  Task withStored(Map<String, String> values) {
+    return new Task(state, message, notBeforeMs, attempts, values);
   }
 
   public Optional<Attempt> last() {
@@ -41,19 +58,19 @@ public record Task(TaskState state, String message, long notBeforeMs, List<Attem
   public Task assigned(Attempt attempt) {
     List<Attempt> all = new ArrayList<>(attempts);
     all.add(attempt);
-    return new Task(TaskState.RUNNING, "", 0, all);
+    return new Task(TaskState.RUNNING, "", 0, all, stored);
   }
 
   public Task withLast(Attempt attempt) {
     if (attempts.size() == 1) {
-      return new Task(state, message, notBeforeMs, List.of(attempt));
+      return new Task(state, message, notBeforeMs, List.of(attempt), stored);
     }
     List<Attempt> all = new ArrayList<>(attempts);
     all.set(all.size() - 1, attempt);
-    return new Task(state, message, notBeforeMs, all);
+    return new Task(state, message, notBeforeMs, all, stored);
   }
 
   public Task ended(TaskState end, String why) {
-    return new Task(end, why, 0, attempts);
+    return new Task(end, why, 0, attempts, stored);
   }
 }

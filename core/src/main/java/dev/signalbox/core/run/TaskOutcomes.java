@@ -16,13 +16,17 @@ public final class TaskOutcomes {
   /** The tasks that were skipped because of a failure, and not by a condition or by a user. */
   public static BitSet upstreamFailed(Run run) {
     Deque<Integer> open = new ArrayDeque<>();
-    indexes(run).filter(task -> run.task(task).state().failure()).forEach(open::add);
+    indexes(run)
+        .filter(task -> run.task(task).state().failure() && !Upstream.isTolerated(run, task))
+        .forEach(open::add);
     BitSet reached = new BitSet();
     BitSet blocked = new BitSet();
     while (!open.isEmpty()) {
       for (int dependent : run.spec().tasks().dependents(open.remove())) {
         Task task = run.task(dependent);
-        if (task.state() == TaskState.SKIPPED && !reached.get(dependent)) {
+        if (task.state() == TaskState.SKIPPED
+            && !reached.get(dependent)
+            && Upstream.passesFailures(run, dependent)) {
           reached.set(dependent);
           blocked.set(dependent, task.message().startsWith(FrozenText.NEEDS));
           open.add(dependent);
@@ -41,6 +45,7 @@ public final class TaskOutcomes {
         .filter(change -> change.state() == TaskState.FAILED.ordinal())
         .map(Change::task)
         .filter(task -> !run.taskSpec(task).standsForOthers())
+        .filter(run::failsRun)
         .sorted(
             Comparator.comparing(
                 task -> !run.message().startsWith("task " + run.taskSpec(task).name() + ": ")))

@@ -7,17 +7,16 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Whether a task of a run may start, by its rule and by what it needs. */
 final class Triggers {
@@ -51,11 +50,22 @@ final class Triggers {
       boolean allMustEnd =
           !state.failure() || run.taskSpec(task).when().rule() != TriggerRule.ALL_SUCCEEDED;
       if (run.task(task).state() == TaskState.WAITING
-          && !(allMustEnd && waitsForAnother(run, task))) {
+          && (!(allMustEnd && waitsForAnother(run, task)) || startsEarly(run, task, ended))) {
         concerned.add(task);
+      } else if (Upstream.isLoop(run.taskSpec(task))) {
+        run.spec().tasks().dependents(task).stream()
+            .filter(next -> startsEarly(run, next, ended))
+            .forEach(concerned::add);
       }
     }
     return concerned;
+  }
+
+  private static boolean startsEarly(Run run, int task, int ended) {
+    TriggerRule rule = run.taskSpec(task).when().rule();
+    return rule.startsEarly()
+        && run.task(task).state() == TaskState.WAITING
+        && Upstream.satisfies(rule, Set.of(Upstream.result(run, ended)));
   }
 
   /** Tasks start in order, so the last is about the last to end: of ten thousand, one is asked. */
@@ -81,7 +91,7 @@ final class Triggers {
     FeatureLevel level = context.level();
     try {
       String isFalse = level.wording("condition is false: ", "it is not so that ");
-      return Condition.parse(condition).holds(names(run, task, context))
+      return Condition.parse(condition, run.taskSpec(task)).holds(names(run, task, context))
           ? START
           : new Verdict.Skip(isFalse + Bounds.cut(condition, CONDITION_CHARS_MAX));
     } catch (Condition.ConditionException e) {
@@ -92,7 +102,7 @@ final class Triggers {
     }
   }
 
-  private static Condition.Names names(Run run, int task, RunContext context) {
+  static Condition.Names names(Run run, int task, RunContext context) {
     List<Parameter> declared = run.spec().parameters();
     String parent = run.taskSpec(task).parent();
     if (!parent.isEmpty()
@@ -104,13 +114,18 @@ final class Triggers {
         run.inputs(task), declared, context.level().has(Feature.EXACT_VALUES));
   }
 
-  private static Verdict byRule(Run run, int task) {
+  static Verdict byRule(Run run, int task) {
+    if (!run.taskSpec(task).when().isBasic()) {
+      return byResults(run, task);
+    }
     TriggerRule rule = run.taskSpec(task).when().rule();
     boolean allEnded = true;
     Verdict skip = null;
     for (String need : run.taskSpec(task).needs()) {
       TaskState state = state(run, need);
-      if (rule == TriggerRule.ALL_SUCCEEDED && state.failure()) {
+      if (rule == TriggerRule.ALL_SUCCEEDED
+          && state.failure()
+          && !Upstream.isTolerated(run, run.spec().indexOf(need))) {
         return new Verdict.Skip(FrozenText.NEEDS + need);
       }
       if (rule == TriggerRule.ALL_SUCCEEDED && state == TaskState.SKIPPED && skip == null) {
@@ -130,35 +145,47 @@ final class Triggers {
     return skip == null ? ended(run, task, rule) : skip;
   }
 
-  private static Verdict ended(Run run, int task, TriggerRule rule) {
-    return switch (rule) {
-      case ALL_SUCCEEDED, ALL_DONE, ALWAYS -> START;
-      case ANY_FAILED ->
-          failed(run, task).isPresent() ? START : new Verdict.Skip("nothing it needs has failed");
-      case NONE_FAILED ->
-          failed(run, task)
-              .<Verdict>map(need -> new Verdict.Skip(FrozenText.NEEDS + need))
-              .orElse(START);
-    };
+  /** A skip waits for all dependencies, so that its cause does not depend on their order. */
+  private static Verdict byResults(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    boolean waits = waitsForAnother(run, task);
+    if (waits && !spec.when().rule().startsEarly()) {
+      return WAIT;
+    }
+    Set<Upstream.Result> results = Upstream.results(run, spec.needs());
+    if (spec.when().rules().stream().allMatch(rule -> Upstream.satisfies(rule, results))) {
+      return START;
+    }
+    return waits ? WAIT : skip(run, task, "its trigger rule is not met: " + spec.when().words());
   }
 
-  /** The task before this one that has failed, if there is one: skipped ones are looked through. */
-  static Optional<String> failed(Run run, int task) {
-    Deque<String> open = new ArrayDeque<>(run.taskSpec(task).needs());
-    TreeSet<String> seen = new TreeSet<>(open);
-    while (!open.isEmpty()) {
-      String need = open.remove();
-      TaskState state = state(run, need);
-      if (state.failure()) {
-        return Optional.of(need);
-      }
-      if (state == TaskState.SKIPPED) {
-        run.taskSpec(run.spec().indexOf(need)).needs().stream()
-            .filter(seen::add)
-            .forEach(open::add);
-      }
+  private static Verdict skip(Run run, int task, String unlessFailed) {
+    return new Verdict.Skip(
+        Upstream.failure(run, task)
+            .filter(_ -> Upstream.passesFailures(run, task))
+            .map(need -> FrozenText.NEEDS + need)
+            .orElse(unlessFailed));
+  }
+
+  private static Verdict ended(Run run, int task, TriggerRule rule) {
+    TaskSpec spec = run.taskSpec(task);
+    if (rule == TriggerRule.ANY_FAILED) {
+      return Upstream.failure(run, task).isPresent()
+              || spec.needs().stream().anyMatch(need -> state(run, need).failure())
+          ? START
+          : new Verdict.Skip("nothing it needs has failed");
     }
-    return Optional.empty();
+    if (rule == TriggerRule.NONE_FAILED) {
+      return Upstream.failure(run, task)
+          .<Verdict>map(need -> new Verdict.Skip(FrozenText.NEEDS + need))
+          .orElse(START);
+    }
+    List<String> setups = spec.get(TaskOption.TEARS_DOWN);
+    return setups.isEmpty()
+            || Upstream.results(run, setups.stream().map(spec::sibling).toList())
+                .contains(Upstream.Result.SUCCEEDED)
+        ? START
+        : skip(run, task, "there is nothing to tear down");
   }
 
   /** Each waiting task with its first dependency that has ended without success. */

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
@@ -7,6 +8,7 @@ import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.FirstRelease;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
@@ -110,6 +112,16 @@ final class ClientCommands {
     }
     if (!tasks.stream().allMatch(task -> isMarkable(run.get(), task, wider))) {
       return Step.rejected(Reason.TASK_BEGUN, mark.run() + "/" + mark.task());
+    }
+    // The items of a plain list have the same tasks before and after them.
+    Optional<String> approval =
+        Approvals.bypassedByMark(run.get(), tasks.getFirst(), mark.state(), step.state.jobs());
+    if (approval.isPresent()) {
+      return Step.rejected(
+          ErrorCode.APPROVAL_REQUIRED,
+          "this would bypass the approval in task "
+              + approval.get()
+              + "; approve or reject that, or cancel the run");
     }
     for (int task : tasks) {
       // Marking one item can decide another, such as the next stage of its program.

@@ -5,6 +5,7 @@ import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.auth.AuthRecord;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.NamespaceLine;
@@ -12,6 +13,7 @@ import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
@@ -21,6 +23,7 @@ import dev.signalbox.core.schedule.BackfillOrder;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.validation.DefaultEngines;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -288,6 +291,41 @@ public sealed interface Command {
     public ChangeAuth {
       before = List.copyOf(before);
       after = List.copyOf(after);
+    }
+  }
+
+  /** Creates or resizes a pool. With 0 slots none of its tasks start, and -1 deletes it. */
+  record SetPool(String name, int slots) implements Command {
+    public SetPool {
+      FullName.require("pool", name);
+      if (slots < -1 || slots > PoolUse.SLOTS_MAX) {
+        throw new IllegalArgumentException("a pool of " + slots + " slots");
+      }
+    }
+  }
+
+  /** Approves or rejects an open approval. */
+  record AnswerApproval(
+      RunId run,
+      String task,
+      boolean approved,
+      Map<String, String> inputs,
+      String by,
+      String reason)
+      implements Command {
+    public AnswerApproval {
+      inputs = Bounds.copy(inputs);
+      by = Bounds.message(by);
+      reason = Bounds.message(reason);
+    }
+  }
+
+  /** A user changes these values of a task's state, or deletes all of it if there are none. */
+  record SetTaskState(StateKey key, Map<String, String> values, String author) implements Command {
+    public SetTaskState {
+      FullName.require("job", key.job());
+      values = Bounds.copy(values);
+      author = Bounds.cut(author, Bounds.NAME_CHARS_MAX);
     }
   }
 }

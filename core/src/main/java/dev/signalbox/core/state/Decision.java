@@ -77,6 +77,8 @@ public sealed interface Decision {
     AUTH_CHANGED,
     TOO_MANY_AUTH_RECORDS,
     /** A late copy of a forwarded command, which its sender no longer waits for. */
-    ABANDONED
+    ABANDONED,
+    /** The detail is the whole message, with its error code. */
+    CODED
   }
 }

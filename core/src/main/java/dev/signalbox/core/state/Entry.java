@@ -12,6 +12,7 @@ import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
@@ -71,6 +72,9 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int REENCRYPT_VALUE = 38;
   private static final int FILL_EXCEPT = 39;
   private static final int FORWARDED = 40;
+  private static final int SET_POOL = 41;
+  private static final int ANSWER_APPROVAL = 42;
+  private static final int SET_TASK_STATE = 43;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -174,11 +178,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.ReportStarted c -> writeKey(c.key(), out.u8(STARTED)).varint(c.startedMs());
       case Command.ReportEnded c -> writeEnd(c, out);
       case Command.RaiseLevel c -> out.u8(RAISE_LEVEL).varint(c.level().number());
-      case Command.DrainWorker c ->
-          out.uses(Feature.WORKER_POLICY)
-              .u8(DRAIN_WORKER)
-              .string(c.worker().value())
-              .bool(c.drained());
+      case Command.DrainWorker c -> writeDrain(c, out);
       case Command.SetLease c -> out.uses(Feature.WORKER_POLICY).u8(SET_LEASE).varint(c.leaseMs());
       case Command.ReportServer c -> writeServer(c, out);
       case Command.PassTime c -> out.u8(PASS_TIME);
@@ -204,6 +204,10 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.ConfigureQueue c -> out.u8(QUEUE).string(c.name()).varint(c.concurrency());
       case Command.ConfigureEngines c -> c.engines().write(out.u8(ENGINES));
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
+      case Command.SetPool c ->
+          out.uses(Feature.POOLS).u8(SET_POOL).string(c.name()).zigzag(c.slots());
+      case Command.AnswerApproval c -> writeAnswer(c, out);
+      case Command.SetTaskState c -> writeTaskState(c, out);
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
     }
   }
@@ -211,6 +215,20 @@ public record Entry(long timeMs, List<Command> commands) {
   private static void writeForwarded(Command.Forwarded c, ByteWriter out) {
     out.uses(Feature.FORWARDED_COMMANDS).u8(FORWARDED).i64(c.sender());
     write(c.command(), out.varint(c.sequence()).varint(c.oldestPending()));
+  }
+
+  private static void writeDrain(Command.DrainWorker c, ByteWriter out) {
+    out.uses(Feature.WORKER_POLICY).u8(DRAIN_WORKER).string(c.worker().value()).bool(c.drained());
+  }
+
+  private static void writeAnswer(Command.AnswerApproval c, ByteWriter out) {
+    out.uses(Feature.APPROVALS).u8(ANSWER_APPROVAL).varint(c.run().value()).string(c.task());
+    out.bool(c.approved()).map(c.inputs()).string(c.by()).string(c.reason());
+  }
+
+  private static void writeTaskState(Command.SetTaskState c, ByteWriter out) {
+    out.uses(Feature.TASK_STATE).u8(SET_TASK_STATE).string(c.key().job()).string(c.key().task());
+    out.map(c.values()).string(c.author());
   }
 
   private static void writeServer(Command.ReportServer c, ByteWriter out) {
@@ -310,6 +328,18 @@ public record Entry(long timeMs, List<Command> commands) {
               new WorkerId(in.string()), in.count(Integer.MAX_VALUE), in.strings());
       case LOSE, LOSE_AND_HAND_OVER ->
           new Command.LoseWorker(new WorkerId(in.string()), in.f64(), kind != LOSE);
+      case ANSWER_APPROVAL ->
+          new Command.AnswerApproval(
+              new RunId(in.varint()), in.string(), in.bool(), in.map(), in.string(), in.string());
+      default -> readSetting(kind, in);
+    };
+  }
+
+  private static Command readSetting(int kind, ByteReader in) {
+    return switch (kind) {
+      case SET_POOL -> new Command.SetPool(in.string(), in.zigzagInt());
+      case SET_TASK_STATE ->
+          new Command.SetTaskState(new StateKey(in.string(), in.string()), in.map(), in.string());
       case SHARE_VALUE, DELETE_VALUE -> readValue(in, kind == DELETE_VALUE);
       case REENCRYPT_VALUE -> readReencryption(in);
       case CHANGE_AUTH -> new Command.ChangeAuth(AuthCodec.read(in), AuthCodec.read(in));

@@ -74,4 +74,9 @@ public sealed interface Event {
   record LevelRaised(FeatureLevel level) implements Event {}
 
   record PolicyChanged(WorkerPolicy policy) implements Event {}
+
+  /** A negative size deletes the pool. */
+  record PoolConfigured(String name, int slots) implements Event {}
+
+  record TaskStateStored(TaskStates.Stored state) implements Event {}
 }

@@ -71,7 +71,10 @@ final class LeaderCommands {
       return Step.rejected(Reason.UNKNOWN_RUN, assign.run().toString());
     }
     Run run = found.get();
-    if (state.held(run) || !mayStart(run, assign)) {
+    if (state.held(run)
+        || !mayStart(run, assign)
+        || !Requirements.of(run, assign.task()).claims().stream()
+            .allMatch(state.lines().pools()::hasRoom)) {
       return Step.rejected(Reason.TASK_NOT_READY, run.id() + "/" + assign.task());
     }
     Optional<WorkerSlots> worker = state.worker(assign.worker());
@@ -95,8 +98,14 @@ final class LeaderCommands {
     if (run.state() == RunState.QUEUED) {
       step.emit(new RunEvent.RunStarted(run.id(), state.clockMs()));
     }
+    TaskStateCommands.read(step, run, task);
     step.emit(
         new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
+    if (run.taskSpec(task).startsRun()) {
+      DetachedJobs.start(step, run, task);
+    } else if (run.taskSpec(task).isApproval() && run.task(task).attempts().isEmpty()) {
+      ApprovalCommands.opened(step, run, task);
+    }
   }
 
   private static boolean mayStart(Run run, Command.AssignAttempt assign) {

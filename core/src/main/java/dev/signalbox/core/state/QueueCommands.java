@@ -1,11 +1,18 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.queue.Namespaces;
+import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.Decision.Reason;
+import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.DefaultEngines;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Which queues there are, and how many of their runs may go on at a time. */
 final class QueueCommands {
@@ -61,5 +68,36 @@ final class QueueCommands {
       step.emit(new Event.QueueConfigured(name, concurrency, own));
     }
     return step.accepted();
+  }
+
+  static Decision setPool(Step step, Command.SetPool set) {
+    Map<String, Integer> pools = step.state.lines().pools().sizes();
+    if (set.slots() < 0 && !pools.containsKey(set.name())) {
+      return Step.rejected(
+          ErrorCode.POOL_NOT_FOUND, "pool " + Quoting.quote(set.name()) + " does not exist");
+    }
+    if (set.slots() < 0
+        && step.state.runs().values().stream().anyMatch(run -> needsPool(run, set.name()))) {
+      return Step.rejected(
+          ErrorCode.POOL_IN_USE,
+          "unfinished tasks use pool "
+              + Quoting.quote(set.name())
+              + "; wait for their runs, or cancel them");
+    }
+    if (!pools.containsKey(set.name()) && pools.size() >= Pools.COUNT_MAX) {
+      return Step.rejected(
+          ErrorCode.TOO_MANY_POOLS,
+          "the cluster has " + Pools.COUNT_MAX + " pools; delete unused ones");
+    }
+    step.emit(new Event.PoolConfigured(set.name(), set.slots()));
+    return step.accepted();
+  }
+
+  private static boolean needsPool(Run run, String pool) {
+    return IntStream.range(0, run.tasks().size())
+        .anyMatch(
+            task ->
+                !run.task(task).state().terminal()
+                    && run.taskSpec(task).get(TaskOption.POOL).name().equals(pool));
   }
 }

@@ -3,9 +3,12 @@ package dev.signalbox.core.state;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.QueueLine;
+import dev.signalbox.core.queue.Requirements;
 import dev.signalbox.core.queue.RunGroup;
 import dev.signalbox.core.queue.WorkerSlots;
 import dev.signalbox.core.run.Adoption;
@@ -21,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Says of a live run what it waits for. */
@@ -97,7 +101,18 @@ public final class Reasons {
               + by);
     } else {
       Optional<RunGroup> group = state.lines().group(run.submission()).filter(RunGroup::full);
-      add("", group.map(this::full).orElseGet(this::slot));
+      add(
+          "",
+          group
+              .map(this::full)
+              .or(
+                  () ->
+                      IntStream.range(0, run.tasks().size())
+                          .filter(task -> run.task(task).state() == TaskState.READY)
+                          .mapToObj(this::limit)
+                          .flatMap(Optional::stream)
+                          .findFirst())
+              .orElseGet(this::slot));
     }
   }
 
@@ -156,6 +171,13 @@ public final class Reasons {
           needs.isEmpty()
               ? "waits for other items: at most " + atMost + " run at a time"
               : "waits for " + needs);
+    } else if (task.notBeforeMs() > 0 && Adoption.tries(task) == 0) {
+      reasons.add(
+          new Reason(
+              name,
+              "repeats until its condition holds; attempt " + (task.attempts().size() + 1),
+              task.notBeforeMs(),
+              false));
     } else if (task.state() == TaskState.READY && task.notBeforeMs() > 0) {
       String last = task.last().map(attempt -> attempt.message()).orElse("");
       String text =
@@ -167,10 +189,52 @@ public final class Reasons {
               + run.taskSpec(index).attemptsMax();
       reasons.add(new Reason(name, text, task.notBeforeMs(), false));
     } else if (task.state() == TaskState.READY) {
-      add(name, slot());
+      add(name, limit(index).orElseGet(this::slot));
     } else if (task.state() == TaskState.RUNNING) {
       running(index);
     }
+  }
+
+  /** The pool or other limit that has no room for the task. */
+  private Optional<String> limit(int task) {
+    return Requirements.of(run, task).claims().stream()
+        .filter(claim -> !state.lines().pools().hasRoom(claim))
+        .findFirst()
+        .map(
+            claim ->
+                switch (claim.kind()) {
+                  case JOB ->
+                      "waits for other tasks: at most "
+                          + claim.slots()
+                          + " of its job run at a time";
+                  case STATE -> "waits for the same task of another run, which uses its state";
+                  case POOL -> pool(claim);
+                });
+  }
+
+  private String pool(Claim claim) {
+    Pools pools = state.lines().pools();
+    String advice = "; run: signalbox pool set " + claim.name() + " --slots N";
+    if (!pools.sizes().containsKey(claim.name())) {
+      return "its pool " + claim.name() + " does not exist" + advice;
+    }
+    return "waits for pool %s: it needs %d, and %d of %d slots are in use"
+            .formatted(claim.name(), claim.weight(), pools.used(claim), pools.slots(claim))
+        + (claim.weight() > pools.slots(claim) ? advice : "");
+  }
+
+  private String describe(TaskSpec task, Action.WaitFor wait, String worker) {
+    if (task.isApproval()) {
+      return "waits for approval: %s To answer, run: signalbox approve|reject %s %s"
+          .formatted(wait.what(), run.id(), task.name());
+    }
+    if (!wait.isProbe()) {
+      return wait.delayMs() > 0
+          ? "waits for " + Spans.text(wait.delayMs())
+          : "waits until " + wait.what();
+    }
+    return "waits for %s; %s checks every %s and writes the results to the task's log"
+        .formatted(wait.what(), worker, Spans.text(wait.everyMs()));
   }
 
   private void running(int task) {
@@ -187,16 +251,7 @@ public final class Reasons {
     }
     try {
       if (Parameters.resolve(spec, run.inputs(task)).action() instanceof Action.WaitFor wait) {
-        String every = Spans.text(wait.everyMs());
-        add(
-            spec.name(),
-            "waits for "
-                + wait.what()
-                + "; "
-                + worker
-                + " checks every "
-                + every
-                + " and writes the results to the task's log");
+        add(spec.name(), describe(spec, wait, worker));
       }
     } catch (Parameters.UnknownParameterException e) {
       add(spec.name(), "is about to fail: " + e.getMessage());

@@ -4,6 +4,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -12,12 +13,13 @@ import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Spans;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs that begin by themselves. A tick and its run are in one entry: so each tick has one run at
  * most, whoever leads, and however often time is told.
  */
-final class ScheduleCommands {
+public final class ScheduleCommands {
   /** So that one entry's work stays bounded; the rest is due with the next. */
   private static final int PLANS_MAX = 1_000;
 
@@ -70,15 +72,13 @@ final class ScheduleCommands {
     if (state.liveRuns() >= State.LIVE_RUNS_MAX || !state.hasQueue(job.spec().queue())) {
       return false;
     }
-    Submission submission =
-        new Submission(
-            job.spec(),
-            plan.ticks().getFirst().params(),
-            job.priority(),
-            0,
-            Cause.SCHEDULE,
-            "",
-            Origin.ofVersion(job.latest().number()));
+    // Whether the run is the latest is known once the leader has found the next time.
+    if (plan.wanting()
+        && plan.knownMs() < state.clockMs()
+        && RunFacts.mayBeRead(job.spec(), state.level())) {
+      return false;
+    }
+    Submission submission = submission(job, plan.ticks().getFirst());
     if (JobLimits.refuses(state, submission)) {
       step.emit(new Event.TickDecided(plan.job(), 0));
       return true;
@@ -106,6 +106,17 @@ final class ScheduleCommands {
     return true;
   }
 
+  private static Submission submission(RegisteredJob job, Tick tick) {
+    return new Submission(
+        job.spec(),
+        tick.params(),
+        job.priority(),
+        0,
+        Cause.SCHEDULE,
+        "",
+        Origin.ofVersion(job.latest().number()));
+  }
+
   /** There is no run yet that could be late, so the tick has its deadline. */
   private static void await(Step step, Plan plan, RegisteredJob job, String lack) {
     Tick tick = plan.ticks().getFirst();
@@ -117,5 +128,20 @@ final class ScheduleCommands {
           new Event.TickLate(
               plan.job(), "its run for " + tick.text() + " still waits for " + lack));
     }
+  }
+
+  /** Records whether the job's schedule has passed a later time than the run's. */
+  public static Submission withLatest(State state, Submission run) {
+    Plan plan =
+        run.origin().version() > 0 ? state.plans().get(run.spec().name()).orElse(null) : null;
+    if (plan == null || !RunFacts.mayBeRead(run.spec(), state.level())) {
+      return run;
+    }
+    long tickMs = Tick.timeMsOf(run.params()).orElse(Long.MAX_VALUE);
+    boolean passed =
+        plan.skippedMs() > tickMs
+            || Stream.concat(plan.ran().stream(), plan.ticks().stream().map(Tick::timeMs))
+                .anyMatch(ms -> ms > tickMs && ms <= state.clockMs());
+    return passed ? RunFacts.outdated(run) : run;
   }
 }

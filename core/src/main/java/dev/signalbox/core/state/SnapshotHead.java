@@ -30,11 +30,16 @@ final class SnapshotHead {
   private static final Extensions.Field FORWARDED =
       new Extensions.Field(6, Feature.FORWARDED_COMMANDS);
 
+  private static final Extensions.Field POOLS = new Extensions.Field(7, Feature.POOLS);
+  private static final Extensions.Field TASK_STATES = new Extensions.Field(8, Feature.TASK_STATE);
+
   private SnapshotHead() {}
 
   static State readExtensions(ByteReader in, FeatureLevel implied) {
     Extensions fields =
-        Extensions.read(in, List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH, RESULTS, FORWARDED));
+        Extensions.read(
+            in,
+            List.of(LEVELS, POLICY, SERVERS_DOWN, AUTH, RESULTS, FORWARDED, POOLS, TASK_STATES));
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));
@@ -49,31 +54,43 @@ final class SnapshotHead {
         .ifPresent(all -> state.evolve(new Event.AuthChanged(List.of(), AuthCodec.read(all))));
     fields.get(RESULTS).ifPresent(state.results()::read);
     fields.get(FORWARDED).ifPresent(state.forwarded()::read);
+    fields.get(POOLS).ifPresent(state.lines().pools()::read);
+    fields.get(TASK_STATES).ifPresent(state.taskStates()::read);
     return state;
+  }
+
+  private static Extensions extensions(State state) {
+    Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
+    if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
+      fields.put(POLICY, state.lines().policy()::write);
+    }
+    List<String> down = state.alerts().serversDown();
+    if (!down.isEmpty()) {
+      fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
+    }
+    List<AuthRecord> auth = state.auth().all();
+    if (!auth.isEmpty()) {
+      fields.put(AUTH, value -> AuthCodec.write(auth, value));
+    }
+    if (!state.results().isEmpty()) {
+      fields.put(RESULTS, state.results()::write);
+    }
+    if (!state.forwarded().isEmpty()) {
+      fields.put(FORWARDED, state.forwarded()::write);
+    }
+    if (!state.lines().pools().sizes().isEmpty()) {
+      fields.put(POOLS, state.lines().pools()::write);
+    }
+    if (!state.taskStates().isEmpty()) {
+      fields.put(TASK_STATES, state.taskStates()::write);
+    }
+    return fields;
   }
 
   static byte[] write(State state, boolean extended) {
     ByteWriter out = new ByteWriter(1024);
     if (extended) {
-      Extensions fields = new Extensions().put(LEVELS, state.levels()::write);
-      if (!state.lines().policy().equals(WorkerPolicy.NONE)) {
-        fields.put(POLICY, state.lines().policy()::write);
-      }
-      List<String> down = state.alerts().serversDown();
-      if (!down.isEmpty()) {
-        fields.put(SERVERS_DOWN, value -> value.strings(down, down.size()));
-      }
-      List<AuthRecord> auth = state.auth().all();
-      if (!auth.isEmpty()) {
-        fields.put(AUTH, value -> AuthCodec.write(auth, value));
-      }
-      if (!state.results().isEmpty()) {
-        fields.put(RESULTS, state.results()::write);
-      }
-      if (!state.forwarded().isEmpty()) {
-        fields.put(FORWARDED, state.forwarded()::write);
-      }
-      fields.write(out);
+      extensions(state).write(out);
     }
     out.varint(state.index()).varint(state.timeMs());
     out.varint(state.nextRun()).varint(state.nextFence());

@@ -60,6 +60,7 @@ public final class State {
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans = new Plans(runs.all()::containsKey, this::level);
   private final JobResults results = new JobResults();
+  private final TaskStates taskStates = new TaskStates();
   private volatile JobRegistry jobs = JobRegistry.NONE;
   private volatile Backfills backfills = Backfills.NONE;
   private volatile SharedValues values = SharedValues.NONE;
@@ -123,6 +124,10 @@ public final class State {
   /** The jobs that are kept. May be read by any thread. */
   public JobRegistry jobs() {
     return jobs;
+  }
+
+  public TaskStates taskStates() {
+    return taskStates;
   }
 
   public JobResults results() {
@@ -260,6 +265,8 @@ public final class State {
       }
       case Event.ClockSet(long ahead) -> setClock(ahead);
       case Event.QueueConfigured e -> lines.configure(e.name(), e.concurrency(), e.own());
+      case Event.PoolConfigured e -> lines.pools().configure(e.name(), e.slots());
+      case Event.TaskStateStored e -> taskStates.put(e.state());
       case Event.EnginesConfigured e -> lines.configure(e.engines());
       case Event.NamespaceWeighed e -> lines.namespaces().weigh(e.name(), e.weight());
       case Event.JobsChanged(List<RegisteredJob> changed, List<String> gone) -> {

@@ -38,6 +38,9 @@ final class StateMachine {
       case Command.ConfigureEngines c -> QueueCommands.configure(step, c.engines());
       case Command.ConfigureQueue c -> QueueCommands.configure(step, c.name(), c.concurrency());
       case Command.WeighNamespace c -> QueueCommands.weigh(step, c.name(), c.weight());
+      case Command.SetPool c -> QueueCommands.setPool(step, c);
+      case Command.AnswerApproval c -> ApprovalCommands.answer(step, c);
+      case Command.SetTaskState c -> TaskStateCommands.set(step, c);
       case Command.SetQueue c -> QueueCommands.set(step, c.name(), c.concurrency());
     };
   }

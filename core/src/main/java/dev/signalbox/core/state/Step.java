@@ -1,8 +1,10 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.RunEvolution;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.StopCause;
@@ -35,7 +37,13 @@ final class Step {
   Run emit(RunEvent event) {
     events.add(new Event.OfRun(event));
     Run run = state.evolve(event);
-    Effect.of(event, run).ifPresent(effects::add);
+    Effect.of(event, run)
+        .filter(_ -> !run.taskSpec(RunEvolution.taskOf(event)).startsRun())
+        .ifPresent(effects::add);
+    if (event instanceof RunEvent.AttemptEnded end) {
+      TaskStateCommands.after(state, run, end.task(), end.outcome())
+          .ifPresent(next -> emit(new Event.TaskStateStored(next)));
+    }
     if (run.state().terminal()) {
       ended.add(run);
     }
@@ -67,7 +75,7 @@ final class Step {
 
   private RunId submit(Submission submission, Variables variables, Consumer<RunId> begun) {
     RunId id = new RunId(state.nextRun());
-    Submission whole = submission.withVariables(variables);
+    Submission whole = ScheduleCommands.withLatest(state, submission).withVariables(variables);
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
     DefaultEngines engines = state.lines().engines();
     if (engines.concern(run.spec().queue())) {
@@ -114,5 +122,9 @@ final class Step {
 
   static Decision rejected(Reason reason, String detail) {
     return new Decision.Rejected(reason, detail);
+  }
+
+  static Decision rejected(ErrorCode code, String text) {
+    return rejected(Reason.CODED, code.message(text));
   }
 }

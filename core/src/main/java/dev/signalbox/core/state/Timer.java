@@ -55,12 +55,12 @@ record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<T
       return Optional.of(new Timer(task.notBeforeMs(), id, index, Timer.Kind.RETRY));
     }
     TaskSpec spec = run.taskSpec(index);
-    if (spec.timeoutMs() == 0) {
+    if (spec.attemptMs() == 0) {
       return Optional.empty();
     }
     return task.live()
         .filter(a -> a.state() == AttemptState.RUNNING && a.stop() == StopCause.NONE)
-        .map(a -> beganMs(spec, task, a) + spec.timeoutMs())
+        .map(a -> beganMs(spec, task, a) + spec.attemptMs())
         .map(timeMs -> new Timer(timeMs, id, index, Timer.Kind.ATTEMPT_TIMEOUT));
   }
 

@@ -1,7 +1,9 @@
 package dev.signalbox.core.state;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Reuse;
@@ -49,6 +51,7 @@ final class Weight {
     }
     for (TaskSpec task : spec.tasks()) {
       bytes += TASK_BYTES + texts(task.needs()) + texts(task.env()) + action(task.action());
+      bytes += task.options().isEmpty() ? 0 : TaskOption.bytes(task.withFiles(FileSpec.NONE));
       bytes += texts(task.runsOn()) + text(task.when().condition());
       bytes += texts(task.container().texts()) + texts(task.fanOut().items());
     }
@@ -62,7 +65,8 @@ final class Weight {
       case Action.Sql sql -> text(sql.text()) + text(sql.setup());
       case Action.Fake fake -> text(fake.script());
       case Action.SubJob job -> text(job.name()) + texts(job.params());
-      case Action.WaitFor wait -> text(wait.file()) + text(wait.url()) + text(wait.contains());
+      case Action.WaitFor wait ->
+          text(wait.file()) + text(wait.url()) + text(wait.contains()) + wait.question().length();
     };
   }
 

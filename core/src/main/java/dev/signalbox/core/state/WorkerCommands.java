@@ -1,6 +1,5 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -70,7 +69,7 @@ final class WorkerCommands {
   private static boolean mayHandOver(Run run, int task) {
     return Engines.isInPod(run.taskSpec(task))
         && !run.liveAttempt(task).stop().requested()
-        && run.task(task).attempts().size() <= Bounds.RETRIES_MAX;
+        && run.taskSpec(task).hasRoomAfter(run.task(task).attempts().size());
   }
 
   static Decision waiting(Step step, AttemptKey key, String why) {
@@ -101,7 +100,9 @@ final class WorkerCommands {
     if (report.startedMs() > 0) {
       rules.attemptStarted(task, report.startedMs());
     }
-    rules.attemptEnded(task, report.outcome(), report.random());
+    Run run = step.state.run(key.run()).orElseThrow();
+    rules.attemptEnded(
+        task, TaskStateCommands.checked(step.state, run, task, report.outcome()), report.random());
     return step.accepted(key.run());
   }
 

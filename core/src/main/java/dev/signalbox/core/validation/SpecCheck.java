@@ -8,7 +8,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
@@ -117,7 +116,11 @@ public final class SpecCheck {
     variables("spec.params", spec.params(), Bounds.PARAMS_MAX);
     for (Parameter parameter : spec.parameters()) {
       count(parameter.name());
-      count(parameter.help());
+      count(
+          parameter.help()
+              + parameter.constraints().min()
+              + parameter.constraints().max()
+              + parameter.constraints().pattern());
       parameter.choices().forEach(this::count);
     }
     duration("spec.timeout", spec.timeoutMs());
@@ -157,7 +160,7 @@ public final class SpecCheck {
     } else if (task.action() instanceof Action.WaitFor) {
       require(
           task.equals(
-              plain(task)
+              task.withoutSettings()
                   .withTimeoutMs(task.timeoutMs())
                   .withRunsOn(task.runsOn().toArray(String[]::new))),
           "",
@@ -202,11 +205,13 @@ public final class SpecCheck {
     String condition = task.when().condition();
     if (!condition.isEmpty()) {
       text(".if", condition, Condition.BYTES_MAX);
-      Condition.problem(condition).ifPresent(why -> add(".if", why));
+      Condition.problem(condition, task.get(TaskOption.EXPRESSIONS))
+          .ifPresent(why -> add(".if", why));
     }
     for (String name : Parameters.references(task)) {
       if (Parameters.isOfTask(name)
           && !task.needs().contains(Parameters.taskOf(name))
+          && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
           && !params.containsKey(name)) {
         add("", name + " is of a task that it does not need: add that to its needs");
       }
@@ -320,34 +325,29 @@ public final class SpecCheck {
     }
   }
 
-  /** With nothing but what it does, and when. */
-  private static TaskSpec plain(TaskSpec task) {
-    return TaskSpec.of(task.name(), task.action())
-        .withNeeds(task.needs().toArray(String[]::new))
-        .withWhen(task.when())
-        .withFanOut(task.fanOut())
-        .withFiles(FileSpec.NONE.withInherited(task.files().inherited()))
-        .withParent(task.parent());
-  }
-
   /** What else a task can have, the other job says for each of its own. */
   private void subJob(TaskSpec task) {
     require(
-        task.equals(plain(task)),
+        task.equals(task.withoutSettings()),
         "",
         "a nested job accepts only params, needs and conditions; set other keys in its tasks");
     require(
         task.when().rule() != TriggerRule.ALWAYS,
         ".when",
         "a cancelled run starts no nested job; use all-done");
-    require(task.fanOut().atMost() == 0, ".forEach", "at-most cannot be used with a nested job");
   }
 
   private void waitFor(Action.WaitFor wait) {
     text(".waitFor.file", wait.file(), Bounds.PATH_BYTES_MAX);
+    if (!wait.isProbe()) {
+      text(".waitFor", wait.time() + wait.question(), Bounds.VALUE_BYTES_MAX);
+    }
     text(".waitFor.url", wait.url(), Bounds.PATH_BYTES_MAX);
     text(".waitFor.contains", wait.contains(), Bounds.VALUE_BYTES_MAX);
-    require(wait.file().isEmpty() != wait.url().isEmpty(), ".waitFor", "set either file or url");
+    require(
+        !wait.isProbe() || wait.file().isEmpty() != wait.url().isEmpty(),
+        ".waitFor",
+        "set either file or url");
     require(
         wait.file().isEmpty() || Action.WaitFor.isAbsolute(wait.file()),
         ".waitFor.file",

@@ -3,6 +3,8 @@ package dev.signalbox.core.validation;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.FileSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Collection;
 import java.util.List;
@@ -40,6 +42,7 @@ public final class TaskSize {
         };
     return Bounds.TASK_BYTES
         + program
+        + TaskOption.bytes(task.options().isEmpty() ? task : task.withFiles(FileSpec.NONE))
         + sum(replaced(task), text -> Math.max(1, text.length()))
         + ofTexts(task.env().keySet())
         + ofTexts(task.needs())

@@ -115,7 +115,7 @@ public record Variables(Map<String, String> values, String problem) {
   }
 
   private static void named(TaskSpec task, boolean exact, Set<String> names) {
-    for (String name : Parameters.references(task)) {
+    for (String name : exact ? Parameters.requiredReferences(task) : Parameters.references(task)) {
       if (Parameters.isVariable(name)) {
         names.add(Parameters.nameOfVariable(name));
       }

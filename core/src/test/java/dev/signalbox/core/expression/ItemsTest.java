@@ -1,4 +1,5 @@
 package dev.signalbox.core.expression;
+import dev.signalbox.core.text.JsonArray;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

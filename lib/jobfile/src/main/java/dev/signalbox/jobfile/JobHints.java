@@ -1,4 +1,6 @@
 package dev.signalbox.jobfile;
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.job.FanOut;
 
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -18,7 +20,10 @@ public final class JobHints {
 
   private static final Pattern REFERENCE =
       Pattern.compile("\\$\\{(params|vars|tasks|secrets)\\.([A-Za-z0-9_.-]+)}");
-  private static final Pattern SHELL_VARIABLE =
+  /** Begins like a reference, or like a template of Airflow or GitHub Actions. */
+private static final Pattern NEAR_MISS = Pattern.compile("(?i)\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
+
+private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
@@ -37,7 +42,7 @@ public final class JobHints {
   /** A cheap test of a job file's text. If it is false, the job has no hints. */
   public static boolean mayApply(String file) {
     return (file.contains("$") && (file.contains("env") || REFERENCE.matcher(file).find()))
-        || file.contains("artifacts")
+        || NEAR_MISS.matcher(file).find() || file.contains("run.kind") || file.contains("artifacts")
         || STEP.matcher(file).find();
   }
 
@@ -46,6 +51,7 @@ public final class JobHints {
     JobHints found = new JobHints();
     job.scheduleHints().forEach(hint -> found.hints.put(hint, hint));
     job.spec().tasks().forEach(found::check);
+job.spec().params().forEach((name, value) -> NEAR_MISS.matcher(value).results().forEach(each -> found.hints.putIfAbsent(each.group(), "parameter " + Problems.quote(name) + ": " + each.group() + " is not replaced in a default; use it in the tasks")));
     return found.hints.values().stream().limit(HINTS_MAX).toList();
   }
 
@@ -56,7 +62,10 @@ public final class JobHints {
         && SHELL_SCRIPT.matcher(script.text()).lookingAt()) {
       references(task, script.text(), false);
     }
-    task.env().forEach((name, value) -> variables(task, name, value));
+    Parameters.texts(task).forEach(text -> nearMisses(task, text));
+String condition = task.when().condition();
+if (condition.contains("run.kind") && !condition.contains("retry")) { add(task, "run.kind is \"retry\" when the run is retried; run.trigger stays the same"); }
+task.env().forEach((name, value) -> variables(task, name, value));
     task.files().artifacts().stream()
         .filter(pattern -> !PathPattern.hint(pattern).isEmpty())
         .forEach(
@@ -69,7 +78,15 @@ public final class JobHints {
                         + PathPattern.hint(pattern)));
   }
 
-  private void references(TaskSpec task, String text, boolean sql) {
+  private void nearMisses(TaskSpec task, String text) {
+String once = task.fanOut().isDue() ? text.replace(FanOut.ITEM, "item") : text;
+String rest = Expression.BRACES.matcher(once).replaceAll(found -> Expression.parse(found.group(1), task).isPresent() ? "" : "$0");
+NEAR_MISS.matcher(rest).results().forEach(found -> add(task, found.group() + " is not a valid reference here, and stays as it is; see docs/guides/expressions.md"));
+}
+
+private void references(TaskSpec task, String text, boolean sql) {
+Expression.BRACES.matcher(text).results().filter(found -> !REFERENCE.matcher(found.group()).matches() && found.group().contains(".") && Expression.parse(found.group(1)).isPresent())
+ .forEach(found -> add(task, found.group() + " is not replaced in " + (sql ? "SQL; use getvariable()" : "a script; pass it in \"env\"")));
     Matcher reference = REFERENCE.matcher(text);
     while (reference.find()) {
       String name = reference.group(2);

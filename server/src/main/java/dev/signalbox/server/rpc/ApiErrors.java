@@ -206,6 +206,7 @@ public final class ApiErrors {
       case BACKFILL_ENDED, BACKFILL_OVERLAPS, TICK_LIVE, TOO_MANY_BACKFILLS ->
           refusedBackfill(rejected);
       case UNKNOWN_VALUE, TOO_MANY_VALUES -> ofValue(SharedValue.Kind.SECRET, rejected);
+      case CODED -> ServiceException.of(rejected.detail());
       case WRONG_ENGINE -> new ServiceException(ErrorCode.SPEC_INVALID, rejected.detail());
       case FEATURE_LEVEL -> notFinalized(rejected.detail());
       case AUTH_CHANGED, TOO_MANY_AUTH_RECORDS -> AuthErrors.rejected(rejected);

@@ -1,12 +1,12 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.expression.Items;
-import dev.signalbox.core.expression.JsonArray;
 import dev.signalbox.core.expression.Operand;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.sql.database.LimitExceeded;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -22,6 +22,9 @@ final class OutputColumn {
       Pattern.compile("(?i)\\b(string_agg|group_concat|listagg|array_to_string|concat_ws)\\s*\\(");
   private static final Pattern PLAIN_LIST = Pattern.compile("\\S*,\\S*");
   private static final Pattern READS_ROWS = Pattern.compile("(?i)\\b(from|unnest)\\b");
+
+  /** Ends the name of a column whose value keeps its type. */
+  private static final String JSON = ":json";
 
   private final int index;
   private final String name;
@@ -39,7 +42,11 @@ final class OutputColumn {
 
   /** Throws {@link LimitExceeded} for bytes, and for more than a task's outputs may take. */
   void add(List<Value> row) {
-    add(row.get(index));
+    if (name.endsWith(JSON)) {
+      add(json(row.get(index)), false);
+    } else {
+      add(row.get(index));
+    }
   }
 
   private void add(Value value) {
@@ -72,7 +79,12 @@ final class OutputColumn {
           Double.isFinite(real.value())
               ? plain(real.value())
               : JsonArray.quoted(plain(real.value()));
-      case Value.Text text -> JsonArray.quoted(text.value());
+      case Value.Text text ->
+          name.endsWith(JSON)
+                  && (text.kind() == Value.Kind.JSON || text.kind() == Value.Kind.DECIMAL)
+                  && JsonArray.isJson(text.value())
+              ? text.value().replace('\n', ' ').replace('\r', ' ')
+              : JsonArray.quoted(text.value());
       case Value.Array all ->
           all.values().stream().map(this::json).collect(Collectors.joining(",", "[", "]"));
       case Value.Bytes bytes -> throw LimitExceeded.ofHandedOn(name, "is binary; cast it to text");
@@ -102,6 +114,16 @@ final class OutputColumn {
    * Replaces the output of this name. Throws {@link LimitExceeded} for a value of several lines.
    */
   void putInto(Map<String, String> outputs) {
+    if (name.endsWith(JSON)) {
+      if (items.size() > 1) {
+        throw LimitExceeded.ofHandedOn(name, "has several rows; aggregate them, as with list()");
+      }
+      // The line becomes NAME:=JSON.
+      outputs.put(
+          name.substring(0, name.length() - JSON.length()) + ":",
+          items.isEmpty() ? "null" : items.getFirst());
+      return;
+    }
     boolean list = array || items.size() != 1;
     if (!list && hasLineBreak(items.getFirst())) {
       throw LimitExceeded.ofHandedOn(name, "has a line break; an output must be a single line");

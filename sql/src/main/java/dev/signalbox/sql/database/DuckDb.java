@@ -91,8 +91,9 @@ public final class DuckDb implements Database {
   public void declare(Map<String, String> params) throws SQLException {
     for (Map.Entry<String, String> param : params.entrySet()) {
       String name = param.getKey().replace("\"", "\"\"");
+      String value = DuckDbVariables.placeholder(connection, params, param.getKey());
       try (PreparedStatement set =
-          connection.prepareStatement("SET VARIABLE \"" + name + "\" = ?")) {
+          connection.prepareStatement("SET VARIABLE \"" + name + "\" = " + value)) {
         set.setString(1, param.getValue());
         set.execute();
       }

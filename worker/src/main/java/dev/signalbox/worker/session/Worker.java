@@ -1,4 +1,6 @@
 package dev.signalbox.worker.session;
+import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
@@ -72,6 +74,10 @@ public final class Worker implements WorkerPort, AttemptListener {
   private final Map<AttemptKey, String> waits = new ConcurrentHashMap<>();
   // Which engine an attempt went to; only touched in orders.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
+
+/** The attempts whose outputs are reported even if they fail, for their next attempt. */
+private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
+
   // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
   // more.
   private final Set<AttemptKey> delayed = new HashSet<>();
@@ -157,7 +163,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               startedMs.remove(key);
               waits.remove(key);
               deadlines.end(key);
-              Engine place = places.remove(key);
+              resumable.remove(key); Engine place = places.remove(key);
               if (place != null) {
                 how.accept(place, key);
               }
@@ -202,7 +208,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   }
 
   private void assign(Held attempt, Engine place) {
-    places.put(attempt.key(), place);
+    places.put(attempt.key(), place); if (attempt.run().taskSpec(attempt.task()).get(TaskOption.EXPRESSIONS)) { resumable.add(attempt.key()); }
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
     place.expect(attempt.key(), transfer(attempt));
@@ -320,7 +326,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       Runnable again = () -> startDelayed(attempt, period);
       context.later().run(() -> context.orders().execute(again), RETRY_MS);
     } catch (Parameters.UnknownParameterException e) {
-      String message = ErrorCode.PARAMETER_MISSING.message(String.valueOf(e.getMessage()));
+      String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
       ended(key, Outcome.failed(message), 0, 0);
     }
   }
@@ -396,7 +402,8 @@ public final class Worker implements WorkerPort, AttemptListener {
       long started = startedMs.getOrDefault(key, 0L);
       // Of an attempt that is lost nobody knows all that it has written.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
-      Outcome told = silent ? outcome.silently() : outcome;
+      boolean hasOutputs = outcome.state() == AttemptState.SUCCEEDED || resumable.contains(key) || outcome.values().containsKey(ContainerOrder.RESUME_VALUE);
+Outcome told = (silent ? outcome.silently() : outcome).with(hasOutputs ? outcome.values() : Map.of());
       Command.ReportEnded end =
           new Command.ReportEnded(key, told, started, context.random().getAsDouble());
       Uncaught.watch(

@@ -40,6 +40,8 @@ public record Type<T>(
   /** Unquoted YAML such as {@code 8080} is read as text. */
   static final Type<Object> SCALAR = json("text", List.of("string", "number", "boolean"));
 
+  static final Type<Object> VALUE =
+      json("any", List.of("string", "number", "boolean", "array", "object"));
   static final Type<Object> STRING = json("text", "string");
   static final Type<Object> STRINGS = STRING.list();
   static final Type<String> NAME =

@@ -1,4 +1,8 @@
 package dev.signalbox.jobfile.tasks;
+import dev.signalbox.core.job.TaskOption;
+import java.util.stream.Collectors;
+import dev.signalbox.jobfile.yaml.YamlJson;
+import dev.signalbox.core.expression.Expression;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
@@ -26,7 +30,7 @@ import java.util.stream.LongStream;
 
 /**
  * Reads {@code for-each}. A plain list is expanded here, and tasks that need the original need all
- * copies. A reference, or a list with {@code at-most}, is expanded by the run.
+ * copies. A reference, a list with {@code at-most}, and a loop that must remain a task of its own are expanded by the run.
  */
 final class ForEach {
   private static final Pattern REFERENCE = Pattern.compile(TaskKeys.ITEMS_REFERENCE);
@@ -59,7 +63,7 @@ final class ForEach {
       return FanOut.NONE;
     }
     Matcher reference = REFERENCE.matcher(node.text());
-    if (reference.matches()) {
+    if (reference.matches() && (reference.group(1).matches("[\\w.-]+") || Expression.parse(reference.group(1)).isPresent())) {
       return FanOut.over(reference.group(1), atMost);
     }
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
@@ -70,7 +74,7 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    if (atMost > 0) {
+    if (atMost > 0 || (node instanceof YamlNode.Sequence && !node.items().stream().allMatch(YamlNode.Scalar.class::isInstance))) {
       return FanOut.of(texts, atMost);
     }
     items.put(task, new Items(texts, node.place()));
@@ -98,11 +102,11 @@ final class ForEach {
   private static List<String> list(Fields task, YamlNode node) {
     Predicate<YamlNode> valid =
         item ->
-            item instanceof YamlNode.Scalar && Bounds.bytes(item.text()) <= Bounds.VALUE_BYTES_MAX;
+            Bounds.bytes(YamlJson.flatten(item).text()) <= Bounds.VALUE_BYTES_MAX && (item instanceof YamlNode.Scalar || !YamlJson.flatten(item).text().contains("${"));
     if (node instanceof YamlNode.Sequence
         && !node.items().isEmpty()
         && node.items().stream().allMatch(valid)) {
-      return node.items().stream().map(YamlNode::text).toList();
+      return node.items().stream().map(YamlJson::flatten).map(YamlNode::text).toList();
     }
     String forms =
         "must be a list of strings such as [north, south], a range such as {from: 1, to: 12}, or a"
@@ -133,11 +137,36 @@ final class ForEach {
     return List.of();
   }
 
-  /** The tasks as they will run. */
-  List<TaskSpec> expand(List<TaskSpec> tasks) {
-    if (items.isEmpty()) {
-      return tasks;
-    }
+  /** Leaves to the run the loops that tasks refer to as a whole, or whose tasks need their item. */
+private List<TaskSpec> defer(List<TaskSpec> tasks) {
+Set<String> whole = new HashSet<>();
+Set<String> names = tasks.stream().map(TaskSpec::name).collect(Collectors.toSet());
+for (TaskSpec task : tasks) {
+  whole.addAll(task.get(TaskOption.TEARS_DOWN));
+  if (!task.get(TaskOption.STATE).isEmpty()) { whole.add(task.name()); }
+  for (Expression each : TaskExpressions.of(asLoop(task))) {
+    if (each.root().equals("each") && !each.isPlain()) { whole.add(task.name()); }
+    each.source(names::contains).filter(loop -> !namesItem(each, loop)).ifPresent(whole::add);
+  }
+}
+List<TaskSpec> result = tasks.stream().map(task -> whole.contains(task.name()) ? asLoop(task) : task).toList();
+items.keySet().removeAll(whole);
+return result;
+}
+
+private TaskSpec asLoop(TaskSpec task) { Items of = items.get(task.name()); return of == null ? task : task.withFanOut(FanOut.of(of.texts(), 0)); }
+
+/** Whether it reads one task of the loop, as {@code tasks.load.north.rows} does. */
+private boolean namesItem(Expression reference, String loop) {
+Items of = items.get(loop);
+String rest = reference.path().substring("tasks.".length() + loop.length() + 1);
+return of != null && (rest.matches("[0-9]+\\..+") || of.texts().stream().anyMatch(item -> rest.startsWith(item + ".")));
+}
+
+/** The tasks as they will run. */
+List<TaskSpec> expand(List<TaskSpec> written) {
+if (items.isEmpty()) { return written; }
+List<TaskSpec> tasks = defer(written);
     Set<String> taken = new HashSet<>();
     tasks.forEach(task -> taken.add(task.name()));
     Map<String, List<TaskSpec>> made = new LinkedHashMap<>();

@@ -1,4 +1,5 @@
 package dev.signalbox.jobfile.tasks;
+import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
@@ -69,7 +70,7 @@ final class GraphCheck {
     problems.add(needPlaces.getOrDefault(need, Place.START), code, message);
   }
 
-  /** A task may read only the outputs of tasks that it needs: the others may not have ended. */
+  /** A task may read only the outputs of upstream tasks: the others may not have ended. */
   void checkOutputs(List<TaskSpec> expanded) {
     Map<String, TaskSpec> tasks = new TreeMap<>();
     expanded.forEach(task -> tasks.put(task.name(), task));
@@ -81,26 +82,22 @@ final class GraphCheck {
           continue;
         }
         TaskSpec source = tasks.get(Parameters.taskOf(name));
-        // Tasks that are created at run time have a common state, but no common outputs.
-        boolean ofLoop = source != null && source.fanOut().isDue() && !name.endsWith(".state");
+        
         Reference reference = new Reference(placeOf(task.name()), name);
-        if ((ofLoop || !task.needs().contains(Parameters.taskOf(name)))
+        if (!task.needs().contains(Parameters.taskOf(name)) && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
             && reported.add(reference)) {
           ErrorCode code =
               source == null ? ErrorCode.JOB_UNKNOWN_NEED : ErrorCode.JOB_INVALID_VALUE;
           problems.add(
               reference.place(),
               code,
-              name + outputAdvice(Parameters.taskOf(name), ofLoop, tasks.keySet()));
+              name + outputAdvice(Parameters.taskOf(name), tasks.keySet()));
         }
       }
     }
   }
 
-  private static String outputAdvice(String source, boolean ofLoop, Set<String> names) {
-    if (ofLoop) {
-      return " refers to several tasks; have each write its result to a file or a table";
-    }
+  private static String outputAdvice(String source, Set<String> names) {
     if (names.contains(source)) {
       return " is read here; add " + Problems.quote(source) + " to the task's \"needs\"";
     }

@@ -1,4 +1,5 @@
 package dev.signalbox.jobfile.tasks;
+import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
@@ -56,8 +57,9 @@ public final class TaskListReader {
     List<TaskSpec> own =
         JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));
     List<TaskSpec> tasks = JobKeys.HOOKS.isIn(job) ? withHooks(own) : own;
-    if (problems.isEmpty()) {
-      graph.checkOutputs(tasks);
+    int atMost = JobKeys.AT_MOST.get(job);
+if (problems.isEmpty()) { tasks = TaskExpressions.enable(tasks).stream().map(task -> task.with(TaskOption.JOB_AT_MOST, atMost)).toList();
+graph.checkOutputs(tasks);
       files.checkSources(tasks);
     }
     return tasks;
@@ -183,8 +185,8 @@ public final class TaskListReader {
   }
 
   private static void append(List<TaskSpec> tasks, TaskSpec hook, TriggerRule rule) {
-    tasks.add(
-        hook.withNeeds(tasks.stream().map(TaskSpec::name).toArray(String[]::new)).withWhen(rule));
+    // The failure of an optional task is no failure of the job.
+tasks.add(hook.withNeeds(tasks.stream().filter(task -> rule != TriggerRule.ANY_FAILED || !task.get(TaskOption.OPTIONAL)).map(TaskSpec::name).toArray(String[]::new)).withWhen(rule));
   }
 
   private Optional<TaskSpec> hook(Fields hooks, Key<?, ?> key, List<TaskSpec> tasks) {

@@ -1,4 +1,8 @@
 package dev.signalbox.jobfile.tasks;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.job.OnTimeout;
+import dev.signalbox.core.job.TaskOption;
 
 import static dev.signalbox.jobfile.keys.TaskKeys.ACTIONS;
 import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
@@ -94,23 +98,36 @@ final class TaskReader {
     } else if (!(task.action() instanceof Action.SubJob)) {
       task = program(task, fields);
     }
-    Engines.problem(task)
-        .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
-    return task.withNeeds(needs.toArray(String[]::new))
-        .withWhen(trigger(fields))
-        .withFanOut(fanOut);
-  }
+    if (WAIT_FOR.isIn(fields)) { task = WaitForKeys.readInto(task, fields, directory); }
+Engines.problem(task).ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
+return outcomes(task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut), fields);
+}
+
+/** Reads the keys that any kind of task may have. A teardown needs its set-up tasks. */
+private TaskSpec outcomes(TaskSpec plain, Fields fields) {
+TaskSpec task = settings(plain, fields, List.of(TaskKeys.OPTIONAL, TaskKeys.WAIT, TaskKeys.TEARS_DOWN));
+boolean repeats = !task.get(TaskOption.REPEAT).isNone();
+if (!JOB.isIn(fields)) { rejectAny(fields, List.of(TaskKeys.WAIT), "requires \"job\""); }
+if (task.timeoutMs() == 0 && !repeats) { rejectAny(fields, List.of(TaskKeys.ON_TIMEOUT), "requires a timeout in the same task, under \"tasks\""); }
+else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && !repeats && !WAIT_FOR.isIn(fields)) { TaskKeys.ON_TIMEOUT.reject(fields, "can be \"succeed\" only with wait-for or repeat"); }
+if (task.get(TaskOption.TEARS_DOWN).isEmpty()) { return task; }
+rejectAny(fields, List.of(WHEN, JOB), "cannot be used with " + TaskKeys.TEARS_DOWN);
+List<String> needs = new ArrayList<>(task.needs());
+for (YamlNode item : TaskKeys.TEARS_DOWN.node(fields).orElseThrow().items()) {
+  if (item instanceof YamlNode.Scalar setUp && graph.addNeed(task.name(), setUp)) { needs.add(setUp.text()); }
+}
+return task.withNeeds(needs.toArray(String[]::new)).withWhen(TriggerRule.ALWAYS);
+}
+
+private static boolean isSql(Fields fields) { return SQL.isIn(fields) || WaitForKeys.isQuery(fields); }
 
   private static boolean inherits(Key<TaskSpec, ?> key, Fields fields) {
-    if (JOB.isIn(fields)) {
-      return false;
-    }
-    if (WAIT_FOR.isIn(fields)) {
+    if (JOB.isIn(fields) || WaitForKeys.isDelay(fields)) { return false; } if (WAIT_FOR.isIn(fields) && !isSql(fields)) {
       return TaskKeys.WAIT_SETTINGS.contains(key);
     }
     return key.equals(CONTAINER)
         ? COMMAND.isIn(fields) || SCRIPT.isIn(fields)
-        : !TaskKeys.SQL_OPTIONS.contains(key) || SQL.isIn(fields);
+        : !TaskKeys.SQL_OPTIONS.contains(key) || isSql(fields);
   }
 
   private List<String> needs(String task, Fields fields) {
@@ -146,7 +163,7 @@ final class TaskReader {
       WHEN.reject(fields, "requires \"needs\"; list the tasks that the rule applies to");
     }
     String condition = IF.get(fields);
-    Optional<String> problem = Condition.problem(condition);
+    Optional<String> problem = Condition.problem(condition).flatMap(_ -> Condition.problem(condition, true));
     problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
   }
@@ -164,7 +181,7 @@ final class TaskReader {
     if (given.size() > 1) {
       given.get(1).reject(fields, "conflicts with " + action + "; a task has only one action");
     }
-    if (!SQL.isIn(fields)) {
+    if (!isSql(fields)) {
       rejectAny(fields, TaskKeys.SQL_OPTIONS, "requires \"sql\"");
     }
     if (PARAMS.isIn(fields) && !JOB.isIn(fields)) {
@@ -204,7 +221,7 @@ final class TaskReader {
   private Action nestedJob(Fields fields) {
     String conflict = "cannot be used with \"job\"";
     rejectAny(fields, TaskKeys.SETTINGS.keys(), conflict + "; set it in the tasks of that job");
-    rejectAny(fields, List.of(TaskKeys.AT_MOST), conflict + "; nested jobs all start at once");
+    
     if (WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
       WHEN.reject(
           fields,
@@ -213,11 +230,14 @@ final class TaskReader {
     return new Action.SubJob(FullName.in(namespace, JOB.get(fields)), PARAMS.get(fields));
   }
 
-  private Action waitFor(Fields fields) {
+  /** The target is read after the task's settings. */
+private static Action waitFor(Fields fields) {
+if (isSql(fields)) { rejectAny(fields, List.of(TaskKeys.REPEAT), "cannot be used with \"wait-for\""); return sql(fields); }
+if (WaitForKeys.isDelay(fields)) { rejectAny(fields, List.of(TaskKeys.TIMEOUT), "cannot be used with a delay"); }
     List<Key<TaskSpec, ?>> others = new ArrayList<>(TaskKeys.SETTINGS.keys());
     others.removeAll(TaskKeys.WAIT_SETTINGS);
     rejectAny(fields, others, "cannot be used with \"wait-for\", which starts no program");
-    return WaitForKeys.read(fields, directory);
+    return new Action.WaitFor("", "", "", 0);
   }
 
   private static void rejectAny(Fields fields, List<Key<TaskSpec, ?>> keys, String predicate) {
@@ -230,7 +250,9 @@ final class TaskReader {
     Container container = ContainerKeys.read(fields, CONTAINER.name(), directory, env);
     String workdir = workdir(fields);
     boolean absolute = workdir.startsWith("/");
-    return settings(task, fields, TaskKeys.SETTINGS.keys())
+    TaskSpec set = settings(task, fields, TaskKeys.SETTINGS.keys());
+PoolUse pool = set.get(TaskOption.POOL);
+return set.with(TaskOption.POOL, pool.isNone() ? PoolUse.NONE : new PoolUse(FullName.in(namespace, pool.name()), pool.weight()))
         .withEnv(env)
         .withContainer(container)
         .withWorkdir(absolute ? workdir : "")

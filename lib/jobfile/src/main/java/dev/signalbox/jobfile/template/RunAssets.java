@@ -1,4 +1,5 @@
 package dev.signalbox.jobfile.template;
+import dev.signalbox.core.expression.ValueType;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
@@ -83,11 +84,11 @@ public final class RunAssets {
   /** What templates know, by name. Never what tasks have handed on, and no secret. */
   private static Map<String, String> values(Run run, Map<String, String> inputs) {
     Map<String, String> values = new TreeMap<>();
-    inputs.forEach(
+    ValueType.visible(inputs).forEach(
         (name, value) -> {
           if (Parameters.isVariable(name)) {
             values.put("vars." + Parameters.nameOfVariable(name), value);
-          } else if (!Parameters.isOfTask(name)) {
+          } else if (!name.contains(".")) {
             values.put("params." + name, value);
           }
         });

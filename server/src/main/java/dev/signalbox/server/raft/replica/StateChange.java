@@ -95,6 +95,8 @@ public sealed interface StateChange {
         case Event.BackfillRan e -> addBackfill(e.backfill());
         case Event.QueueConfigured e ->
             add(Topic.QUEUES, e.name().equals(JobSpec.QUEUE_DEFAULT) ? SHARED : e.name());
+        case Event.PoolConfigured e -> add(Topic.QUEUES, e.name());
+        case Event.TaskStateStored e -> add(Topic.JOBS, e.state().key().job());
         case Event.NamespaceWeighed e -> add(Topic.QUEUES, e.name() + "/");
         case Event.ValueShared e -> add(Topic.VALUES, e.value().name());
         case Event.ValueGone e -> add(Topic.VALUES, e.value().name());

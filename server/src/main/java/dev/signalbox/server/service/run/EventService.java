@@ -104,7 +104,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
   private void submit(Caller caller, List<RunRequest> batch, SendEventResponse.Builder answer) {
     if (!batch.isEmpty()) {
       RunManyRequest all = RunManyRequest.newBuilder().addAllRequests(batch).build();
-      RunManyResponse response = runs.runMany(caller, all).toCompletableFuture().join();
+      RunManyResponse response = runs.runForEvent(caller, all).toCompletableFuture().join();
       for (int i = 0; i < batch.size(); i++) {
         answer.addStarted(started(batch.get(i).getJob(), response.getItems(i)));
       }

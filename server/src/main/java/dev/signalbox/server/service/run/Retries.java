@@ -1,4 +1,5 @@
 package dev.signalbox.server.service.run;
+import dev.signalbox.core.run.RunFacts;
 
 import static dev.signalbox.server.service.run.TaskSelections.rejected;
 
@@ -91,8 +92,9 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(build(rules).submission());
-  }
+    return TaskSelections.checkSize(withFacts(build(rules).submission())); }
+
+private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry.spec(), runs.replica().levels().latest()) ? RunFacts.repeating(before, retry) : retry; }
 
   RetryPlan plan(SubmissionRules rules) {
     Retry retry = build(rules);
@@ -151,7 +153,7 @@ final class Retries {
     }
     var selection =
         new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
-    Plan plan = selections.plan(next.withOrigin(origin(job, Scope.WHOLE)), chain(), selection);
+    Plan plan = selections.plan(withFacts(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
     if (plan.tasks().isEmpty()
         && options.getDoneCount() == 0
         && before.state() == RunState.SUCCEEDED) {
@@ -285,7 +287,7 @@ final class Retries {
     return new Origin(version, before.id(), 0, scope, note()).withOwnAssets(ownAssets);
   }
 
-  private Retry ofExpandedTasks(SubmissionRules rules) {
+  private Retry ofExpandedTasks(SubmissionRules rules) { if (!Rerun.supports(before.spec())) { throw rejected("retry", "a nested job has changed since run " + before.id() + "; use --latest or --task, or retry the whole run"); }
     JobSpec job = request.getUnfinished() ? unfinished() : chosen();
     Map<String, String> params = params(job);
     params.putAll(Rerun.handedOn(before, job));

@@ -1,4 +1,6 @@
 package dev.signalbox.server.service.run;
+import dev.signalbox.core.run.RunFacts;
+import java.util.function.UnaryOperator;
 
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.api.v1.Job;
@@ -81,7 +83,13 @@ public final class SubmitService {
   }
 
   /** Each item succeeds or fails for itself; the call fails only as a whole batch. */
-  public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) {
+  public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) { return runAll(caller, request, run -> run); }
+
+/** The same for the runs that an event starts. */
+CompletionStage<RunManyResponse> runForEvent(Caller caller, RunManyRequest request) {
+return runAll(caller, request, run -> RunFacts.mayBeRead(run.spec(), replica.levels().latest()) ? RunFacts.startedByEvent(run) : run); }
+
+private CompletionStage<RunManyResponse> runAll(Caller caller, RunManyRequest request, UnaryOperator<Submission> label) {
     int count = request.getRequestsCount();
     if (count == 0 || count > limits.batchMax()) {
       throw ApiErrors.badRequest(
@@ -95,7 +103,7 @@ public final class SubmitService {
     List<Integer> places = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       try {
-        sound.add(submission(caller, request.getRequests(i)));
+        sound.add(label.apply(submission(caller, request.getRequests(i))));
         places.add(i);
         items.add(new CompletableFuture<>());
       } catch (ServiceException e) {

@@ -1,4 +1,5 @@
 package dev.signalbox.server.service.run;
+import dev.signalbox.core.state.ScheduleCommands;
 
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
@@ -61,7 +62,8 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
     var context =
         new RunContext(
             replica.jobs(), replica.state().values()::variable, replica.levels().latest());
-    Plan plan = RetryPlanner.plan(next, new EarlierResults(earlier, context), selection, context);
+    Submission dated = replica.read(state -> ScheduleCommands.withLatest(state, next));
+Plan plan = RetryPlanner.plan(dated, new EarlierResults(earlier, context), selection, context);
     String owner =
         earlier.isEmpty() ? "job " + next.spec().name() : "run " + earlier.getFirst().id();
     if (!earlier.isEmpty()

@@ -147,7 +147,7 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .withEnv(env)
         .withRunsOn(labels.toArray(String[]::new))
         .withRetry(((Action.Sql) task.action()).retryStatement() ? RetryPolicy.NONE : task.retry())
-        .withTimeoutMs(task.timeoutMs())
+        .with(TaskOption.POOL, task.get(TaskOption.POOL)).with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY)).with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST)).withTimeoutMs(task.timeoutMs())
         .withGraceMs(task.graceMs());
   }
 

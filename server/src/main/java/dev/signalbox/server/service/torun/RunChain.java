@@ -1,4 +1,5 @@
 package dev.signalbox.server.service.torun;
+import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -26,7 +27,10 @@ final class RunChain {
   /** For the suffixes of tasks and files. */
   private static final int NAME_CHARS_MAX = Bounds.NAME_CHARS_MAX - 16;
 
-  private final TaskSpec task;
+  /** The options that apply to each task of the chain. */
+private static final List<TaskOption<?>> SHARED = List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST);
+
+private final TaskSpec task;
   private final RunProgram program;
   private final ImageTasks images;
   private final List<TaskSpec> chain = new ArrayList<>();
@@ -70,7 +74,9 @@ final class RunChain {
     if (!task.fanOut().isNone()) {
       return Optional.of("TO RUN cannot be used with for-each. Loop over a nested job instead");
     }
-    if (task.name().length() > NAME_CHARS_MAX) {
+    if (!task.options().keySet().stream().allMatch(option -> option.equals(TaskOption.FILES) || SHARED.contains(option))) {
+return Optional.of("TO RUN cannot be used with expressions, optional, exit-codes, on-timeout, repeat, state or tears-down. Put it in a nested job instead"); }
+if (task.name().length() > NAME_CHARS_MAX) {
       return Optional.of("the task's name must have at most " + NAME_CHARS_MAX + " characters");
     }
     if (task.when().rule() == TriggerRule.ALWAYS) {

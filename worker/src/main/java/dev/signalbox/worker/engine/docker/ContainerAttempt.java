@@ -373,9 +373,9 @@ final class ContainerAttempt {
   }
 
   private Outcome withValues(Outcome outcome) throws IOException {
-    if (outcome.state() != AttemptState.SUCCEEDED) {
-      return outcome;
-    }
+return Collected.appliesTo(outcome) ? ValuesReader.orFailure(outcome, readValues(outcome)) : outcome; }
+
+private Outcome readValues(Outcome outcome) throws IOException {
     try {
       return tools
           .docker()

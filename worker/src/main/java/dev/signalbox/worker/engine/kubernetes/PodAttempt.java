@@ -1,4 +1,5 @@
 package dev.signalbox.worker.engine.kubernetes;
+import dev.signalbox.worker.engine.process.ValuesReader;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
@@ -312,9 +313,7 @@ final class PodAttempt {
       endedMs = end.endedMs();
       Outcome outcome =
           output.explain(end.outcome().orElseGet(() -> Outcome.lost(PodState.REMOVED)));
-      if (outcome.state() == AttemptState.SUCCEEDED) {
-        outcome = end.message().addTo(outcome, tools.secrets(key));
-      }
+      outcome = ValuesReader.orFailure(outcome, end.message().addTo(outcome, tools.secrets(key)));
       outcome = files.isPresent() ? files.get().addTo(outcome) : outcome;
       // A pod that ended before its deletion keeps its own outcome.
       return end.deleted() ? unlessStopped(outcome) : outcome;

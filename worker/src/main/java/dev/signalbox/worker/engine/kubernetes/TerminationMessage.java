@@ -32,7 +32,7 @@ record TerminationMessage(String text, int bytesMax) {
     return new TerminationMessage(text, Math.min(CONTAINER_BYTES_MAX, POD_BYTES_MAX / containers));
   }
 
-  /** The end of a program that has succeeded, with these values. */
+  /** The end of a program with these values. */
   Outcome addTo(Outcome outcome, List<String> secrets) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     if (bytes.length >= bytesMax) {

@@ -8,6 +8,11 @@ import java.util.Map;
 
 /** Looks whether there is a file, or a directory. */
 record FileLook(Path file) implements Look {
+  /** An empty user is the worker's own. */
+  static Look as(String user, Path file) {
+    return user.isEmpty() ? new FileLook(file) : new UserFileLook(file, user);
+  }
+
   static Seen found(Path file, String size) {
     return Seen.there(
         file + " exists, with " + size + " bytes", Map.of("path", file.toString(), "size", size));

@@ -1,4 +1,8 @@
 package dev.signalbox.worker.engine.probe;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Times;
+import java.time.ZoneOffset;
+import java.util.OptionalLong;
 
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.ErrorCode;
@@ -77,7 +81,8 @@ public final class ProbeEngine implements Engine {
       Probe probe = new Probe(order.key(), lookFor(wait, order.policy()), log, listener);
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
-        looks.execute(() -> round(probe, wait.everyMs()));
+        // The state machine ends a delay or an approval.
+if (wait.isProbe() || !wait.time().isEmpty()) { long everyMs = wait.isProbe() ? wait.everyMs() : WaitFor.EVERY_MS_MIN; looks.execute(() -> round(probe, everyMs)); }
       }
     } catch (IOException e) {
       listener.ended(
@@ -114,7 +119,13 @@ public final class ProbeEngine implements Engine {
     return restrictedHttp;
   }
 
-  private Look lookFor(WaitFor wait, NamespacePolicy policy) {
+  private static Look.Seen checkTime(String time) {
+OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
+if (dueMs.isEmpty()) { return Look.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z"); }
+return System.currentTimeMillis() < dueMs.getAsLong() ? Look.Seen.notYet("waiting until " + time) : Look.Seen.there(time + " has passed", Map.of());
+}
+
+private Look lookFor(WaitFor wait, NamespacePolicy policy) { if (!wait.isProbe()) { return () -> checkTime(wait.time()); }
     try {
       if (!wait.url().isEmpty()) {
         return policy.runsAsServer()
@@ -125,7 +136,8 @@ public final class ProbeEngine implements Engine {
       if (!file.isAbsolute()) {
         return () -> Look.Seen.never(file + " is not an absolute path");
       }
-      return policy.runsAsServer() ? new FileLook(file) : new UserFileLook(file, policy.user());
+      String user = policy.runsAsServer() ? "" : policy.user();
+return PatternLook.isPattern(wait.file()) ? new PatternLook(file, user) : FileLook.as(user, file);
     } catch (IllegalArgumentException e) {
       // Its own words would have the whole URL, with what is secret in it.
       return () -> Look.Seen.never(wait.what() + " is neither a path nor a URL");

@@ -1,4 +1,7 @@
 package dev.signalbox.worker.engine.process;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.expression.TypedValue;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
@@ -42,14 +45,15 @@ public record ValuesReader(
 
   @Override
   public void ended(AttemptKey key, Outcome outcome, long outputBytes, long endedMs) {
-    Outcome told =
-        outcome.state() == AttemptState.SUCCEEDED
-            ? withValues(outcome, files.apply(key), secrets.apply(key))
-            : outcome;
+    Outcome told = orFailure(outcome, withValues(outcome, files.apply(key), secrets.apply(key)));
     listener.ended(key, told, outputBytes, endedMs);
   }
 
-  private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
+  /** Unreadable outputs fail a successful attempt, but do not hide why another one has failed. */
+public static Outcome orFailure(Outcome ended, Outcome withValues) {
+return ended.state() == AttemptState.SUCCEEDED || !withValues.values().isEmpty() ? withValues : ended; }
+
+private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
     // Most hand on nothing, and an exception would cost them more than this question.
     if (!Files.exists(file)) {
       return outcome;
@@ -89,7 +93,9 @@ public record ValuesReader(
     Map<String, String> values = new TreeMap<>();
     for (String line : lines) {
       int equals = line.indexOf('=');
-      String name = line.substring(0, Math.max(0, equals));
+      boolean json = line.startsWith(":=", equals - 1);
+String name = line.substring(0, Math.max(0, json ? equals - 1 : equals));
+String text = line.substring(equals + 1);
       if (line.isBlank()) {
         continue;
       }
@@ -100,18 +106,27 @@ public record ValuesReader(
       if (!Bounds.isVariable(name) || line.indexOf('\0') >= 0) {
         return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME=VALUE");
       }
-      // Every viewer can read outputs, and a masked value would mislead the tasks that get it.
-      if (!masked.equals(line)) {
+      if (json && !JsonArray.isJson(text)) { return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON"); }
+TypedValue value = json ? TypedValue.ofJson(text) : new TypedValue(text, ValueType.UNKNOWN);
+if (value.text().indexOf('\0') >= 0) { return refused("a string contains a NUL character"); }
+// Every viewer can read outputs, and a masked value would mislead the tasks that get it.
+      if (!masked.equals(line) || secrets.stream().anyMatch(secret -> json && isIn(value, secret))) {
         return refused(
             "the output \"%s\" contains the value of a secret. Give the secret to the later task instead, or use a variable if it is not secret"
                 .formatted(Mask.hide(name, secrets)));
       }
-      values.put(name, line.substring(equals + 1));
+      if (json || values.containsKey(name)) { value.putInto(values, name); } else {
+// A SQL task writes the hidden type as a line of its own, which may come first.
+values.put(name, text); }
     }
     return outcome.with(values);
   }
 
-  /** The end of an attempt whose values cannot be read. */
+  /** JSON escapes can hide a secret from the check of the line. */
+private static boolean isIn(TypedValue value, String secret) {
+return !Mask.hide(value.text(), List.of(secret)).equals(value.text()) || JsonArray.fields(value.text()).stream().flatMap(fields -> fields.values().stream()).anyMatch(field -> isIn(TypedValue.ofJson(field), secret)); }
+
+/** The end of an attempt whose values cannot be read. */
   public static Outcome refused(String why) {
     return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }

@@ -1,6 +1,5 @@
 package dev.signalbox.worker.engine.staging;
 
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.worker.engine.Collected;
@@ -22,7 +21,7 @@ record UserStaging(Workspace workspace, UserDirectory directory) {
 
   /** Adds the task's outputs and artifacts to its outcome. */
   Outcome collect(Outcome ended, List<String> secrets) throws InterruptedException {
-    Outcome outcome = ended.state() == AttemptState.SUCCEEDED ? withValues(ended, secrets) : ended;
+    Outcome outcome = ValuesReader.orFailure(ended, withValues(ended, secrets));
     try {
       List<String> trees = workspace.artifactRoots();
       Set<String> files = workspace.undeclaredFiles(outcome.values());

@@ -1,9 +1,12 @@
-package dev.signalbox.core.expression;
+package dev.signalbox.core.text;
 
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,6 +23,7 @@ public final class JsonArray {
 
   private final String text;
   private int at;
+  private BiConsumer<String, String> onMember = (_, _) -> {};
 
   private JsonArray(String text) {
     this.text = text;
@@ -37,6 +41,26 @@ public final class JsonArray {
       }
       List<String> items = reader.members(']', 0);
       return reader.at == reader.text.length() ? Optional.of(items) : Optional.empty();
+    } catch (NotJson e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether the text is exactly one JSON value. */
+  public static boolean isJson(String text) {
+    return items("[" + text + "]").filter(items -> items.size() == 1).isPresent();
+  }
+
+  /** The JSON of an object's members by key, or of an array's by index. Empty for other text. */
+  public static Optional<Map<String, String>> fields(String text) {
+    JsonArray reader = new JsonArray(text.strip());
+    Map<String, String> fields = new LinkedHashMap<>();
+    reader.onMember = fields::put;
+    try {
+      boolean array = reader.take('[');
+      require(array || reader.take('{'));
+      reader.members(array ? ']' : '}', 0);
+      return reader.at == reader.text.length() ? Optional.of(fields) : Optional.empty();
     } catch (NotJson e) {
       return Optional.empty();
     }
@@ -67,12 +91,17 @@ public final class JsonArray {
       return members;
     }
     do {
+      String key = Integer.toString(members.size());
       if (close == '}') {
         require(take('"'));
-        string();
+        key = string();
         require(take(':'));
       }
+      int start = at;
       members.add(value(depth));
+      if (depth == 0) {
+        onMember.accept(key, text.substring(start, at).strip());
+      }
     } while (take(','));
     require(take(close));
     return members;

@@ -1,0 +1,58 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.text.BoundedRegex;
+import dev.signalbox.core.text.JsonArray;
+import java.math.BigDecimal;
+import java.util.Optional;
+
+/**
+ * Limits on a parameter's values. An empty text means no limit.
+ *
+ * @param min the least number or date; for other types, the fewest characters or items
+ * @param max the same for the upper end
+ * @param pattern a {@link BoundedRegex} for the value, or for each item of a list
+ */
+public record Constraints(String min, String max, String pattern) {
+  public static final Constraints NONE = new Constraints("", "", "");
+
+  boolean matches(String value) {
+    return pattern.isEmpty() || BoundedRegex.matches(pattern, value);
+  }
+
+  /** What a value of the right type should be instead; empty if it is within the range. */
+  Optional<String> rangeProblem(Parameter.Type type, String value) {
+    String form =
+        switch (type) {
+          case TEXT -> "a text of %s characters";
+          case LIST -> "a list of %s items";
+          case OBJECT -> "an object with %s fields";
+          case INTEGER, NUMBER, BOOLEAN, DATE -> "%s";
+        };
+    if (!min.isEmpty() && compare(type, value, min) < 0) {
+      return Optional.of(form.formatted("at least " + min));
+    }
+    return !max.isEmpty() && compare(type, value, max) > 0
+        ? Optional.of(form.formatted("at most " + max))
+        : Optional.empty();
+  }
+
+  private static int compare(Parameter.Type type, String value, String limit) {
+    return switch (type) {
+      case TEXT -> Long.compare(value.codePoints().count(), Long.parseLong(limit));
+      case LIST, OBJECT ->
+          Long.compare(JsonArray.fields(value).orElseThrow().size(), Long.parseLong(limit));
+      case INTEGER, NUMBER -> new BigDecimal(value).compareTo(new BigDecimal(limit));
+      case BOOLEAN, DATE -> value.compareTo(limit);
+    };
+  }
+
+  void write(ByteWriter out) {
+    out.string(min).string(max).string(pattern);
+  }
+
+  static Constraints read(ByteReader in) {
+    return new Constraints(in.string(), in.string(), in.string());
+  }
+}

@@ -1,0 +1,65 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.PoolUse;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** The sizes of the pools, and how much of each limit the live attempts hold. */
+public final class Pools {
+  public static final int COUNT_MAX = 10_000;
+
+  private final SortedMap<String, Integer> sizes = new ConcurrentSkipListMap<>();
+  private final Map<Claim, Integer> used = new TreeMap<>(Claim.BY_LIMIT);
+
+  /** The slots of each pool, by its full name. Any thread may read it. */
+  public SortedMap<String, Integer> sizes() {
+    return Collections.unmodifiableSortedMap(sizes);
+  }
+
+  /** A negative size deletes the pool. */
+  public void configure(String name, int slots) {
+    if (slots < 0) {
+      sizes.remove(name);
+    } else {
+      sizes.put(name, slots);
+    }
+  }
+
+  /** The slots of the claim's limit that are in use. */
+  public int used(Claim claim) {
+    return used.getOrDefault(claim, 0);
+  }
+
+  /** A pool that does not exist has none. */
+  public int slots(Claim claim) {
+    return claim.kind() == Claim.Kind.POOL ? sizes.getOrDefault(claim.name(), 0) : claim.slots();
+  }
+
+  public boolean hasRoom(Claim claim) {
+    return used(claim) + claim.weight() <= slots(claim);
+  }
+
+  /** The sign is 1 to take the claims, and -1 to release them. */
+  void count(List<Claim> claims, int sign) {
+    for (Claim claim : claims) {
+      used.merge(claim, sign * claim.weight(), Integer::sum);
+      used.remove(claim, 0);
+    }
+  }
+
+  public void write(ByteWriter out) {
+    sizes.forEach((name, slots) -> out.string(name).varint(slots));
+  }
+
+  public void read(ByteReader in) {
+    while (in.remaining() > 0) {
+      sizes.put(in.string(), in.count(PoolUse.SLOTS_MAX));
+    }
+  }
+}

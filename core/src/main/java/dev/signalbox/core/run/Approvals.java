@@ -1,0 +1,103 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ApprovalForm;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.text.Spans;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The rules of approvals. An open approval is a live wait-for attempt, which an answer ends, so
+ * timeouts, cancellation and lost workers need no rules of their own.
+ */
+public final class Approvals {
+  private Approvals() {}
+
+  /** Whether the task can be answered now. */
+  public static boolean isOpen(Run run, int task) {
+    return run.taskSpec(task).isApproval()
+        && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent();
+  }
+
+  /** The question with its references replaced; as written if one has no value. */
+  public static String question(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    try {
+      return ((Action.WaitFor) Parameters.resolve(spec, run.inputs(task)).action()).question();
+    } catch (Parameters.UnknownParameterException e) {
+      return ((Action.WaitFor) spec.action()).question();
+    }
+  }
+
+  /** The inputs must be valid for the task's form. */
+  public static Outcome approved(
+      TaskSpec task, Map<String, String> inputs, String by, String reason) {
+    ApprovalForm form = task.get(TaskOption.APPROVAL);
+    Map<String, String> values = new TreeMap<>();
+    for (Parameter input : form.inputs()) {
+      String text =
+          inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
+      new TypedValue(text, ValueType.of(input.type())).putInto(values, input.name());
+    }
+    values.put("by", by);
+    values.put("reason", reason);
+    return new Outcome(AttemptState.SUCCEEDED, 0, 0, message("approved", by, reason))
+        .with(values)
+        .silently();
+  }
+
+  public static Outcome rejected(String by, String reason) {
+    return Outcome.failed(message("rejected", by, reason)).silently();
+  }
+
+  static Outcome byDefault(TaskSpec task) {
+    return approved(task, Map.of(), "", "no answer within " + Spans.text(task.timeoutMs()));
+  }
+
+  private static String message(String verb, String by, String reason) {
+    return verb + (by.isEmpty() ? "" : " by " + by) + (reason.isEmpty() ? "" : ": " + reason);
+  }
+
+  /** Whether the task is an approval, or would get one when it is expanded. */
+  static boolean isOrContains(TaskSpec task, JobRegistry jobs) {
+    return isOrContains(task, jobs, new TreeSet<>());
+  }
+
+  private static boolean isOrContains(TaskSpec task, JobRegistry jobs, Set<String> seen) {
+    return task.isApproval()
+        || (task.action() instanceof Action.SubJob nested
+            && !nested.begun()
+            && !task.startsRun()
+            && seen.add(nested.name())
+            && jobs.get(nested.name()).stream()
+                .flatMap(job -> job.spec().tasks().stream())
+                .anyMatch(inner -> isOrContains(inner, jobs, seen)));
+  }
+
+  /** The unanswered approval that a mark of the task would skip, or let later tasks overtake. */
+  public static Optional<String> bypassedByMark(
+      Run run, int task, TaskState mark, JobRegistry jobs) {
+    BitSet affected = run.spec().tasks().upstream(task);
+    affected.set(task);
+    if (mark == TaskState.SKIPPED) {
+      affected.or(run.spec().tasks().downstream(task));
+    }
+    return affected.stream()
+        .filter(each -> !run.task(each).state().terminal())
+        .mapToObj(run::taskSpec)
+        .filter(each -> isOrContains(each, jobs))
+        .map(TaskSpec::name)
+        .findFirst();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ExitCodes;
+import dev.signalbox.core.job.OnTimeout;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.text.Spans;
+import java.util.List;
+
+/** Decides what follows an attempt: the end of its task, or another attempt. */
+record AttemptRules(Run run, int task, long nowMs, RunContext context) {
+  sealed interface Next {
+    record End(TaskState state, String message) implements Next {}
+
+    record Again(long delayMs) implements Next {}
+  }
+
+  /** The outcome to record for the live attempt. The timeout of a wait may be its success. */
+  Outcome recorded(Outcome reported) {
+    TaskSpec spec = run.taskSpec(task);
+    boolean succeeds =
+        spec.action() instanceof Action.WaitFor wait
+            && (wait.delayMs() > 0 || spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
+    if (!succeeds || !hasTimedOut(reported)) {
+      return bounded(reported);
+    }
+    Outcome success = spec.isApproval() ? Approvals.byDefault(spec) : Outcome.exited(0);
+    return bounded(reported.silent() ? success.silently() : success);
+  }
+
+  /**
+   * A worker that gets no order from the leader also reports the run's timeout as the attempt's.
+   */
+  private boolean hasTimedOut(Outcome outcome) {
+    return outcome.state() == AttemptState.TIMED_OUT
+        && !run.stopped(task)
+        && (run.task(task).attempts().getLast().stop() == StopCause.TIMEOUT
+            || run.spec().timeoutMs() == 0);
+  }
+
+  /** A run stores the outputs of its tasks, so there is a limit for all of them together. */
+  private Outcome bounded(Outcome outcome) {
+    if (outcome.values().isEmpty()) {
+      return outcome;
+    }
+    Reuse reuse = run.submission().origin().reuse();
+    long reused = reuse == null ? 0 : reuse.valuesBytes();
+    long bytes = reused + run.tasks().valuesBytes() + Tasks.bytes(outcome.values());
+    if (bytes <= Outcome.RUN_VALUES_BYTES_MAX) {
+      return outcome;
+    }
+    String limit = Outcome.RUN_VALUES_BYTES_MAX + " bytes";
+    String current =
+        "the run's task outputs exceed "
+            + limit
+            + "; write large data to a file, and output its name";
+    String earlier =
+        "the tasks of the run have handed on more than "
+            + limit
+            + ": write what is long to a file, and hand on its name";
+    return Outcome.failed(
+        ErrorCode.TASK_OUTPUTS_TOO_LARGE, context.level().wording(current, earlier));
+  }
+
+  /**
+   * The run must have the attempt's end.
+   *
+   * @param random 0 to 1, for the jitter of a retry
+   */
+  Next after(Outcome outcome, double random) {
+    TaskSpec spec = run.taskSpec(task);
+    ExitCodes codes = spec.get(TaskOption.EXIT_CODES);
+    int exitCode = outcome.state() == AttemptState.FAILED ? outcome.exitCode() : 0;
+    if (outcome.state() == AttemptState.SUCCEEDED) {
+      return spec.get(TaskOption.REPEAT).isNone()
+          ? new Next.End(TaskState.SUCCEEDED, spec.isApproval() ? outcome.message() : "")
+          : repeat(spec.get(TaskOption.REPEAT));
+    }
+    if (run.stopped(task)) {
+      return new Next.End(
+          outcome.state() == AttemptState.CANCELLED ? TaskState.CANCELLED : TaskState.FAILED,
+          outcome.message());
+    }
+    if (codes.skip().contains(exitCode)) {
+      return new Next.End(TaskState.SKIPPED, "skipped by exit code " + exitCode);
+    }
+    int tries = Adoption.tries(run.task(task));
+    boolean retries =
+        tries < spec.attemptsMax() && hasRoom() && !codes.noRetry().contains(exitCode);
+    if (retries
+        && context.level().has(Feature.COMMITTED_SQL)
+        && CommittedSql.lostItsRows(spec, outcome)) {
+      return new Next.End(TaskState.FAILED, describe(outcome) + CommittedSql.NOT_RETRIED);
+    }
+    // A task that only waits has lost nothing with its worker, and continues on another one.
+    if (retries
+        || (outcome.state() == AttemptState.LOST
+            && spec.action() instanceof Action.WaitFor
+            && hasRoom())) {
+      return new Next.Again(spec.retry().delayMs(tries, random));
+    }
+    // The tasks after an optional failure run, which a refused approval must prevent.
+    boolean skips =
+        (spec.isApproval() && spec.get(TaskOption.OPTIONAL))
+            || (hasTimedOut(outcome) && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SKIP);
+    return new Next.End(skips ? TaskState.SKIPPED : TaskState.FAILED, describe(outcome));
+  }
+
+  private boolean hasRoom() {
+    return run.taskSpec(task).hasRoomAfter(run.task(task).attempts().size());
+  }
+
+  private Next repeat(Repeat repeat) {
+    try {
+      if (Condition.parse(repeat.until(), run.taskSpec(task))
+          .holds(Triggers.names(run, task, context))) {
+        return new Next.End(TaskState.SUCCEEDED, "");
+      }
+    } catch (Condition.ConditionException e) {
+      return new Next.End(
+          TaskState.FAILED,
+          ErrorCode.TASK_CONDITION_FAILED.message(
+              "its until condition cannot be evaluated: " + e.getMessage()));
+    }
+    if (run.stopped(task)) {
+      return new Next.End(TaskState.CANCELLED, "");
+    }
+    List<Attempt> attempts = run.task(task).attempts();
+    long count = attempts.stream().filter(each -> each.state() == AttemptState.SUCCEEDED).count();
+    long elapsedMs = nowMs - attempts.getFirst().assignedMs();
+    boolean late = repeat.timeoutMs() > 0 && elapsedMs >= repeat.timeoutMs();
+    if (!late && count < repeat.atMost() && hasRoom()) {
+      return new Next.Again(repeat.delayMs(elapsedMs));
+    }
+    return new Next.End(
+        switch (run.taskSpec(task).get(TaskOption.ON_TIMEOUT)) {
+          case FAIL -> TaskState.FAILED;
+          case SKIP -> TaskState.SKIPPED;
+          case SUCCEED -> TaskState.SUCCEEDED;
+        },
+        late
+            ? "timed out after " + Spans.text(repeat.timeoutMs())
+            : "the condition is still false after " + count + " attempts");
+  }
+
+  private String describe(Outcome outcome) {
+    String what = outcome.message().isEmpty() ? outcome.state().name() : outcome.message();
+    if (outcome.state() == AttemptState.TIMED_OUT) {
+      what = "timed out after " + Spans.text(run.taskSpec(task).timeoutMs());
+    }
+    int attempts = run.task(task).attempts().size();
+    return attempts == 1 ? what : what + " (attempt " + attempts + ")";
+  }
+}

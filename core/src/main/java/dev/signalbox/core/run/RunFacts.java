@@ -1,0 +1,79 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The values that tasks read as {@code run.NAME}. */
+public final class RunFacts {
+  private static final String KIND = "run.kind";
+  private static final String TRIGGER = "run.trigger";
+  private static final String TIME = "run.time";
+  private static final String LATEST = "run.latest";
+
+  private RunFacts() {}
+
+  /** Whether a task of the job, or of a job that it nests, may read them. */
+  public static boolean mayBeRead(JobSpec job, FeatureLevel level) {
+    return level.has(Feature.EXPRESSIONS)
+        && job.tasks().stream()
+            .anyMatch(task -> areReadBy(task) || task.action() instanceof Action.SubJob);
+  }
+
+  /** The text of a SQL file is not known before its task starts. */
+  static boolean areReadBy(TaskSpec task) {
+    return task.get(TaskOption.EXPRESSIONS) || !task.files().sqlFile().isEmpty();
+  }
+
+  public static Submission startedByEvent(Submission run) {
+    return with(run, KIND, "event");
+  }
+
+  /** For a run whose schedule has passed a later time. */
+  public static Submission outdated(Submission run) {
+    return with(run, LATEST, "false");
+  }
+
+  /** A retry keeps the date and the trigger of the run that it repeats. */
+  public static Submission repeating(Run earlier, Submission retry) {
+    return with(with(retry, TIME, time(earlier)), TRIGGER, of(earlier).getOrDefault(TRIGGER, ""));
+  }
+
+  private static Submission with(Submission run, String name, String value) {
+    Map<String, String> facts = new TreeMap<>(run.origin().facts());
+    facts.put(name, value);
+    return run.withOrigin(run.origin().withFacts(facts));
+  }
+
+  public static Map<String, String> of(Run run) {
+    Cause cause = run.submission().cause();
+    Map<String, String> facts = new TreeMap<>(run.submission().origin().facts());
+    facts.put("run.id", run.id().toString());
+    facts.putIfAbsent(
+        KIND,
+        switch (cause) {
+          case MANUAL, SESSION -> "manual";
+          case SCHEDULE -> "scheduled";
+          case BACKFILL -> "backfill";
+          case RETRY -> "retry";
+        });
+    facts.putIfAbsent(TRIGGER, facts.getOrDefault(KIND, ""));
+    facts.putIfAbsent(LATEST, Boolean.toString(!"backfill".equals(facts.get(TRIGGER))));
+    facts.put(TIME, time(run));
+    facts.put("run.date", time(run).split("[T ]", 2)[0]);
+    return facts;
+  }
+
+  private static String time(Run run) {
+    String created = Instant.ofEpochSecond(run.createdMs() / 1_000).toString();
+    return run.submission()
+        .params()
+        .getOrDefault("tick", run.submission().origin().facts().getOrDefault(TIME, created));
+  }
+}

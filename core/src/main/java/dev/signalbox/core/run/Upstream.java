@@ -1,0 +1,130 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.TriggerRule;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** How a task's dependencies have ended, as its trigger rules see them. */
+final class Upstream {
+  enum Result {
+    PENDING,
+    SUCCEEDED,
+    FAILED,
+    /** An optional task has failed. */
+    TOLERATED,
+    /** Skipped because of a failure. */
+    BLOCKED,
+    SKIPPED
+  }
+
+  private Upstream() {}
+
+  /** The results that occur among the named tasks. A loop counts as its items. */
+  static Set<Result> results(Run run, List<String> names) {
+    Set<Result> results = EnumSet.noneOf(Result.class);
+    withItems(run, names).forEach(task -> results.add(result(run, task)));
+    return results;
+  }
+
+  private static IntStream withItems(Run run, List<String> names) {
+    return names.stream()
+        .flatMap(
+            name -> {
+              TaskSpec task = run.taskSpec(run.spec().indexOf(name));
+              return isLoop(task) && !task.needs().isEmpty()
+                  ? task.needs().stream()
+                  : Stream.of(name);
+            })
+        .mapToInt(run.spec()::indexOf);
+  }
+
+  static Result result(Run run, int task) {
+    return switch (run.task(task).state()) {
+      case WAITING, READY, RUNNING -> Result.PENDING;
+      case SUCCEEDED -> Result.SUCCEEDED;
+      case FAILED, CANCELLED -> isTolerated(run, task) ? Result.TOLERATED : Result.FAILED;
+      case SKIPPED ->
+          passesFailures(run, task) && failure(run, task).isPresent()
+              ? Result.BLOCKED
+              : Result.SKIPPED;
+    };
+  }
+
+  /** Whether the task stands for the items of a loop. */
+  static boolean isLoop(TaskSpec task) {
+    return task.fanOut().standsForOthers(task.name());
+  }
+
+  static boolean isTolerated(Run run, int task) {
+    return run.task(task).state() == TaskState.FAILED
+        && run.taskSpec(task).get(TaskOption.OPTIONAL);
+  }
+
+  /** The failed task that this one depends on, directly or through skipped tasks. */
+  static Optional<String> failure(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    Deque<String> open = new ArrayDeque<>(spec.needs());
+    TreeSet<String> seen = new TreeSet<>(open);
+    while (!open.isEmpty()) {
+      String name = open.remove();
+      int need = run.spec().indexOf(name);
+      TaskState state = run.task(need).state();
+      // An optional loop fails with its items.
+      boolean isItem = run.taskSpec(need).fanOut().of().equals(spec.name());
+      if (state.failure() && (isItem || !isTolerated(run, need))) {
+        return Optional.of(name);
+      }
+      if (state == TaskState.SKIPPED && passesFailures(run, need)) {
+        run.taskSpec(need).needs().stream().filter(seen::add).forEach(open::add);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Whether a failure upstream of a skipped task also counts for the tasks after it. */
+  static boolean passesFailures(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    if (spec.maySkipItself()
+        && (run.task(task).last().isPresent() || Reuse.resultOf(run, task).isPresent())) {
+      return false;
+    }
+    List<TriggerRule> rules = spec.when().rules();
+    if (spec.when().isBasic() || rules.contains(TriggerRule.NONE_FAILED)) {
+      return true;
+    }
+    return (rules.contains(TriggerRule.ANY_SUCCEEDED)
+            || rules.contains(TriggerRule.FIRST_SUCCEEDED))
+        && withItems(run, spec.needs())
+            .noneMatch(need -> run.task(need).state() == TaskState.SUCCEEDED);
+  }
+
+  /**
+   * Whether the rule holds for these results. Only a rule that starts early may have pending ones.
+   */
+  static boolean satisfies(TriggerRule rule, Set<Result> results) {
+    boolean blocks = results.contains(Result.FAILED) || results.contains(Result.BLOCKED);
+    boolean succeeded = results.contains(Result.SUCCEEDED);
+    boolean skipped = results.contains(Result.SKIPPED);
+    boolean tolerated = results.contains(Result.TOLERATED);
+    return switch (rule) {
+      case ALL_DONE, ALWAYS -> true;
+      case ALL_SUCCEEDED -> !blocks && !skipped;
+      case ALL_FAILED -> !succeeded && !skipped;
+      case ALL_SKIPPED -> skipped && results.size() == 1;
+      case NONE_FAILED -> !blocks;
+      case NONE_SKIPPED -> !skipped;
+      case ANY_FAILED, FIRST_FAILED -> blocks || tolerated;
+      case ANY_SUCCEEDED, FIRST_SUCCEEDED -> succeeded;
+      case FIRST_DONE -> succeeded || tolerated || results.contains(Result.FAILED);
+    };
+  }
+}

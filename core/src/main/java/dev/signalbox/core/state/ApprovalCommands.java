@@ -1,0 +1,73 @@
+package dev.signalbox.core.state;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunRules;
+import dev.signalbox.core.run.Task;
+import java.util.Optional;
+
+/** Opens and answers approvals. The server that takes an answer checks who may give it. */
+final class ApprovalCommands {
+  private ApprovalCommands() {}
+
+  static void opened(Step step, Run run, int task) {
+    State state = step.state;
+    String detail =
+        Bounds.cut(Approvals.question(run, task), 250)
+            + " To answer, run: signalbox approve|reject "
+            + run.id()
+            + " "
+            + run.taskSpec(task).name();
+    // ALERT step.emit(new Event.AlertsChanged(state.alerts().approval(run, detail, state.jobs(),
+    // state.timeMs(), state.clockMs())));
+  }
+
+  static Decision answer(Step step, Command.AnswerApproval answer) {
+    Run run = step.state.run(answer.run()).orElse(null);
+    if (run == null) {
+      return Step.rejected(ErrorCode.APPROVAL_NOT_OPEN, "run " + answer.run() + " has ended");
+    }
+    int task = run.spec().indexOf(answer.task());
+    if (task < 0) {
+      return Step.rejected(Decision.Reason.UNKNOWN_TASK, run.id() + "/" + answer.task());
+    }
+    if (!Approvals.isOpen(run, task)) {
+      return Step.rejected(
+          ErrorCode.APPROVAL_NOT_OPEN,
+          "task " + answer.task() + " of " + run.id() + " " + whyNotOpen(run, task));
+    }
+    TaskSpec spec = run.taskSpec(task);
+    Optional<String> problem = spec.get(TaskOption.APPROVAL).problem(answer.inputs());
+    if (answer.approved() && problem.isPresent()) {
+      return Step.rejected(ErrorCode.APPROVAL_INVALID, problem.get());
+    }
+    if (Weight.texts(answer.inputs()) > Outcome.VALUES_BYTES_MAX) {
+      return Step.rejected(ErrorCode.APPROVAL_INVALID, "the inputs exceed 16 KiB");
+    }
+    RunRules rules = step.rulesOf(run.id());
+    rules.attemptStarted(task, step.state.clockMs());
+    rules.attemptEnded(
+        task,
+        answer.approved()
+            ? Approvals.approved(spec, answer.inputs(), answer.by(), answer.reason())
+            : Approvals.rejected(answer.by(), answer.reason()),
+        0);
+    return step.accepted(run.id());
+  }
+
+  private static String whyNotOpen(Run run, int task) {
+    Task now = run.task(task);
+    if (!run.taskSpec(task).isApproval()) {
+      return "is not an approval";
+    }
+    if (now.state().terminal()) {
+      return "has ended" + (now.message().isEmpty() ? "" : ": " + now.message());
+    }
+    return now.live().isPresent() ? "has timed out or was cancelled" : "is not open yet";
+  }
+}

@@ -1,0 +1,74 @@
+package dev.signalbox.core.state;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.SubmissionCheck;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs a task that starts another job without waiting. Both happen in one entry, so it starts once.
+ */
+final class DetachedJobs {
+  private DetachedJobs() {}
+
+  /** Ends the attempt that was just assigned. No worker takes part. */
+  static void start(Step step, Run run, int task) {
+    step.rulesOf(run.id()).attemptStarted(task, step.state.clockMs());
+    Outcome outcome;
+    try {
+      outcome = submit(step, run, task);
+    } catch (Parameters.UnknownParameterException e) {
+      outcome = failed(e.explanation());
+    }
+    step.rulesOf(run.id()).attemptEnded(task, outcome.silently(), 0);
+  }
+
+  private static Outcome submit(Step step, Run run, int task)
+      throws Parameters.UnknownParameterException {
+    Action.SubJob call = (Action.SubJob) run.taskSpec(task).action();
+    RegisteredJob job = step.state.jobs().get(call.name()).orElse(null);
+    if (job == null) {
+      return failed("job " + call.name() + " is not registered; apply it, or correct the name");
+    }
+    Map<String, String> inputs = run.inputs(task);
+    Map<String, String> params = Parameters.resolve(run.taskSpec(task), call.params(), inputs);
+    Submission next = Submission.of(job.spec()).withParams(params).withPriority(job.priority());
+    next = job.schedule().isNone() ? next : next.withWindowOf(inputs);
+    Optional<String> problem = Parameters.problem(next.spec(), next.params());
+    if (problem.isEmpty()) {
+      problem = SubmissionCheck.check(next).stream().findFirst().map(Object::toString);
+    }
+    if (problem.isPresent()) {
+      return failed("job " + call.name() + " cannot run with these params: " + problem.get());
+    }
+    Origin origin =
+        Origin.ofVersion(job.latest().number())
+            .withImpliedWindow(next.params().size() > params.size())
+            .withStartedBy(run.submission().origin().startedBy());
+    RunId id = new RunId(step.state.nextRun());
+    if (ClientCommands.submit(step, next.withOrigin(origin))
+        instanceof Decision.Rejected(Decision.Reason reason, String detail)) {
+      return failed(
+          "job "
+              + call.name()
+              + " was refused ("
+              + reason.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+              + "): "
+              + detail);
+    }
+    return Outcome.exited(0).with(Map.of("run", id.toString()));
+  }
+
+  private static Outcome failed(String why) {
+    return Outcome.failed(ErrorCode.TASK_JOB_FAILED, why);
+  }
+}

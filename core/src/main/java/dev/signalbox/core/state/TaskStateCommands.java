@@ -1,0 +1,82 @@
+package dev.signalbox.core.state;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.queue.Claim;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunEvent;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.text.Quoting;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads and writes task state. An attempt holds a {@link Claim} on its state from the read to the
+ * write, and only a report with its fence can end it, so no update is lost or stale.
+ */
+final class TaskStateCommands {
+  private TaskStateCommands() {}
+
+  static void read(Step step, Run run, int task) {
+    if (!run.taskSpec(task).get(TaskOption.STATE).isEmpty()) {
+      step.emit(
+          new RunEvent.StateRead(
+              run.id(), task, step.state.taskStates().values(StateKey.of(run, task))));
+    }
+  }
+
+  /** The outcome, or a failure if its state cannot be stored. */
+  static Outcome checked(State state, Run run, int task, Outcome outcome) {
+    return after(state, run, task, outcome)
+        .flatMap(state.taskStates()::problem)
+        .map(Outcome::failed)
+        .orElse(outcome);
+  }
+
+  /** The state that the outcome leaves, if it changes any. */
+  static Optional<TaskStates.Stored> after(State state, Run run, int task, Outcome outcome) {
+    Set<String> declared = run.taskSpec(task).get(TaskOption.STATE).keySet();
+    if (declared.isEmpty() || outcome.state() != AttemptState.SUCCEEDED) {
+      return Optional.empty();
+    }
+    StateKey key = StateKey.of(run, task);
+    Map<String, String> values = new TreeMap<>(state.taskStates().values(key));
+    for (String name : declared) {
+      // The maximum of no new rows is NULL, which must not reset a watermark.
+      TypedValue.find(outcome.values(), name)
+          .filter(value -> !value.isNullOrEmpty())
+          .ifPresent(value -> value.putInto(values, name));
+    }
+    return values.equals(state.taskStates().values(key))
+        ? Optional.empty()
+        : Optional.of(new TaskStates.Stored(key, values, run.id().toString(), state.clockMs()));
+  }
+
+  static Decision set(Step step, Command.SetTaskState set) {
+    State state = step.state;
+    if (!state.lines().pools().hasRoom(Claim.onState(set.key()))) {
+      return Step.rejected(
+          ErrorCode.TASK_STATE_IN_USE,
+          "task "
+              + Quoting.quote(set.key().task())
+              + " is running; wait for it, or cancel its run");
+    }
+    Map<String, String> values =
+        new TreeMap<>(set.values().isEmpty() ? Map.of() : state.taskStates().values(set.key()));
+    set.values()
+        .forEach((name, text) -> new TypedValue(text, ValueType.UNKNOWN).putInto(values, name));
+    var next = new TaskStates.Stored(set.key(), values, set.author(), state.clockMs());
+    Optional<String> problem = state.taskStates().problem(next);
+    if (problem.isPresent()) {
+      return Step.rejected(Decision.Reason.CODED, problem.get());
+    }
+    step.emit(new Event.TaskStateStored(next));
+    return step.accepted();
+  }
+}

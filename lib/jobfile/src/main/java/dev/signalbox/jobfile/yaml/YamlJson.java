@@ -1,0 +1,48 @@
+package dev.signalbox.jobfile.yaml;
+
+import dev.signalbox.core.text.JsonArray;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Converts the lists and maps that are values in a job file to JSON. */
+public final class YamlJson {
+  private YamlJson() {}
+
+  /** A list or a map becomes a string with its JSON. A scalar stays as it is. */
+  public static YamlNode flatten(YamlNode node) {
+    return node instanceof YamlNode.Scalar
+        ? node
+        : new YamlNode.Scalar(node.place(), json(node), false);
+  }
+
+  /** The same for each value of a map. */
+  public static YamlNode flattenValues(YamlNode node) {
+    return node instanceof YamlNode.Mapping map
+        ? new YamlNode.Mapping(
+            map.place(),
+            map.entries().stream()
+                .map(entry -> new YamlNode.Entry(entry.key(), flatten(entry.value())))
+                .toList())
+        : node;
+  }
+
+  /** Only what JSON calls a number is one, so {@code 007} stays text. */
+  private static String json(YamlNode node) {
+    return switch (node) {
+      case YamlNode.Scalar scalar when scalar.isNull() -> "null";
+      case YamlNode.Scalar scalar
+          when scalar.plain() && scalar.text().matches("True|TRUE|False|FALSE") ->
+          scalar.text().toLowerCase(Locale.ROOT);
+      case YamlNode.Scalar scalar ->
+          scalar.plain() && JsonArray.isJson(scalar.text())
+              ? scalar.text()
+              : JsonArray.quoted(scalar.text());
+      case YamlNode.Sequence list ->
+          list.items().stream().map(YamlJson::json).collect(Collectors.joining(",", "[", "]"));
+      case YamlNode.Mapping map ->
+          map.entries().stream()
+              .map(entry -> JsonArray.quoted(entry.key().text()) + ":" + json(entry.value()))
+              .collect(Collectors.joining(",", "{", "}"));
+    };
+  }
+}
