@@ -11,7 +11,7 @@ import { onRun, onTopic, useQuery } from '../core/query.js';
 import { href, hrefWith, setParams, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
 import { Graph } from '../graph/view.js';
-import { JobTags } from '../pages/jobs.js';
+import { JobTags, tagLinks } from '../pages/jobs.js';
 import { openBackfillForm } from './backfill.js';
 import { History } from './history.js';
 import { Schedule } from './schedule.js';
@@ -128,6 +128,8 @@ export function JobPage({ name }) {
       ['Tasks', job.tasks],
       ['Version', job.version],
       ['Queue', job.queue],
+      ['Owner', job.owner && html`<a href=${href('jobs', { owner: job.owner })}>${job.owner}</a>`],
+      ['Tags', tagLinks(job)],
     ];
     const tabs = Object.entries(TABS).map(([key, [label]]) => [
       label,
@@ -139,11 +141,13 @@ export function JobPage({ name }) {
     <//>`;
     return html`<${PageHeader} title=${job.name} heading=${html`<${FullName} name=${job.name} />`}
         badges=${html`<${JobTags} job=${job} />`} actions=${html`<${Actions} job=${job} />`}>
+        ${job.description && html`<p class="description">${job.description}</p>`}
         <${Facts} items=${facts} />
       <//>
       ${job.waitsFor && html`<${Overdue} waitsFor=${job.waitsFor} />`}
       ${tab !== 'schedule' && html`<${ActiveBackfills} name=${name} />`}
       ${job.skippedTime && skipped}
+      ${job.calendarWarning && html`<${Notice}>Warning: ${job.calendarWarning}.<//>`}
       <${Tabs} label="Job" items=${tabs} /><${view} job=${job} />`;
   });
 }

@@ -17,7 +17,12 @@ const PAGE_SIZE = 50;
 
 /** @param {{ job: Api.KeptJob }} props */
 export const JobTags = ({ job }) =>
-  html`${job.paused && html`<${Tag}>Paused<//>`}${job.waitsFor && html`<${Tag} tone="warn">Overdue<//>`}`;
+  html`${job.paused && html`<${Tag}>Paused<//>`}${job.waitsFor && html`<${Tag} tone="warn">Overdue<//>`}
+    ${job.calendarWarning && html`<${Tag} tone="warn">Check calendar<//>`}`;
+
+/** @param {Api.KeptJob} job */
+export const tagLinks = ({ tags }) =>
+  tags?.map((tag) => html`<a class="tag tone-idle" href=${href('jobs', { tags: tag })}>${tag}</a> `);
 
 /** @param {{ jobs: Api.KeptJob[] }} props */
 function JobTable({ jobs }) {
@@ -40,8 +45,8 @@ function JobTable({ jobs }) {
       'Job',
       (job) =>
         html`<a class="name" href=${href(`jobs/${job.name}`)}><${FullName} name=${job.name} /></a>
-        ${' '}<${JobTags} job=${job} />
-        <div class="note">${job.schedule || 'No schedule'}</div>`,
+        ${' '}<${JobTags} job=${job} /> ${tagLinks(job)}
+        <div class="note">${[job.schedule || 'No schedule', job.owner, job.description?.split('\n')[0]].filter(Boolean).join(' · ')}</div>`,
       'grow',
     ],
     ['Last 30 runs', (job) => html`<${RunBars} runs=${runsByJob.get(job.name) ?? []} />`, 'tight'],
@@ -68,6 +73,11 @@ export function JobsPage() {
     search: query.get('search')?.trim() ?? '',
     namespace: query.get('namespace') ?? '',
     waiting: query.get('show') === 'overdue',
+    owner: query.get('owner')?.trim() ?? '',
+    tags: (query.get('tags') ?? '')
+      .split(',')
+      .map((tag) => tag.trim())
+      .filter(Boolean),
   };
   const list = useQuery(
     api.listJobs({ ...filter, pageSize: PAGE_SIZE, pageToken: query.get('page') ?? '' }),
@@ -81,6 +91,7 @@ export function JobsPage() {
   return html`<${PageHeader} title="Jobs" />
     <div class="filters">
       <${Filter} name="search" label="Search jobs" /><${NamespaceFilter} />
+      <${Filter} name="tags" label="Tags" /><${Filter} name="owner" label="Owner" />
       <${Filter} name="show" label="Show" options=${[['', 'All jobs'], ['overdue', 'Overdue jobs']]} />
     </div>
     <${Card}>

@@ -3,6 +3,7 @@ package dev.signalbox.cli.connect;
 import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.ListJobsRequest;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.PlanRetryRequest;
 import dev.signalbox.api.v1.RecentRunsRequest;
@@ -83,6 +84,9 @@ public final class OldServer implements ClientInterceptor {
       used.put("--dry-run", true);
     } else if (request instanceof ListRequest list) {
       used.put("--unresolved", list.getUnresolved());
+    } else if (request instanceof ListJobsRequest jobs) {
+      used.put("--tag", jobs.getTagsCount() > 0);
+      used.put("--owner", !jobs.getOwner().isEmpty());
     } else if (request instanceof BackfillRequest backfill) {
       used.put("--only", backfill.getOnlyCount() > 0);
       used.put("--param", backfill.getParamsCount() > 0);

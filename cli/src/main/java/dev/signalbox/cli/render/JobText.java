@@ -12,6 +12,7 @@ import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
@@ -74,19 +75,54 @@ public final class JobText {
   }
 
   public String list(List<KeptJob> jobs) {
-    Table table = new Table("JOB", "VERSION", "TASKS", "QUEUE", "STATE", "NEXT", "CHANGED", "BY");
+    String[] header = {
+      "JOB", "VERSION", "TASKS", "QUEUE", "STATE", "NEXT", "CHANGED", "BY", "OWNER", "TAGS"
+    };
+    boolean labelled =
+        jobs.stream().anyMatch(job -> !job.getOwner().isEmpty() || job.getTagsCount() > 0);
+    int columns = labelled ? header.length : header.length - 2;
+    Table table = new Table(Arrays.copyOf(header, columns));
     for (KeptJob job : jobs) {
-      table.row(
-          job.getName(),
-          job.getVersion(),
-          job.getTasks(),
-          job.getQueue(),
-          state(job),
-          job.hasNextTime() ? Times.full(job.getNextTime(), clock.getZone()) : "",
-          Times.full(job.getTime(), clock.getZone()),
-          Cells.printable(job.getAuthor()));
+      Object[] row = {
+        job.getName(),
+        job.getVersion(),
+        job.getTasks(),
+        job.getQueue(),
+        state(job),
+        job.hasNextTime() ? Times.full(job.getNextTime(), clock.getZone()) : "",
+        Times.full(job.getTime(), clock.getZone()),
+        Cells.printable(job.getAuthor()),
+        Cells.printable(job.getOwner()),
+        Cells.printable(String.join(",", job.getTagsList()))
+      };
+      table.row(Arrays.copyOf(row, columns));
     }
     return table.text(width, style);
+  }
+
+  public String details(KeptJob job) {
+    return detail("job", job.getName())
+        + detail("description", job.getDescription())
+        + detail("owner", job.getOwner())
+        + detail("tags", String.join(", ", job.getTagsList()))
+        + detail("version", Integer.toString(job.getVersion()))
+        + detail("state", state(job).text())
+        + detail("queue", job.getQueue())
+        + detail("schedule", job.getSchedule())
+        + detail("next", job.hasNextTime() ? Times.full(job.getNextTime(), clock.getZone()) : "")
+        + detail("waits for", job.getWaitsFor())
+        + detail("warning", job.getCalendarWarning());
+  }
+
+  private static String detail(String name, String value) {
+    StringBuilder text = new StringBuilder();
+    value
+        .lines()
+        .forEach(
+            line ->
+                text.append(
+                    "%-13s%s\n".formatted(text.isEmpty() ? name : "", Cells.printable(line))));
+    return text.toString();
   }
 
   private Cell state(KeptJob job) {

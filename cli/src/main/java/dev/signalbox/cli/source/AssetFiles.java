@@ -58,7 +58,7 @@ public final class AssetFiles implements AssetSource {
     AssetFiles files = new AssetFiles(directory);
     // Of thousands of job files few have any.
     String text = new String(TextEncoding.toUtf8(document), StandardCharsets.UTF_8);
-    if (text.contains("assets")) {
+    if (text.contains("assets") || text.contains("calendar")) {
       for (YamlDocument job : YamlDocument.split(text)) {
         JobFile.parse(
             job.text().getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", "/", files));
@@ -136,6 +136,14 @@ public final class AssetFiles implements AssetSource {
     }
     small.putAll(templates);
     return templates;
+  }
+
+  @Override
+  public byte[] content(String path) throws IOException {
+    read(path);
+    byte[] content = bytes(directory.resolve(path));
+    small.put(path, content);
+    return content;
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.signalbox.core.alert;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobAlerts;
 import java.util.List;
@@ -26,6 +28,18 @@ public record AlertChannel(
     namespaces = List.copyOf(namespaces);
   }
 
+  /** The channel without the events that a feature level cannot store. */
+  public AlertChannel at(FeatureLevel level) {
+    return level.has(Feature.APPROVALS)
+        ? this
+        : new AlertChannel(
+            name,
+            on.stream().filter(event -> event != AlertEvent.APPROVAL).toList(),
+            namespaces,
+            everyRun,
+            everyMs);
+  }
+
   /** Servers belong to no namespace, so only a channel for all namespaces reports them. */
   boolean wantsOfServers(AlertEvent event) {
     return on.contains(event) && namespaces.contains(ALL);
@@ -34,9 +48,9 @@ public record AlertChannel(
   /** Whether it tells this of a kept job. */
   boolean wants(AlertEvent event, String job, JobAlerts own) {
     if (own.to().contains(name)) {
-      return own.on().contains(event);
+      return event.isIn(own.on());
     }
-    return on.contains(event)
+    return event.isIn(on)
         && (namespaces.contains(ALL) || namespaces.contains(FullName.namespace(job)));
   }
 }

@@ -7,6 +7,7 @@ import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobCodec;
+import dev.signalbox.core.registry.JobMetadata;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 /** The bytes of channels, of what they are owed, and of jobs that fail. */
 public final class AlertCodec {
   private static final Extensions.Field SERVER = new Extensions.Field(1, Feature.SERVER_ALERTS);
+  private static final Extensions.Field METADATA = new Extensions.Field(2, Feature.JOB_METADATA);
 
   private static final Extensions.Field GROUP = new Extensions.Field(1, Feature.KEYED_FAILURES);
 
@@ -62,9 +64,14 @@ public final class AlertCodec {
     digest.counts().forEach(out::varint);
     out.varint(digest.incidents().size());
     for (Incident each : digest.incidents()) {
+      Extensions fields = new Extensions();
       if (!each.server().isEmpty()) {
-        new Extensions().put(SERVER, value -> value.string(each.server())).write(out);
+        fields.put(SERVER, value -> value.string(each.server()));
       }
+      if (!each.metadata().equals(JobMetadata.NONE)) {
+        fields.put(METADATA, each.metadata()::write);
+      }
+      fields.write(out);
       out.u8(each.event().ordinal()).string(each.job()).varint(each.run());
       out.varint(each.timeMs()).string(each.detail());
     }
@@ -78,13 +85,12 @@ public final class AlertCodec {
       counts.add(in.count(Integer.MAX_VALUE));
     }
     // An earlier version may have had fewer kinds.
-    while (counts.size() < AlertEvent.values().length) {
+    while (counts.size() < Digest.COUNTS_MIN) {
       counts.add(0);
     }
     List<Incident> incidents = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      String server =
-          Extensions.read(in, List.of(SERVER)).get(SERVER).map(ByteReader::string).orElse("");
+      Extensions fields = Extensions.read(in, List.of(SERVER, METADATA));
       incidents.add(
           new Incident(
               in.oneOf(AlertEvent.values()),
@@ -92,7 +98,8 @@ public final class AlertCodec {
               in.varint(),
               in.varint(),
               in.string(),
-              server));
+              fields.get(SERVER).map(ByteReader::string).orElse(""),
+              fields.get(METADATA).map(JobMetadata::read).orElse(JobMetadata.NONE)));
     }
     return new Digest(number, sinceMs, counts, incidents);
   }

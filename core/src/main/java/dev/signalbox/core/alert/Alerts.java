@@ -39,6 +39,9 @@ public final class Alerts {
 
   private static final int DETAIL_CHARS_MAX = 500;
 
+  /** An approval has a question, and after it the command that answers it. */
+  private static final int APPROVAL_CHARS_MAX = 2_000;
+
   /** Of one job. Beyond it the oldest is forgotten, so its next failure alerts again. */
   private static final int GROUPS_MAX = 1_000;
 
@@ -137,7 +140,7 @@ public final class Alerts {
     if (job.isEmpty()) {
       // It was deleted or renamed meanwhile, and whom it named is not known any more.
       return failed
-          ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), JobAlerts.NONE, nowMs)
+          ? told(List.of(incident(AlertEvent.FAILURE, run, run.message())), null, nowMs)
           : this;
     }
     boolean keyed = level.has(Feature.KEYED_FAILURES);
@@ -145,9 +148,7 @@ public final class Alerts {
     var alone =
         new Failing(
             run.spec().name(), keyed ? group(run) : "", run.endedMs(), 1, run.endedMs(), tick);
-    return failed
-        ? failed(run, alone, job.get().alerts(), nowMs)
-        : well(run, alone, job.get().alerts(), nowMs);
+    return failed ? failed(run, alone, job.get(), nowMs) : well(run, alone, job.get(), nowMs);
   }
 
   /** A key is hashed, because it can be as long as a parameter. */
@@ -166,15 +167,24 @@ public final class Alerts {
     if (run.submission().origin().version() == 0) {
       return ofNoJob(late, nowMs);
     }
-    return jobs.get(run.spec().name())
-        .map(job -> told(List.of(late), job.alerts(), nowMs))
-        .orElse(this);
+    return jobs.get(run.spec().name()).map(job -> told(List.of(late), job, nowMs)).orElse(this);
   }
 
   /** A run that is due is late before it exists. */
   public Alerts late(RegisteredJob job, String why, long nowMs, long clockMs) {
-    return told(
-        List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job.alerts(), nowMs);
+    return told(List.of(new Incident(AlertEvent.LATE, job.name(), 0, clockMs, why)), job, nowMs);
+  }
+
+  /**
+   * An approval has opened, which requires {@link Feature#APPROVALS}.
+   *
+   * @param detail the question, and the command that answers it
+   */
+  public Alerts approval(Run run, String detail, JobRegistry jobs, long nowMs, long clockMs) {
+    Incident open = incident(AlertEvent.APPROVAL, run, clockMs, detail);
+    return run.submission().origin().version() == 0
+        ? ofNoJob(open, nowMs)
+        : told(List.of(open), jobs.get(run.spec().name()).orElse(null), nowMs);
   }
 
   /** The ids of the servers whose failure has been reported, and whose recovery has not. */
@@ -203,13 +213,11 @@ public final class Alerts {
   private Alerts ofNoJob(Incident incident, long nowMs) {
     return told(
         box ->
-            box.channel().everyRun() && box.channel().on().contains(incident.event())
-                ? incident
-                : null,
+            box.channel().everyRun() && incident.event().isIn(box.channel().on()) ? incident : null,
         nowMs);
   }
 
-  private Alerts failed(Run run, Failing alone, JobAlerts own, long nowMs) {
+  private Alerts failed(Run run, Failing alone, RegisteredJob job, long nowMs) {
     @Nullable Failing before = failing.get(alone.name());
     Failing now = before == null ? alone : before.again(run.endedMs(), alone.tick());
     List<Failing> others = before == null ? groups(alone.job()) : List.of();
@@ -228,15 +236,15 @@ public final class Alerts {
             : " (failed %d times since %s)"
                 .formatted(now.runs(), Instant.ofEpochMilli(now.sinceMs()));
     return after.told(
-        List.of(incident(AlertEvent.FAILURE, run, run.message() + since)), own, nowMs);
+        List.of(incident(AlertEvent.FAILURE, run, run.message() + since)), job, nowMs);
   }
 
-  private Alerts well(Run run, Failing alone, JobAlerts own, long nowMs) {
+  private Alerts well(Run run, Failing alone, RegisteredJob job, long nowMs) {
     Incident success = incident(AlertEvent.SUCCESS, run, "");
     List<Failing> ended =
         groups(alone.job()).stream().filter(each -> recovers(run, alone, each)).toList();
     if (ended.isEmpty()) {
-      return told(List.of(success), own, nowMs);
+      return told(List.of(success), job, nowMs);
     }
     Failing before = ended.getFirst();
     String detail =
@@ -245,7 +253,7 @@ public final class Alerts {
             outboxes,
             failing.with(Map.of(), ended.stream().map(Failing::name).toList()),
             serversDown)
-        .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), own, nowMs);
+        .told(List.of(incident(AlertEvent.RECOVERY, run, detail), success), job, nowMs);
   }
 
   /**
@@ -270,17 +278,19 @@ public final class Alerts {
   }
 
   private static Incident incident(AlertEvent event, Run run, long timeMs, String detail) {
-    String some = Bounds.cut(detail, DETAIL_CHARS_MAX);
+    String some =
+        Bounds.cut(detail, event == AlertEvent.APPROVAL ? APPROVAL_CHARS_MAX : DETAIL_CHARS_MAX);
     return new Incident(event, run.spec().name(), run.id().value(), timeMs, some);
   }
 
-  /** Each channel gets the first one that it wants. */
-  private Alerts told(List<Incident> incidents, JobAlerts own, long nowMs) {
+  /** Each channel gets the first one that it wants. The job is null if it has been deleted. */
+  private Alerts told(List<Incident> incidents, @Nullable RegisteredJob job, long nowMs) {
+    JobAlerts own = job == null ? JobAlerts.NONE : job.alerts();
     return told(
         box -> {
           for (Incident incident : incidents) {
             if (box.channel().wants(incident.event(), incident.job(), own)) {
-              return incident;
+              return job == null ? incident : incident.with(job.metadata());
             }
           }
           return null;

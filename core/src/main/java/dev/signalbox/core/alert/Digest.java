@@ -17,8 +17,10 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
   /** More of a kind are only counted. */
   public static final int OF_A_KIND_MAX = 5;
 
-  static final Digest EMPTY =
-      new Digest(0, 0, Collections.nCopies(AlertEvent.values().length, 0), List.of());
+  /** The counts of later events are added on first use, so earlier levels keep their bytes. */
+  static final int COUNTS_MIN = 4;
+
+  static final Digest EMPTY = new Digest(0, 0, Collections.nCopies(COUNTS_MIN, 0), List.of());
 
   public Digest {
     counts = List.copyOf(counts);
@@ -35,12 +37,15 @@ public record Digest(long number, long sinceMs, List<Integer> counts, List<Incid
   }
 
   public int count(AlertEvent event) {
-    return counts.get(event.ordinal());
+    return event.ordinal() < counts.size() ? counts.get(event.ordinal()) : 0;
   }
 
   Digest with(Incident incident, long nowMs) {
     int before = count(incident.event());
     List<Integer> more = new ArrayList<>(counts);
+    while (more.size() <= incident.event().ordinal()) {
+      more.add(0);
+    }
     more.set(incident.event().ordinal(), before + 1);
     List<Incident> first = new ArrayList<>(incidents);
     if (before < OF_A_KIND_MAX) {

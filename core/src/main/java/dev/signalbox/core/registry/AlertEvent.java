@@ -13,10 +13,17 @@ public enum AlertEvent {
   RECOVERY,
   SUCCESS,
   /** A run takes longer than its job expects, or has missed its deadline. */
-  LATE;
+  LATE,
+  /** A task waits for a person to approve or reject it. */
+  APPROVAL;
 
   /** What is told unless something else is said. */
   public static final List<AlertEvent> USUAL = List.of(FAILURE, RECOVERY);
+
+  /** Whether a subscription includes this event. Failures imply approvals: both need a person. */
+  public boolean isIn(List<AlertEvent> subscribed) {
+    return subscribed.contains(this) || (this == APPROVAL && subscribed.contains(FAILURE));
+  }
 
   /** How people write it. */
   public String word() {

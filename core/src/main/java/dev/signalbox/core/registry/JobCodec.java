@@ -41,12 +41,45 @@ public final class JobCodec {
   /** Of a document, in a definition or a version. */
   private static final Extensions.Field WORKER = new Extensions.Field(1, Feature.FILES);
 
+  private static final Extensions.Field METADATA = new Extensions.Field(1, Feature.JOB_METADATA);
+  private static final Extensions.Field CALENDAR = new Extensions.Field(2, Feature.CALENDARS);
+
   private JobCodec() {}
+
+  /** The part that a definition and a registered job encode alike. */
+  private record Settings(Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
+    void write(ByteWriter out) {
+      Extensions fields = new Extensions();
+      if (!metadata.equals(JobMetadata.NONE)) {
+        fields.put(METADATA, metadata::write);
+      }
+      if (!schedule.calendar().isNone()) {
+        fields.put(CALENDAR, schedule.calendar()::write);
+      }
+      fields.write(out);
+      writeAlerts(alerts, out);
+      writeSchedule(schedule, out);
+    }
+
+    static Settings read(ByteReader in) {
+      Extensions fields = Extensions.read(in, List.of(METADATA, CALENDAR));
+      int kind = in.u8();
+      JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
+      Schedule schedule = readSchedule(in, kind == ALERTS ? in.u8() : kind);
+      return new Settings(
+          fields
+              .get(CALENDAR)
+              .map(BusinessCalendar::read)
+              .map(schedule::withCalendar)
+              .orElse(schedule),
+          alerts,
+          fields.get(METADATA).map(JobMetadata::read).orElse(JobMetadata.NONE));
+    }
+  }
 
   public static void write(RegisteredJob job, ByteWriter out) {
     job.packed().write(out);
-    writeAlerts(job.alerts(), out.zigzag(job.priority()));
-    writeSchedule(job.schedule(), out);
+    new Settings(job.schedule(), job.alerts(), job.metadata()).write(out.zigzag(job.priority()));
     out.bool(job.paused()).varint(job.versions().size());
     for (JobVersion version : job.versions()) {
       if (!version.assets().isNone()) {
@@ -61,15 +94,20 @@ public final class JobCodec {
   public static RegisteredJob read(ByteReader in) {
     PackedSpec spec = new PackedSpec(SpecCodec.read(in));
     int priority = in.zigzagInt();
-    int kind = in.u8();
-    JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
-    Schedule schedule = readSchedule(in, kind == ALERTS ? in.u8() : kind);
+    Settings settings = Settings.read(in);
     boolean paused = in.bool();
     List<JobVersion> versions = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
       versions.add(readVersion(in));
     }
-    return new RegisteredJob(spec, priority, schedule, alerts, paused, versions);
+    return new RegisteredJob(
+        spec,
+        priority,
+        settings.schedule(),
+        settings.alerts(),
+        settings.metadata(),
+        paused,
+        versions);
   }
 
   private static JobVersion readVersion(ByteReader in) {
@@ -115,8 +153,8 @@ public final class JobCodec {
     out.string(change.job()).varint(change.version()).bool(definition != null);
     if (definition != null) {
       SpecCodec.write(definition.spec(), out);
-      writeAlerts(definition.alerts(), out.zigzag(definition.priority()));
-      writeSchedule(definition.schedule(), out);
+      new Settings(definition.schedule(), definition.alerts(), definition.metadata())
+          .write(out.zigzag(definition.priority()));
       writeWorker(definition.worker(), out);
       out.string(definition.text()).string(definition.directory());
     }
@@ -137,11 +175,17 @@ public final class JobCodec {
   private static JobDefinition readDefinition(ByteReader in) {
     JobSpec spec = SpecCodec.read(in);
     int priority = in.zigzagInt();
-    int kind = in.u8();
-    JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
-    Schedule schedule = readSchedule(in, kind == ALERTS ? in.u8() : kind);
+    Settings settings = Settings.read(in);
     String worker = readWorker(in);
-    return new JobDefinition(spec, priority, schedule, alerts, in.string(), in.word(), worker);
+    return new JobDefinition(
+        spec,
+        priority,
+        settings.schedule(),
+        settings.alerts(),
+        in.string(),
+        in.word(),
+        worker,
+        settings.metadata());
   }
 
   private static void writeAlerts(JobAlerts alerts, ByteWriter out) {
@@ -156,6 +200,9 @@ public final class JobCodec {
   }
 
   public static void writeEvents(List<AlertEvent> events, ByteWriter out) {
+    if (events.contains(AlertEvent.APPROVAL)) {
+      out.uses(Feature.APPROVALS);
+    }
     out.varint(events.size());
     events.forEach(event -> out.u8(event.ordinal()));
   }

@@ -20,7 +20,8 @@ public record JobDefinition(
     JobAlerts alerts,
     String text,
     String directory,
-    String worker) {
+    String worker,
+    JobMetadata metadata) {
   public JobDefinition(
       JobSpec spec,
       int priority,
@@ -28,11 +29,11 @@ public record JobDefinition(
       JobAlerts alerts,
       String text,
       String directory) {
-    this(spec, priority, schedule, alerts, text, directory, "");
+    this(spec, priority, schedule, alerts, text, directory, "", JobMetadata.NONE);
   }
 
   public JobDefinition withWorker(String id) {
-    return new JobDefinition(spec, priority, schedule, alerts, text, directory, id);
+    return new JobDefinition(spec, priority, schedule, alerts, text, directory, id, metadata);
   }
 
   /** Of a job that says nothing of alerts. */

@@ -278,7 +278,9 @@ public final class JobRegistry {
   }
 
   private static long newestBytes(RegisteredJob job) {
-    return JOB_BYTES + job.latest().bytes(Assets.NONE);
+    return JOB_BYTES
+        + job.latest().bytes(Assets.NONE)
+        + job.schedule().calendar().holidays().bytes();
   }
 
   private static long olderBytes(RegisteredJob job) {

@@ -23,6 +23,7 @@ public record RegisteredJob(
     int priority,
     Schedule schedule,
     JobAlerts alerts,
+    JobMetadata metadata,
     boolean paused,
     List<JobVersion> versions) {
   public RegisteredJob {
@@ -38,6 +39,7 @@ public record RegisteredJob(
         definition.priority(),
         definition.schedule(),
         definition.alerts(),
+        definition.metadata(),
         paused,
         versions);
   }
@@ -90,10 +92,10 @@ public record RegisteredJob(
     }
     List<JobVersion> others =
         versions.stream().map(each -> each.withAssets(change.apply(each.assets()))).toList();
-    return new RegisteredJob(packed, priority, schedule, alerts, paused, others);
+    return new RegisteredJob(packed, priority, schedule, alerts, metadata, paused, others);
   }
 
   public RegisteredJob paused(boolean now) {
-    return new RegisteredJob(packed, priority, schedule, alerts, now, versions);
+    return new RegisteredJob(packed, priority, schedule, alerts, metadata, now, versions);
   }
 }

@@ -21,6 +21,7 @@ import java.util.List;
  * @param jitterMs so much later than its ticks the job runs at most, always by the same; 0 is never
  * @param on an event that starts it as well, or instead
  * @param dst what rules mean on days when clocks are changed
+ * @param calendar limits the ticks to business days
  */
 public record Schedule(
     List<String> cron,
@@ -36,7 +37,8 @@ public record Schedule(
     List<String> except,
     long jitterMs,
     OnEvent on,
-    Dst dst) {
+    Dst dst,
+    BusinessCalendar calendar) {
   /** Of {@code except}. */
   public static final int EXCEPT_MAX = 1_000;
 
@@ -108,7 +110,8 @@ public record Schedule(
         List.of(),
         0,
         OnEvent.NONE,
-        Dst.ONCE);
+        Dst.ONCE,
+        BusinessCalendar.NONE);
   }
 
   public Schedule about(Window otherWindow, After otherAfter) {
@@ -126,7 +129,8 @@ public record Schedule(
         except,
         jitterMs,
         on,
-        dst);
+        dst,
+        calendar);
   }
 
   /** The same but for these days, and with this jitter. */
@@ -145,14 +149,15 @@ public record Schedule(
         exceptDays,
         otherJitterMs,
         on,
-        dst);
+        dst,
+        calendar);
   }
 
   /** The same with an event that starts the job. */
   public Schedule startedBy(OnEvent event) {
     return new Schedule(
         cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, event, dst);
+        jitterMs, event, dst, calendar);
   }
 
   /** As if it had always been there. A fixed span keeps its start, from which it counts. */
@@ -161,7 +166,7 @@ public record Schedule(
         ? this
         : new Schedule(
             cron, everyMs, timezone, 0, endMs, catchUp, catchUpMs, overlap, window, after, except,
-            jitterMs, on, dst);
+            jitterMs, on, dst, calendar);
   }
 
   public boolean hasRulesOf(Schedule other) {
@@ -171,12 +176,22 @@ public record Schedule(
   public Schedule withDst(Dst other) {
     return new Schedule(
         cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
-        jitterMs, on, other);
+        jitterMs, on, other, calendar);
+  }
+
+  public Schedule withCalendar(BusinessCalendar other) {
+    return new Schedule(
+        cron, everyMs, timezone, startMs, endMs, catchUp, catchUpMs, overlap, window, after, except,
+        jitterMs, on, dst, other);
   }
 
   /** For people: {@code 0 3 * * * Europe/Berlin} or {@code every 10m}. */
   @Override
   public String toString() {
+    return calendar.isNone() ? rules() : rules() + " " + calendar;
+  }
+
+  private String rules() {
     return isNone()
         ? on.isNone() ? "" : "on " + on.event()
         : everyMs > 0

@@ -31,6 +31,7 @@ final class AssetReader {
   private static final Pattern ASSETS_DIRECTORY =
       Pattern.compile("SIGNALBOX_ASSETS|/signalbox[-/]assets");
 
+  private final Fields job;
   private final Problems problems;
   private final AssetSource source;
   private final Map<String, byte[]> files = new TreeMap<>();
@@ -38,12 +39,55 @@ final class AssetReader {
   private long bytes;
   private AssetSource.Rest rest = AssetSource.Rest.NONE;
 
-  AssetReader(Problems problems, AssetSource source) {
-    this.problems = problems;
+  AssetReader(Fields job, AssetSource source) {
+    this.job = job;
+    this.problems = job.problems();
     this.source = source;
   }
 
-  Assets read(YamlNode node) {
+  /**
+   * Reads a calendar file. It is stored as an asset, so that a version can be exported and
+   * restored. Call this before {@link #read()}.
+   */
+  Optional<byte[]> calendar(YamlNode.Scalar at) {
+    String path = at.text().replaceFirst("^\\./", "");
+    if (JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping inline) {
+      for (YamlNode.Entry entry : inline.entries()) {
+        if (entry.key().text().equals(path)) {
+          return content(entry);
+        }
+      }
+    }
+    if (!isPath(at, path)) {
+      return Optional.empty();
+    }
+    try {
+      byte[] content = source.content(path);
+      add(at.place(), path, content);
+      if (bytes <= Assets.BYTES_MAX) {
+        return Optional.of(content);
+      }
+      problems.add(
+          at.place(),
+          ErrorCode.JOB_TOO_LARGE,
+          "the calendar files have more than " + Assets.BYTES_MAX + " bytes; remove past years");
+    } catch (IOException e) {
+      problems.add(
+          at.place(),
+          ErrorCode.JOB_INVALID_VALUE,
+          "the calendar " + Problems.quote(path) + " cannot be read: " + e.getMessage());
+    }
+    return Optional.empty();
+  }
+
+  Assets read() {
+    return JobKeys.ASSETS
+        .node(job)
+        .map(this::read)
+        .orElseGet(() -> files.isEmpty() || !problems.isEmpty() ? Assets.NONE : Assets.of(files));
+  }
+
+  private Assets read(YamlNode node) {
     int before = problems.count();
     switch (node) {
       case YamlNode.Scalar path -> add(path);
@@ -88,6 +132,10 @@ final class AssetReader {
 
   /** Of all files as tasks find them. */
   Map<String, Long> sizes() {
+    if (!JobKeys.ASSETS.isIn(job)) {
+      // A calendar alone does not change where tasks run.
+      return Map.of();
+    }
     Map<String, Long> sizes = new TreeMap<>(rest.large());
     files.forEach((name, content) -> sizes.put(made(name), (long) content.length));
     return sizes;

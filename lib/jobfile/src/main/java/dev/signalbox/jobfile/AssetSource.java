@@ -17,6 +17,30 @@ public interface AssetSource {
    */
   Map<String, byte[]> read(String path) throws IOException;
 
+  /** Takes one file that the parser itself reads, so it never goes into the archive. */
+  default byte[] content(String path) throws IOException {
+    byte[] content = read(path).get(path);
+    if (content == null) {
+      throw new IOException("it must be a single file outside the archive of large assets");
+    }
+    return content;
+  }
+
+  /** A source that has only what the parser reads, and takes all other assets for granted. */
+  default AssetSource contentOnly() {
+    return new AssetSource() {
+      @Override
+      public Map<String, byte[]> read(String path) {
+        return Map.of();
+      }
+
+      @Override
+      public byte[] content(String path) throws IOException {
+        return AssetSource.this.content(path);
+      }
+    };
+  }
+
   /**
    * The files that were taken but not returned.
    *

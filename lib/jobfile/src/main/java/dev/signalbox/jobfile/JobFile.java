@@ -10,6 +10,7 @@ import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.After;
 import dev.signalbox.core.registry.JobAlerts;
+import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.validation.SpecCheck;
@@ -72,10 +73,16 @@ public final class JobFile {
      * @param scheduleHints what is valid in its schedule but probably not intended
      */
     record Good(
-        JobSpec spec, int priority, Schedule schedule, JobAlerts alerts, List<String> scheduleHints)
+        JobSpec spec,
+        int priority,
+        Schedule schedule,
+        JobAlerts alerts,
+        JobMetadata metadata,
+        List<String> scheduleHints)
         implements Result {
-      public Good(JobSpec spec, int priority, Schedule schedule, JobAlerts alerts) {
-        this(spec, priority, schedule, alerts, List.of());
+      public Good(
+          JobSpec spec, int priority, Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
+        this(spec, priority, schedule, alerts, metadata, List.of());
       }
     }
 
@@ -144,10 +151,11 @@ public final class JobFile {
             .withTimes(JobKeys.EXPECTED.get(job), JobKeys.DEADLINE.get(job));
     long timeoutMs = JobKeys.TIMEOUT.get(job);
     int priority = JobKeys.PRIORITY.get(job);
-    Schedule schedule = schedule(job, namespace, name).startedBy(JobKeys.ON.get(job));
+    AssetReader assetReader = new AssetReader(job, defaults.assets());
+    Schedule schedule = schedule(job, namespace, name, assetReader).startedBy(JobKeys.ON.get(job));
     JobAlerts alerts = JobKeys.ALERTS.get(job);
-    AssetReader assetReader = new AssetReader(problems, defaults.assets());
-    Assets assets = JobKeys.ASSETS.node(job).map(assetReader::read).orElse(Assets.NONE);
+    JobMetadata metadata = JobKeys.metadata(job);
+    Assets assets = assetReader.read();
     TaskListReader reader =
         new TaskListReader(job, defaults.directory(), namespace, assetReader.sizes());
     List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing) : List.of();
@@ -169,7 +177,8 @@ public final class JobFile {
     SpecCheck.check(spec)
         .forEach(problem -> problems.add(Place.START, ErrorCode.JOB_TOO_LARGE, problem.toString()));
     return problems.isEmpty()
-        ? Optional.of(new Result.Good(spec, priority, schedule, alerts, List.copyOf(hints)))
+        ? Optional.of(
+            new Result.Good(spec, priority, schedule, alerts, metadata, List.copyOf(hints)))
         : Optional.empty();
   }
 
@@ -183,7 +192,7 @@ public final class JobFile {
     return namespace;
   }
 
-  private Schedule schedule(Fields job, String namespace, String name) {
+  private Schedule schedule(Fields job, String namespace, String name, AssetReader assets) {
     Window window = JobKeys.WINDOW.get(job);
     After after = TriggerKeys.after(job, JobKeys.AFTER.name(), namespace);
     if (!JobKeys.SCHEDULE.isIn(job)) {
@@ -192,7 +201,8 @@ public final class JobFile {
           .forEach(key -> key.reject(job, "requires a \"schedule\"; add one"));
       return Schedule.NONE;
     }
-    Schedule schedule = ScheduleKeys.read(job, JobKeys.SCHEDULE.name(), name, hints);
+    Schedule schedule =
+        ScheduleKeys.read(job, JobKeys.SCHEDULE.name(), name, hints, assets::calendar);
     return schedule.isNone() ? schedule : schedule.about(window, after);
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.jobfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.jobfile.JobFile.Result.Good;
+import dev.signalbox.jobfile.schedule.HolidayFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,9 @@ class DocumentedJobsTest {
             .toList();
     assertThat(jobs).isNotEmpty();
     for (String job : jobs) {
-      var defaults = new JobFile.Defaults("f", "/jobs", path -> Map.of(path, new byte[0]));
+      var defaults =
+          new JobFile.Defaults(
+              "f", "/jobs", path -> Map.of(path, HolidayFiles.of("DTSTART:20261225")));
       assertThat(JobFile.parse(job.getBytes(StandardCharsets.UTF_8), defaults))
           .as(job)
           .isInstanceOf(Good.class);

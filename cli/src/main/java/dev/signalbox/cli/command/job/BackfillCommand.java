@@ -162,6 +162,9 @@ public final class BackfillCommand extends ClientCommand {
             .setRequestId("cli-" + UUID.randomUUID())
             .build();
     Backfill backfill = target.call(context, BackfillServiceGrpc.getBeginMethod(), request);
+    if (!backfill.getCalendarWarning().isEmpty()) {
+      context.terminal().printErr(backfill.getCalendarWarning() + "\n");
+    }
     target
         .printer(context)
         .document(backfill, () -> dryRun ? text().wouldRun(backfill) : text().begun(backfill));

@@ -245,19 +245,58 @@ public final class JobCommand extends CommandGroup {
         "Examples:",
         "  signalbox job list",
         "  signalbox job list -n team-a",
+        "  signalbox job list --tag finance --owner data-platform",
         "  signalbox job list --json | jq -r .name"
       })
-  void list(@Mixin NamespaceOption namespace, @Mixin TargetOptions target) {
+  void list(
+      @Option(
+              names = "--tag",
+              paramLabel = "TAG",
+              split = ",",
+              description = "Only jobs that have all of these tags.")
+          @Nullable List<String> tags,
+      @Option(
+              names = "--owner",
+              paramLabel = "OWNER",
+              defaultValue = "",
+              description = "Only jobs with this owner.")
+          String owner,
+      @Mixin NamespaceOption namespace,
+      @Mixin TargetOptions target) {
+    var filter =
+        ListJobsRequest.newBuilder().setOwner(owner).addAllTags(tags == null ? List.of() : tags);
     try (Session session = Session.open(context, target)) {
-      List<KeptJob> jobs = all(session, namespace.given(context));
+      List<KeptJob> jobs = all(session, filter.setNamespace(namespace.given(context)));
       target.printer(context).list(jobs, "no jobs", () -> text().list(jobs));
+      context.terminal().flush();
+      jobs.stream()
+          .filter(job -> !job.getCalendarWarning().isEmpty())
+          .forEach(
+              job ->
+                  context
+                      .terminal()
+                      .printErr(job.getName() + ": " + job.getCalendarWarning() + "\n"));
     }
   }
 
-  private static List<KeptJob> all(Session session, String namespace) {
-    var request = ListJobsRequest.newBuilder().setNamespace(namespace);
+  private static List<KeptJob> all(Session session, ListJobsRequest.Builder request) {
     return session.list(
         JobServiceGrpc.getListMethod(), request.build(), ListJobsResponse::getJobsList);
+  }
+
+  @Command(
+      name = "show",
+      sortOptions = false,
+      description = {"Show a job's description, owner, tags and schedule.", ""},
+      footer = {"", "Example:", "  signalbox job show nightly"})
+  void show(
+      @Parameters(paramLabel = "JOB", description = JOB) String job,
+      @Mixin NamespaceOption namespace,
+      @Mixin TargetOptions target) {
+    try (Session session = Session.open(context, target)) {
+      KeptJob found = get(session, namespace.job(context, job), 0);
+      print(target, found, text().details(found));
+    }
   }
 
   @Command(
@@ -336,7 +375,8 @@ public final class JobCommand extends CommandGroup {
     Path to = context.directory().resolve(directory).normalize();
     Map<String, List<String>> elsewhere = new TreeMap<>();
     try (Session session = Session.open(context, target)) {
-      List<KeptJob> jobs = all(session, namespace.given(context));
+      List<KeptJob> jobs =
+          all(session, ListJobsRequest.newBuilder().setNamespace(namespace.given(context)));
       Files.createDirectories(to);
       for (KeptJob job : jobs) {
         String name = job.getName();

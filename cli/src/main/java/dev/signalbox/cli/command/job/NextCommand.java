@@ -9,6 +9,7 @@ import dev.signalbox.cli.session.ClientCommand;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.source.AssetFiles;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -19,15 +20,17 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -107,6 +110,9 @@ public final class NextCommand extends ClientCommand {
     times
         .skipped(firstMs, to == null || more ? shownMs : lastMs)
         .forEach((day, why) -> note("skipped on " + day + ": " + why));
+    if (!ticks.isEmpty()) {
+      times.calendarWarning(ticks.getFirst().timeMs(), shownMs).ifPresent(this::note);
+    }
     if (to != null && more) {
       note("showing the first " + countMax + " times; use a later --from to see more");
     }
@@ -130,7 +136,8 @@ public final class NextCommand extends ClientCommand {
   private Schedule schedule() {
     if (!InputFile.isJobName(context, job)) {
       InputFile file = InputFile.read(context, job);
-      return parse(file.bytes(), file.name(), file.shownName());
+      return parse(
+          file.bytes(), file.name(), file.shownName(), new AssetFiles(Path.of(file.directory())));
     }
     try (Session session = open()) {
       GetJobRequest request =
@@ -140,13 +147,16 @@ public final class NextCommand extends ClientCommand {
         note(job + " is paused: no scheduled run starts until it is resumed");
       }
       JobDocument document = kept.getDocument();
-      return parse(document.getText().getBytes(StandardCharsets.UTF_8), document.getName(), job);
+      Map<String, byte[]> files = new TreeMap<>();
+      document.getAssetsMap().forEach((name, bytes) -> files.put(name, bytes.toByteArray()));
+      return parse(
+          document.getTextBytes().toByteArray(), document.getName(), job, AssetSource.of(files));
     }
   }
 
   /** A schedule may be tried without anything to do. */
-  private Schedule parse(byte[] text, String name, String shown) {
-    var defaults = new JobFile.Defaults(name, "/", path -> Map.of());
+  private Schedule parse(byte[] text, String name, String shown, AssetSource files) {
+    var defaults = new JobFile.Defaults(name, "/", files.contentOnly());
     return InputFile.requireValid(JobFile.parseSchedule(text, defaults), shown).schedule();
   }
 

@@ -12,8 +12,10 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobAlerts;
+import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.Window;
+import dev.signalbox.jobfile.yaml.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -29,6 +31,11 @@ public final class JobKeys {
       return FullName.namespace(spec.name());
     }
   }
+
+  private static final int DESCRIPTION_BYTES_MAX = 4_096;
+  private static final int LABEL_CHARS_MAX = 128;
+  private static final int TAGS_MAX = 32;
+  private static final String LABEL = "one line of at most " + LABEL_CHARS_MAX + " characters";
 
   public static final KeyTable<Job> TABLE = new KeyTable<>("job");
 
@@ -65,6 +72,25 @@ public final class JobKeys {
       TABLE
           .key("name", Type.NAME, "The job's name. Default: the file name without its extension.")
           .from(job -> FullName.name(job.spec().name()));
+  private static final Key<Job, String> DESCRIPTION =
+      TABLE.key(
+          "description",
+          Type.text(DESCRIPTION_BYTES_MAX),
+          "[What the job does](../guides/jobs.md#description-owner-and-tags), as plain text of at most "
+              + DESCRIPTION_BYTES_MAX
+              + " bytes.");
+  private static final Key<Job, String> OWNER =
+      TABLE.key(
+          "owner",
+          Type.text("text", JobKeys::isLabel, LABEL),
+          "The person or team that is responsible for the job: " + LABEL + ".");
+  private static final Key<Job, List<String>> TAGS =
+      TABLE.key(
+          "tags",
+          Type.oneOrMore(
+              tag -> !tag.isNull() && isLabel(tag.text()) && !tag.text().contains(","),
+              "a list such as [finance, daily]; a tag is " + LABEL + ", without commas"),
+          "Up to " + TAGS_MAX + " tags to filter jobs by. Each is " + LABEL + ", without commas.");
   public static final Key<Job, Object> PARAMS =
       TABLE
           .key(
@@ -181,6 +207,20 @@ public final class JobKeys {
           "singleTask", key -> !key.equals(TaskKeys.JOB) && !TABLE.names().contains(key.name()));
 
   private JobKeys() {}
+
+  public static JobMetadata metadata(Fields job) {
+    List<String> tags = TAGS.get(job).stream().map(String::strip).distinct().toList();
+    if (tags.size() > TAGS_MAX) {
+      TAGS.reject(job, "has more than " + TAGS_MAX + " items");
+    }
+    return new JobMetadata(DESCRIPTION.get(job).strip(), OWNER.get(job).strip(), tags);
+  }
+
+  private static boolean isLabel(String text) {
+    return !text.isBlank()
+        && text.length() <= LABEL_CHARS_MAX
+        && text.strip().chars().noneMatch(Character::isISOControl);
+  }
 
   /** Tasks by name, as written in a job of this namespace. */
   public static Map<String, Object> tasks(List<TaskSpec> tasks, String namespace) {

@@ -8,6 +8,7 @@ import dev.signalbox.core.registry.Schedule.Overlap;
 import dev.signalbox.core.text.Spans;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.jobfile.schedule.CronSyntax;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
 import dev.signalbox.jobfile.yaml.YamlNode;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** The keys of {@code schedule}. */
 public final class ScheduleKeys {
@@ -85,6 +87,21 @@ public final class ScheduleKeys {
               DAY_BYTES,
               "[2026-12-25]"),
           "Dates on which no run is scheduled, such as `[2026-12-25]`.");
+  private static final Key<Void, Object> CALENDAR =
+      TABLE.key(
+          "calendar",
+          CalendarKeys.TYPE,
+          "Limits the schedule to [business days](../guides/schedules.md#business-days): a [calendar](#calendar), or only its holidays, such as `holidays.ics`.");
+  private static final Key<Void, List<Integer>> BUSINESS_DAY =
+      TABLE.key(
+          "business-day",
+          CalendarKeys.POSITIONS,
+          "Selects business days of each month, such as `3`, `last` or `[1, -2]`. Negative numbers count from the end.");
+  private static final Key<Void, Integer> DAYS_AFTER =
+      TABLE.key(
+          "days-after",
+          Type.integer(0, 31),
+          "Runs this many calendar days after each selected business day.");
   private static final Key<Void, Long> JITTER =
       TABLE.key(
           "jitter",
@@ -105,8 +122,14 @@ public final class ScheduleKeys {
    *
    * @param name the job's, without its namespace
    * @param hints receives what is valid but probably not intended
+   * @param files returns a calendar file's content, or reports why it cannot
    */
-  public static Schedule read(Fields job, String key, String name, List<String> hints) {
+  public static Schedule read(
+      Fields job,
+      String key,
+      String name,
+      List<String> hints,
+      Function<YamlNode.Scalar, Optional<byte[]>> files) {
     if (job.holds(key, YamlNode.Scalar.class)) {
       List<String> rules = rules(job, key, name, hints);
       return new Schedule(rules, 0, "UTC", 0, Long.MAX_VALUE, CatchUp.LATEST, 0, Overlap.QUEUE);
@@ -135,7 +158,28 @@ public final class ScheduleKeys {
                 : CatchUp.valueOf(catchUp.toUpperCase(Locale.ROOT)),
             withinMs.orElse(0),
             OVERLAP.get(map));
-    return schedule.but(except(map), JITTER.get(map)).withDst(DST.get(map));
+    return withCalendar(
+        schedule.but(except(map), JITTER.get(map)).withDst(DST.get(map)), map, files);
+  }
+
+  private static Schedule withCalendar(
+      Schedule plain, Fields map, Function<YamlNode.Scalar, Optional<byte[]>> files) {
+    if (!CALENDAR.isIn(map) && !BUSINESS_DAY.isIn(map)) {
+      if (DAYS_AFTER.isIn(map)) {
+        DAYS_AFTER.reject(map, "requires " + CALENDAR + " or " + BUSINESS_DAY);
+      }
+      return plain;
+    }
+    Schedule schedule =
+        plain.withCalendar(
+            CalendarKeys.read(
+                map, CALENDAR.name(), BUSINESS_DAY.get(map), DAYS_AFTER.get(map), files));
+    if (map.problems().isEmpty() && new ScheduleTimes(schedule).neverRuns()) {
+      map.report(
+          ErrorCode.JOB_INVALID_VALUE,
+          "never runs, because none of its times is " + schedule.calendar());
+    }
+    return schedule;
   }
 
   private static List<String> except(Fields map) {

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.schedule;
 
+import dev.signalbox.core.registry.Holidays;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.schedule.Plan;
@@ -7,6 +8,7 @@ import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.schedule.Windows;
 import dev.signalbox.core.text.Times;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -14,6 +16,7 @@ import java.time.ZoneId;
 import java.time.zone.ZoneOffsetTransition;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the rules of a schedule mean in times. */
 public final class ScheduleTimes {
@@ -29,6 +33,11 @@ public final class ScheduleTimes {
   private static final long SOON_MS = 60_000;
 
   private static final int COUNT_MIN = 2;
+
+  /** The search for a business day ends here. Dates and weekdays repeat within 40 years. */
+  private static final Duration SEARCH_MAX = Duration.ofDays(41 * 366);
+
+  private static final Duration CALENDAR_NOTICE = Duration.ofDays(60);
 
   private final Schedule schedule;
   private final ZoneId zone;
@@ -96,13 +105,58 @@ public final class ScheduleTimes {
       }
       change = zone.getRules().nextTransition(change.getInstant());
     }
-    for (LocalDate day : except) {
+    Set<LocalDate> excluded = new HashSet<>(except);
+    if (!schedule.calendar().isNone()) {
+      Stream.iterate(
+              day(before),
+              day -> day.getYear() <= Holidays.YEAR_MAX && !day.isAfter(day(last)),
+              day -> day.plusDays(1))
+          .filter(schedule.calendar()::skipsForHoliday)
+          .forEach(excluded::add);
+    }
+    for (LocalDate day : excluded) {
+      String why =
+          except.contains(day)
+              ? "the day is in \"except\""
+              : day.minusDays(schedule.calendar().daysAfter()) + " is a holiday";
       Instant eve = day.atStartOfDay(zone).toInstant().minusMillis(1);
       ruledAfter(eve.isAfter(before) ? eve : before)
           .filter(time -> day(time).equals(day) && !time.isAfter(last))
-          .ifPresent(time -> days.put(day, "the day is in \"except\""));
+          .ifPresent(time -> days.put(day, why));
     }
     return days;
+  }
+
+  /** Whether the rules and the calendar have no day in common. */
+  public boolean neverRuns() {
+    return after(Instant.ofEpochMilli(schedule.startMs() - 1)).isEmpty();
+  }
+
+  /** A warning if the calendar has run out, or soon will. */
+  public Optional<String> calendarWarning(long nowMs) {
+    return calendarWarning(
+        Math.max(nowMs, schedule.startMs()),
+        Math.max(nowMs + CALENDAR_NOTICE.toMillis(), schedule.startMs()));
+  }
+
+  /** A warning if the calendar does not cover these times. */
+  public Optional<String> calendarWarning(long firstMs, long lastMs) {
+    Holidays holidays = schedule.calendar().holidays();
+    String text =
+        "the holiday calendar %s %d, so %s holidays count as business days; update its file";
+    if (firstMs > schedule.endMs() || schedule.calendar().isNone()) {
+      return Optional.empty();
+    }
+    if (calendarYear(Math.min(lastMs, schedule.endMs())) > holidays.lastYear()) {
+      return Optional.of(text.formatted("runs out after", holidays.lastYear(), "later"));
+    }
+    return calendarYear(firstMs) < holidays.firstYear()
+        ? Optional.of(text.formatted("starts in", holidays.firstYear(), "earlier"))
+        : Optional.empty();
+  }
+
+  private int calendarYear(long timeMs) {
+    return day(Instant.ofEpochMilli(timeMs)).minusDays(schedule.calendar().daysAfter()).getYear();
   }
 
   private boolean skipsATime(ZoneOffsetTransition change) {
@@ -199,7 +253,10 @@ public final class ScheduleTimes {
 
   private Optional<Instant> after(Instant time) {
     Optional<Instant> next = ruledAfter(time);
-    while (next.isPresent() && except.contains(day(next.get()))) {
+    while (next.isPresent() && isExcluded(day(next.get()))) {
+      if (isTooFar(time, next.get())) {
+        return Optional.empty();
+      }
       Instant nextDay = day(next.get()).plusDays(1).atStartOfDay(zone).toInstant();
       next = ruledAfter(nextDay.minusMillis(1));
     }
@@ -208,10 +265,21 @@ public final class ScheduleTimes {
 
   private Optional<Instant> before(Instant time) {
     Optional<Instant> last = ruledBefore(time);
-    while (last.isPresent() && except.contains(day(last.get()))) {
+    while (last.isPresent() && isExcluded(day(last.get()))) {
+      if (isTooFar(last.get(), time)) {
+        return Optional.empty();
+      }
       last = ruledBefore(day(last.get()).atStartOfDay(zone).toInstant());
     }
     return last;
+  }
+
+  private boolean isExcluded(LocalDate day) {
+    return except.contains(day) || !schedule.calendar().runsOn(day);
+  }
+
+  private boolean isTooFar(Instant from, Instant to) {
+    return !schedule.calendar().isNone() && from.plus(SEARCH_MAX).isBefore(to);
   }
 
   private LocalDate day(Instant time) {

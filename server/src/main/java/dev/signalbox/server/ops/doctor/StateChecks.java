@@ -4,8 +4,10 @@ import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.auth.ApiToken;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NodeIdentity;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.State;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.wire.doctor.Checks;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +18,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Judges the replicated state: tokens, workers' certificates, and tasks that no worker can take.
+ * Judges the replicated state: calendars, tokens, workers' certificates, and tasks that no worker
+ * can take.
  */
 final class StateChecks {
   private static final long TOKEN_NOTICE_MS = Duration.ofDays(14).toMillis();
@@ -26,6 +29,7 @@ final class StateChecks {
   static List<Check> judge(State state, Duration certificateLifetime, Instant now) {
     List<Check> checks = new ArrayList<>();
     checks.add(placement(state));
+    calendars(state, now.toEpochMilli()).ifPresent(checks::add);
     AuthState auth = state.auth();
     if (auth.authority().isPresent()) {
       checks.add(tokens(auth.all(ApiToken.KIND).toList(), now.toEpochMilli()));
@@ -36,6 +40,22 @@ final class StateChecks {
       workerCertificates(workers, certificateLifetime, now).ifPresent(checks::add);
     }
     return checks;
+  }
+
+  private static Optional<Check> calendars(State state, long nowMs) {
+    List<String> jobs =
+        state.jobs().all().stream()
+            .filter(job -> !job.paused() && !job.schedule().calendar().isNone())
+            .filter(job -> new ScheduleTimes(job.schedule()).calendarWarning(nowMs).isPresent())
+            .map(RegisteredJob::name)
+            .toList();
+    return jobs.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Checks.warning(
+                "calendars",
+                "holiday calendars do not cover the coming runs of " + Checks.some(jobs),
+                "Update their .ics files, and apply the jobs again."));
   }
 
   private static Check placement(State state) {

@@ -68,10 +68,11 @@ public final class AlertSender {
     Alerts alerts = replica.alerts();
     // One that has joined without a configuration must not erase what the others owe.
     boolean decides = replica.leads() && (!channels.isEmpty() || replica.alone());
-    if (decides && !alerts.channels().equals(channels) && !configuring) {
+    List<AlertChannel> wanted = channels.stream().map(each -> each.at(replica.level())).toList();
+    if (decides && !alerts.channels().equals(wanted) && !configuring) {
       configuring = true;
       replica
-          .report(new Command.ConfigureAlerts(channels))
+          .report(new Command.ConfigureAlerts(wanted))
           .whenComplete((decision, failure) -> configuring = false);
     }
     for (Outbox box : alerts.outboxes()) {

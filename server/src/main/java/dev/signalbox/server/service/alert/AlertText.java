@@ -4,6 +4,7 @@ import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.registry.JobMetadata;
 import dev.signalbox.core.run.RunId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -91,6 +93,9 @@ final class AlertText {
         continue;
       }
       lines.add(line(incident, detailCharsMax));
+      if (!incident.metadata().equals(JobMetadata.NONE)) {
+        lines.add(INDENT + oneLine(describe(incident.metadata()), detailCharsMax));
+      }
       if (incident.event() == AlertEvent.FAILURE && incident.run() > 0) {
         lines.add("  signalbox logs " + new RunId(incident.run()));
       }
@@ -126,9 +131,23 @@ final class AlertText {
   }
 
   /** A line break in a detail could pass for another incident, or start a Markdown block. */
+  private static String oneLine(String text, int charsMax) {
+    return Bounds.cut(text, charsMax).replaceAll("\\p{Cc}|\\R", " ");
+  }
+
+  private static String describe(JobMetadata job) {
+    return Stream.of(
+            Map.entry("owner", job.owner()),
+            Map.entry("tags", String.join(", ", job.tags())),
+            Map.entry("description", job.description().lines().findFirst().orElse("")))
+        .filter(part -> !part.getValue().isEmpty())
+        .map(part -> part.getKey() + ": " + part.getValue())
+        .collect(Collectors.joining("; "));
+  }
+
   private static String line(Incident incident, int detailCharsMax) {
     String when = time(incident) + (incident.run() == 0 ? "" : ", " + new RunId(incident.run()));
-    String detail = Bounds.cut(incident.detail(), detailCharsMax).replaceAll("\\p{Cc}|\\R", " ");
+    String detail = oneLine(incident.detail(), detailCharsMax);
     return "%s %s (%s)%s"
         .formatted(
             name(incident), words(incident.event()), when, detail.isEmpty() ? "" : ": " + detail);
@@ -144,6 +163,7 @@ final class AlertText {
       case RECOVERY -> "recovered";
       case SUCCESS -> "succeeded";
       case LATE -> "is late";
+      case APPROVAL -> "needs approval";
     };
   }
 
@@ -177,6 +197,12 @@ final class AlertText {
     document.put("time", time(incident));
     document.put("detail", incident.detail());
     document.put("url", url(incident, uiUrl));
+    JobMetadata job = incident.metadata();
+    if (!job.equals(JobMetadata.NONE)) {
+      document.put("description", job.description());
+      document.put("owner", job.owner());
+      document.put("tags", job.tags());
+    }
     return document;
   }
 }

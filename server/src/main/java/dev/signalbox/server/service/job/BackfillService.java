@@ -85,9 +85,14 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
         request.getDownstream() ? downstream(caller, order, request.getBeforeStart()) : List.of();
     authorize(caller, order);
     more.forEach(each -> authorize(caller, each));
+    String warning =
+        new ScheduleTimes(job.schedule())
+            .calendarWarning(ticks.getFirst().timeMs(), ticks.getLast().timeMs())
+            .orElse("");
     if (request.getDryRun()) {
       return times
           .preview(job.name())
+          .setCalendarWarning(warning)
           .addAllDownstream(more.stream().map(this::preview).toList())
           .build();
     }
@@ -102,7 +107,7 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
     // Those that come after others wait for them: so it is right however far this gets.
     dev.signalbox.api.v1.Backfill.Builder begun = begin(order).toBuilder();
     more.forEach(each -> begun.addDownstream(begin(each)));
-    return begun.build();
+    return begun.setCalendarWarning(warning).build();
   }
 
   private void authorize(Caller caller, BackfillOrder order) {

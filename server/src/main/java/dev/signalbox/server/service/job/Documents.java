@@ -74,7 +74,8 @@ public final class Documents {
               rules.withChains(pinned(accepted(good.spec(), rules), document, rules.pinning())),
               good.priority(),
               good.schedule(),
-              good.alerts());
+              good.alerts(),
+              good.metadata());
       case Bad bad -> throw ApiErrors.badDocument(document.getName(), bad.problems());
     };
   }
@@ -122,7 +123,8 @@ public final class Documents {
         good.alerts(),
         text,
         document.getDirectory(),
-        document.getWorker());
+        document.getWorker(),
+        good.metadata());
   }
 
   private static JobSpec pinned(JobSpec job, JobDocument document, Pinning pinning) {

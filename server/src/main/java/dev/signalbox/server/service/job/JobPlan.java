@@ -26,6 +26,7 @@ import dev.signalbox.core.text.FileDifference;
 import dev.signalbox.core.text.LineDifference;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.Variables;
+import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
@@ -181,6 +182,25 @@ final class JobPlan {
     return this;
   }
 
+  /** Includes unchanged jobs, because their calendars run out as well. */
+  JobPlan warnOfCalendars(long nowMs) {
+    names.stream()
+        .sorted()
+        .flatMap(name -> calendarWarning(name, nowMs).stream())
+        .limit(PROBLEMS_TOLD)
+        .forEach(answer::addWarnings);
+    return this;
+  }
+
+  private Optional<String> calendarWarning(String job, long nowMs) {
+    return Optional.ofNullable(wanted.get(job))
+        .map(JobDefinition::schedule)
+        .or(() -> now.get(job).map(RegisteredJob::schedule))
+        .filter(schedule -> !schedule.calendar().isNone())
+        .flatMap(schedule -> new ScheduleTimes(schedule).calendarWarning(nowMs))
+        .map(warning -> job + ": " + warning);
+  }
+
   /** Throws if a namespace's policy forbids a task of the given jobs. */
   JobPlan allowedBy(AuthState auth, DefaultEngines engines) {
     wanted.values().forEach(job -> PolicyRules.require(auth, engines, job.spec()));
@@ -267,6 +287,8 @@ final class JobPlan {
   private boolean isThere(JobDocument document) {
     return now.get(name(document))
         .filter(job -> Roles.sees(caller, job.name()))
+        // A calendar file that has gone missing must be reported.
+        .filter(job -> job.schedule().calendar().isNone() || document.getAssetsCount() > 0)
         .map(RegisteredJob::latest)
         .filter(job -> job.text().equals(document.getText()))
         .filter(job -> job.directory().equals(document.getDirectory()))

@@ -97,7 +97,8 @@ public record JobService(
     }
     return JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role)
         .allowedBy(replica.state().auth(), rules.pinning().engines())
-        .warn(replica.values());
+        .warn(replica.values())
+        .warnOfCalendars(System.currentTimeMillis());
   }
 
   public Submitter submitter(Caller caller) {
@@ -270,6 +271,7 @@ public record JobService(
           next = all.after(FullName.namespace(job.name()) + "/" + Character.MAX_VALUE).iterator();
         }
       } else if (job.name().toLowerCase(Locale.ROOT).contains(search)
+          && job.metadata().matches(request.getOwner(), request.getTagsList())
           && (!request.getWaiting() || waits(job))) {
         answer.setTotal(answer.getTotal() + 1);
         if (answer.getJobsCount() == size) {
@@ -301,11 +303,12 @@ public record JobService(
       if (delay.skippedMs() > 0) {
         message.setSkippedTime(RunMessages.time(delay.skippedMs()));
       }
-      new ScheduleTimes(job.schedule())
-          .after(System.currentTimeMillis(), 1).ticks().stream()
-              .findFirst()
-              .filter(tick -> !job.paused())
-              .ifPresent(tick -> message.setNextTime(RunMessages.time(tick.timeMs())));
+      ScheduleTimes times = new ScheduleTimes(job.schedule());
+      times.calendarWarning(System.currentTimeMillis()).ifPresent(message::setCalendarWarning);
+      times.after(System.currentTimeMillis(), 1).ticks().stream()
+          .findFirst()
+          .filter(tick -> !job.paused())
+          .ifPresent(tick -> message.setNextTime(RunMessages.time(tick.timeMs())));
     }
     return message;
   }
@@ -315,6 +318,9 @@ public record JobService(
         .setName(job.name())
         .setVersion(job.latest().number())
         .setPaused(job.paused())
+        .setDescription(job.metadata().description())
+        .setOwner(job.metadata().owner())
+        .addAllTags(job.metadata().tags())
         .setQueue(job.spec().queue())
         .setAuthor(job.latest().author())
         .setTime(RunMessages.time(job.latest().timeMs()))

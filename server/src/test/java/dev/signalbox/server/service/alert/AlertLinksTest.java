@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.core.alert.Digest;
 import dev.signalbox.core.alert.Incident;
 import dev.signalbox.core.registry.AlertEvent;
+import dev.signalbox.core.registry.JobMetadata;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +54,22 @@ class AlertLinksTest {
   void teamsCanOpenOnlyOurLinks() {
     JsonNode body = JSON.valueToTree(ChatPayloads.teams(message));
     assertThat(body.findValuesAsText("url")).containsExactly(RUN, JOB);
+  }
+
+  @Test
+  void aJobsMetadataIsShownAsText() {
+    var job = new JobMetadata("<!channel>\n  https://other.test", "ann", List.of("a", "b"));
+    var approval = new Incident(AlertEvent.APPROVAL, "nightly", 42, 0, "Publish?", "", job);
+    AlertMessage alert =
+        AlertText.message("ops", new Digest(1, 0, List.of(0, 0, 0, 0, 1), List.of(approval)), UI);
+    assertThat(alert.text().lines())
+        .containsExactly(
+            "nightly needs approval (1970-01-01T00:00:00Z, r42): Publish?",
+            "  owner: ann; tags: a, b; description: <!channel>",
+            "  " + RUN);
+    assertThat(String.valueOf(ChatPayloads.slack(alert).get("text"))).doesNotContain("<!");
+    JsonNode body = JSON.valueToTree(alert.document());
+    assertThat(body.at("/first/0/description").asText()).isEqualTo(job.description());
+    assertThat(body.at("/first/0/tags/1").asText()).isEqualTo("b");
   }
 }

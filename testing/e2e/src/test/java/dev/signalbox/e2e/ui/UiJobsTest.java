@@ -357,4 +357,21 @@ class UiJobsTest {
     page.goBack();
     expect(page).hasURL(ui.url("cluster/queues"));
   }
+
+  @Test
+  void ownersAndTagsAreTextAndFilterTheList() throws Exception {
+    ui.apply(
+        "tagged-a",
+        "{description: '%1$s', owner: '%1$s', tags: [finance, '%1$s'], script: x}"
+            .formatted(MARKUP));
+    ui.apply("tagged-b", "{owner: bob, tags: finance, script: x}");
+    Page page = ui.open("jobs/tagged-a", Ui.NARROW_DARK);
+    expect(page.locator(".description")).hasText(MARKUP);
+    ui.assertSound(page);
+    link(page, "finance").click();
+    expect(page.locator("tbody .name")).hasText(new String[] {"tagged-a", "tagged-b"});
+    ui.assertSound(page);
+    page.getByLabel("Owner").fill("bob");
+    expect(page.locator("tbody .name")).hasText(new String[] {"tagged-b"});
+  }
 }
