@@ -18,13 +18,14 @@ final class ApprovalCommands {
   static void opened(Step step, Run run, int task) {
     State state = step.state;
     String detail =
-        Bounds.cut(Approvals.question(run, task), 250)
+        Bounds.cut(Approvals.question(run, task), 1_500)
             + " To answer, run: signalbox approve|reject "
             + run.id()
             + " "
             + run.taskSpec(task).name();
-    // ALERT step.emit(new Event.AlertsChanged(state.alerts().approval(run, detail, state.jobs(),
-    // state.timeMs(), state.clockMs())));
+    step.emit(
+        new Event.AlertsChanged(
+            state.alerts().approval(run, detail, state.jobs(), state.timeMs(), state.clockMs())));
   }
 
   static Decision answer(Step step, Command.AnswerApproval answer) {

@@ -9,7 +9,9 @@ import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobMetadata;
@@ -116,10 +118,12 @@ public final class JobKeys {
               "The job's [concurrency limit](../guides/limits.md#job-concurrency): `3`, or `${params.customer}` for one run at a time for each customer.")
           .from(job -> job.spec().limits().ofRuns() ? job.spec().limits() : null);
   public static final Key<Job, Integer> AT_MOST =
-      TABLE.key(
-          "at-most",
-          Type.integer(1, Bounds.TASKS_MAX),
-          "The maximum number of a run's tasks that [run at a time](../guides/limits.md#parallel-tasks).");
+      TABLE
+          .key(
+              "at-most",
+              Type.integer(1, Bounds.TASKS_MAX),
+              "The maximum number of a run's tasks that [run at a time](../guides/limits.md#parallel-tasks).")
+          .from(job -> job.spec().tasks().getFirst().get(TaskOption.JOB_AT_MOST));
   public static final Key<Job, Integer> PRIORITY =
       TABLE
           .key(
@@ -226,12 +230,20 @@ public final class JobKeys {
   public static Map<String, Object> tasks(List<TaskSpec> tasks, String namespace) {
     Map<String, Object> document = new LinkedHashMap<>();
     for (TaskSpec task : tasks) {
-      Map<String, Object> keys = TaskKeys.TABLE.write(task);
+      Map<String, Object> keys = TaskKeys.TABLE.write(withRelativePool(task, namespace));
       keys.computeIfPresent(
           TaskKeys.JOB.name(), (_, job) -> FullName.within(namespace, job.toString()));
       document.put(task.name(), keys);
     }
     return document;
+  }
+
+  private static TaskSpec withRelativePool(TaskSpec task, String namespace) {
+    PoolUse pool = task.get(TaskOption.POOL);
+    return pool.isNone()
+        ? task
+        : task.with(
+            TaskOption.POOL, new PoolUse(FullName.within(namespace, pool.name()), pool.weight()));
   }
 
   private static String queue(Job job) {

@@ -1,36 +1,39 @@
 package dev.signalbox.jobfile.keys;
-import dev.signalbox.core.job.OnTimeout;
-import java.util.ArrayList;
-import dev.signalbox.core.job.Parameter;
-import java.util.TreeMap;
-import java.util.Map;
-import dev.signalbox.core.job.Repeat;
-import dev.signalbox.core.job.Action;
-import java.util.Locale;
-import dev.signalbox.core.auth.Role;
-import java.util.stream.Stream;
-import dev.signalbox.core.text.Times;
-import java.time.ZoneOffset;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.ApprovalForm;
-import dev.signalbox.jobfile.yaml.YamlNode;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.List;
-import dev.signalbox.core.job.TaskSpec;
 
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Action.WaitFor;
+import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.OnTimeout;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.text.Times;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code wait-for}. */
 public final class WaitForKeys {
   static final KeyTable<TaskSpec> TABLE = new KeyTable<>("waitFor");
   private static final Key<TaskSpec, String> FILE =
-      TABLE.key("file", Type.PATH, "A path that must exist on the worker. `*` and `?` match within a name.").from(of(WaitFor::file));
+      TABLE
+          .key(
+              "file",
+              Type.PATH,
+              "A path that must exist on the worker. `*` and `?` match within a name.")
+          .from(of(WaitFor::file));
   private static final Key<TaskSpec, String> URL =
       TABLE
           .key(
@@ -46,71 +49,159 @@ public final class WaitForKeys {
           .key(
               "contains", Type.text(Bounds.VALUE_BYTES_MAX), "Text that the response must contain.")
           .from(of(WaitFor::contains));
-  private static final Key<TaskSpec, String> SQL = TABLE.key("sql", Type.text(Bounds.VALUE_BYTES_MAX), "A query of one column and at most one row, whose value must be neither NULL, false, 0 nor empty.");
-private static final Key<TaskSpec, Long> EVERY =
+  private static final Key<TaskSpec, String> SQL =
+      TABLE.key(
+          "sql",
+          Type.text(Bounds.VALUE_BYTES_MAX),
+          "A query of one column and at most one row, whose value must be neither NULL, false, 0 nor empty.");
+  private static final Key<TaskSpec, Long> EVERY =
       TABLE
           .key("every", Type.DURATION, "The interval between checks, at least 1s.")
           .byDefault(WaitFor.EVERY_MS_DEFAULT)
           .from(of(WaitFor::everyMs));
 
-  private static final Key<TaskSpec, String> TIME = TABLE.key("time", Type.text("text", WaitForKeys::isTime, "a time such as \"09:00\" or 2026-01-31T09:00Z, or a reference to one"), "An ISO time, or a time of day on the run's date.").from(of(WaitFor::time));
-private static final Key<TaskSpec, Long> DELAY = TABLE.key("delay", Type.DURATION, "How long to wait.").from(of(WaitFor::delayMs));
-private static final Key<TaskSpec, String> APPROVAL = TABLE.key("approval", Type.text(Bounds.PATH_BYTES_MAX), "The question that a person approves or rejects.").from(of(WaitFor::question));
-private static final Key<TaskSpec, List<String>> BY = TABLE.key("by", Type.oneOrMore(WaitForKeys::isApprover, "roles, group:NAME or user:NAME"), "[Who may answer](../guides/approvals.md#approvers): roles, `group:NAME` or `user:NAME`.").from(task -> task.get(TaskOption.APPROVAL).by());
-private static final Key<TaskSpec, Object> INPUTS = TABLE.key("inputs", Type.anyOf(Type.SCALAR, ParameterKeys.TABLE.type()).map(), "Values that the approver enters, declared like [parameters](#parameter).").from(task -> ParameterKeys.write(task.get(TaskOption.APPROVAL).inputs(), task.get(TaskOption.APPROVAL).defaults()));
+  private static final Key<TaskSpec, String> TIME =
+      TABLE
+          .key(
+              "time",
+              Type.text(
+                  "text",
+                  WaitForKeys::isTime,
+                  "a time such as \"09:00\" or 2026-01-31T09:00Z, or a reference to one"),
+              "An ISO time, or a time of day on the run's date.")
+          .from(of(WaitFor::time));
+  private static final Key<TaskSpec, Long> DELAY =
+      TABLE.key("delay", Type.DURATION, "How long to wait.").from(of(WaitFor::delayMs));
+  private static final Key<TaskSpec, String> APPROVAL =
+      TABLE
+          .key(
+              "approval",
+              Type.text(Bounds.PATH_BYTES_MAX),
+              "The question that a person approves or rejects.")
+          .from(of(WaitFor::question));
+  private static final Key<TaskSpec, List<String>> BY =
+      TABLE
+          .key(
+              "by",
+              Type.oneOrMore(WaitForKeys::isApprover, "roles, group:NAME or user:NAME"),
+              "[Who may answer](../guides/approvals.md#approvers): roles, `group:NAME` or `user:NAME`.")
+          .from(task -> task.get(TaskOption.APPROVAL).by());
+  private static final Key<TaskSpec, Object> INPUTS =
+      TABLE
+          .key(
+              "inputs",
+              Type.anyOf(Type.SCALAR, ParameterKeys.TABLE.type()).map(),
+              "Values that the approver enters, declared like [parameters](#parameter).")
+          .from(
+              task ->
+                  ParameterKeys.write(
+                      task.get(TaskOption.APPROVAL).inputs(),
+                      task.get(TaskOption.APPROVAL).defaults()));
 
-private static final List<Key<TaskSpec, ?>> TARGETS = List.of(FILE, URL, SQL, TIME, DELAY, APPROVAL);
-private static final String TIME_OF_DAY = "([01][0-9]|2[0-3])(:[0-5][0-9]){1,2}";
+  private static final List<Key<TaskSpec, ?>> TARGETS =
+      List.of(FILE, URL, SQL, TIME, DELAY, APPROVAL);
+  private static final String TIME_OF_DAY = "([01][0-9]|2[0-3])(:[0-5][0-9]){1,2}";
 
-private WaitForKeys() {}
+  private WaitForKeys() {}
 
-private static <T> Function<TaskSpec, @Nullable T> of(Function<WaitFor, T> get) { return task -> get.apply((WaitFor) task.action()); }
+  private static <T> Function<TaskSpec, @Nullable T> of(Function<WaitFor, T> get) {
+    return task -> get.apply((WaitFor) task.action());
+  }
 
-private static boolean isTime(String text) { return text.contains("${") || text.matches(TIME_OF_DAY) || Times.parse(text, ZoneOffset.UTC).isPresent(); }
+  private static boolean isTime(String text) {
+    return text.contains("${")
+        || text.matches(TIME_OF_DAY)
+        || Times.parse(text, ZoneOffset.UTC).isPresent();
+  }
 
-private static boolean isApprover(YamlNode.Scalar name) {
-return name.text().matches("(group|user):\\S.{0,255}") || Role.parse(name.text()).isPresent(); }
+  private static boolean isApprover(YamlNode.Scalar name) {
+    return name.text().matches("(group|user):\\S.{0,255}") || Role.parse(name.text()).isPresent();
+  }
 
-/** Whether the task waits for a query. That is a SQL task, which repeats. */
-public static boolean isQuery(Fields task) { return has(task, SQL); }
+  /** Whether the task waits for a query. That is a SQL task, which repeats. */
+  public static boolean isQuery(Fields task) {
+    return has(task, SQL);
+  }
 
-public static boolean isDelay(Fields task) { return has(task, DELAY); }
+  public static boolean isDelay(Fields task) {
+    return has(task, DELAY);
+  }
 
-private static boolean has(Fields task, Key<?, ?> key) {
-return task.node(WaitFor.KIND).orElse(null) instanceof YamlNode.Mapping map && map.entries().stream().anyMatch(entry -> entry.key().text().equals(key.name())); }
+  private static boolean has(Fields task, Key<?, ?> key) {
+    return task.node(WaitFor.KIND).orElse(null) instanceof YamlNode.Mapping map
+        && map.entries().stream().anyMatch(entry -> entry.key().text().equals(key.name()));
+  }
 
-/** Adds the wait to a task that has its settings. The directory is the job file's, or empty if the job runs elsewhere. */
-public static TaskSpec readInto(TaskSpec task, Fields fields, String directory) {
-Fields map = fields.nested(WaitFor.KIND, TABLE.names());
-long targets = TARGETS.stream().filter(key -> key.isIn(map)).count();
-if (map.isMap() && !map.hasUnknown() && targets != 1) {
-  map.report(targets > 1 ? ErrorCode.JOB_INVALID_VALUE : ErrorCode.JOB_MISSING_KEY, "must have one of file, url, sql, time, delay and approval");
-}
-require(map, CONTAINS, URL); require(map, BY, APPROVAL); require(map, INPUTS, APPROVAL);
-long everyMs = EVERY.get(map);
-if (everyMs < WaitFor.EVERY_MS_MIN) { EVERY.reject(map, "must be at least 1s"); }
-if (task.action() instanceof Action.Sql sql) {
-  String query = "SELECT (" + SQL.get(map).strip().replaceFirst(";$", "") + "\n) AS \"values.ready\"";
-  return task.withAction(new Action.Sql(query, sql.datasource(), sql.setup(), false, sql.retryStatement())).with(TaskOption.REPEAT, new Repeat("${self.ready:-0} != false && ${self.ready:-0} != 0", everyMs, Repeat.COUNT_MAX, task.timeoutMs()));
-}
-String time = TIME.get(map);
-time = time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time;
-WaitFor wait = new WaitFor(file(map, directory), URL.get(map), CONTAINS.get(map), everyMs, time, DELAY.find(map).map(ms -> Math.max(1, ms)).orElse(0L), APPROVAL.get(map));
-if (EVERY.isIn(map) && !wait.isProbe()) { EVERY.reject(map, "requires file, url or sql"); }
-return task.withAction(wait).with(TaskOption.APPROVAL, form(map, task));
-}
+  /**
+   * Adds the wait to a task that has its settings. The directory is the job file's, or empty if the
+   * job runs elsewhere.
+   */
+  public static TaskSpec readInto(TaskSpec task, Fields fields, String directory) {
+    Fields map = fields.nested(WaitFor.KIND, TABLE.names());
+    long targets = TARGETS.stream().filter(key -> key.isIn(map)).count();
+    if (map.isMap() && !map.hasUnknown() && targets != 1) {
+      map.report(
+          targets > 1 ? ErrorCode.JOB_INVALID_VALUE : ErrorCode.JOB_MISSING_KEY,
+          "must have one of file, url, sql, time, delay and approval");
+    }
+    require(map, CONTAINS, URL);
+    require(map, BY, APPROVAL);
+    require(map, INPUTS, APPROVAL);
+    long everyMs = EVERY.get(map);
+    if (everyMs < WaitFor.EVERY_MS_MIN) {
+      EVERY.reject(map, "must be at least 1s");
+    }
+    if (task.action() instanceof Action.Sql sql) {
+      String query =
+          "SELECT (" + SQL.get(map).strip().replaceFirst(";$", "") + "\n) AS \"values.ready\"";
+      return task.withAction(
+              new Action.Sql(query, sql.datasource(), sql.setup(), false, sql.retryStatement()))
+          .with(
+              TaskOption.REPEAT,
+              new Repeat(
+                  "${self.ready:-0} != false && ${self.ready:-0} != 0",
+                  everyMs,
+                  Repeat.COUNT_MAX,
+                  task.timeoutMs()));
+    }
+    String time = TIME.get(map);
+    time = time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time;
+    WaitFor wait =
+        new WaitFor(
+            file(map, directory),
+            URL.get(map),
+            CONTAINS.get(map),
+            everyMs,
+            time,
+            DELAY.find(map).map(ms -> Math.max(1, ms)).orElse(0L),
+            APPROVAL.get(map));
+    if (EVERY.isIn(map) && !wait.isProbe()) {
+      EVERY.reject(map, "requires file, url or sql");
+    }
+    return task.withAction(wait).with(TaskOption.APPROVAL, form(map, task));
+  }
 
-private static void require(Fields map, Key<?, ?> key, Key<?, ?> needed) { if (key.isIn(map) && !needed.isIn(map)) { key.reject(map, "requires " + needed); } }
+  private static void require(Fields map, Key<?, ?> key, Key<?, ?> needed) {
+    if (key.isIn(map) && !needed.isIn(map)) {
+      key.reject(map, "requires " + needed);
+    }
+  }
 
-private static ApprovalForm form(Fields map, TaskSpec task) {
-Map<String, String> defaults = new TreeMap<>();
-List<Parameter> inputs = new ArrayList<>(ParameterKeys.read(map, INPUTS.name(), defaults));
-List<String> declared = inputs.stream().map(Parameter::name).toList();
-defaults.keySet().stream().filter(name -> !declared.contains(name)).forEach(name -> inputs.add(new Parameter(name, Parameter.Type.TEXT, List.of(), "")));
-if (inputs.stream().map(Parameter::name).anyMatch(ApprovalForm.OUTPUTS::contains)) { INPUTS.reject(map, "cannot be named " + String.join(", ", ApprovalForm.OUTPUTS)); }
-if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && defaults.size() < inputs.size()) { INPUTS.reject(map, "must all have a default, because of on-timeout: succeed"); }
-return new ApprovalForm(BY.get(map), inputs, defaults);
-}
+  private static ApprovalForm form(Fields map, TaskSpec task) {
+    Map<String, String> defaults = new TreeMap<>();
+    List<Parameter> inputs = new ArrayList<>(ParameterKeys.read(map, INPUTS.name(), defaults));
+    List<String> declared = inputs.stream().map(Parameter::name).toList();
+    defaults.keySet().stream()
+        .filter(name -> !declared.contains(name))
+        .forEach(name -> inputs.add(new Parameter(name, Parameter.Type.TEXT, List.of(), "")));
+    if (inputs.stream().map(Parameter::name).anyMatch(ApprovalForm.OUTPUTS::contains)) {
+      INPUTS.reject(map, "cannot be named " + String.join(", ", ApprovalForm.OUTPUTS));
+    }
+    if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && defaults.size() < inputs.size()) {
+      INPUTS.reject(map, "must all have a default, because of on-timeout: succeed");
+    }
+    return new ApprovalForm(BY.get(map), inputs, defaults);
+  }
 
   private static String file(Fields map, String directory) {
     String path = FILE.get(map);
