@@ -330,7 +330,7 @@ def logs(run: Handle, task: str | None, follow: bool) -> Steps[None]:
         for response in (yield from cursor.next()):
             if task is not None and response.task != task:
                 continue
-            task_exists = True
+            task_exists |= response.attempt > 0
             if response.HasField("log"):
                 line = _convert.log_line(response)
                 key = line.task, line.attempt, line.stream

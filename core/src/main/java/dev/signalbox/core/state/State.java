@@ -31,7 +31,6 @@ import dev.signalbox.core.schedule.Plan;
 import dev.signalbox.core.schedule.Plans;
 import dev.signalbox.core.schedule.Tick;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -44,8 +43,8 @@ import java.util.TreeSet;
  * commands; the live runs may be read by others at any time, since they are immutable values in a
  * map made for that.
  *
- * <p>What is looked up (lines, timers, who holds what) is a function of the runs alone: {@code
- * enlist} and {@code delist} keep it, and a restored state makes it anew.
+ * <p>What is looked up (lines, timers, who holds what) is a function of the runs alone: {@link
+ * RunIndexes} keeps it, and a restored state makes it anew.
  */
 public final class State {
   /** More live runs are refused. */
@@ -55,7 +54,7 @@ public final class State {
 
   private final LiveRuns runs = new LiveRuns();
   private final Lines lines = new Lines(this::limits);
-  private final TreeSet<Timer> timers = new TreeSet<>();
+  private final RunIndexes indexes = new RunIndexes(lines, this::held);
   private final Requests requests = new Requests();
   private final ForwardedOutcomes forwarded = new ForwardedOutcomes();
   private final Plans plans = new Plans(runs.all()::containsKey, this::level);
@@ -269,18 +268,8 @@ public final class State {
       case Event.TaskStateStored e -> taskStates.put(e.state());
       case Event.EnginesConfigured e -> lines.configure(e.engines());
       case Event.NamespaceWeighed e -> lines.namespaces().weigh(e.name(), e.weight());
-      case Event.JobsChanged(List<RegisteredJob> changed, List<String> gone) -> {
-        if (gone.isEmpty() && changed.stream().allMatch(jobs::placesRunsAs)) {
-          jobs = jobs.with(changed, gone);
-        } else {
-          relist(jobs.with(changed, gone), levels);
-        }
-        changed.forEach(job -> plans.change(job, clockMs(), level()));
-        gone.forEach(plans::remove);
-        gone.forEach(results::remove);
-        alerts = alerts.without(gone);
-        gone.forEach(job -> backfills = backfills.without(job, clockMs()));
-      }
+      case Event.JobsChanged(List<RegisteredJob> changed, List<String> gone) ->
+          changeJobs(changed, gone);
       case Event.TicksFound(String job, List<Tick> ticks, long untilMs) ->
           plans.learn(job, ticks, untilMs);
       case Event.TickDecided(String job, long run) -> plans.decided(job, run);
@@ -312,6 +301,19 @@ public final class State {
     return evolveRun(event);
   }
 
+  private void changeJobs(List<RegisteredJob> changed, List<String> gone) {
+    if (gone.isEmpty() && changed.stream().allMatch(jobs::placesRunsAs)) {
+      jobs = jobs.with(changed, gone);
+    } else {
+      relist(jobs.with(changed, gone), levels);
+    }
+    changed.forEach(job -> plans.change(job, clockMs(), level()));
+    gone.forEach(plans::remove);
+    gone.forEach(results::remove);
+    alerts = alerts.without(gone);
+    gone.forEach(job -> backfills = backfills.without(job, clockMs()));
+  }
+
   private void admit(Run run) {
     runs.add(run);
     results.record(run, this);
@@ -322,7 +324,7 @@ public final class State {
       var entry = Requests.Entry.of(run.submission().requestKey(), run.id(), hash, timeMs);
       requests.remember(requestId, entry, level());
     }
-    enlist(run);
+    indexes.enlist(run);
   }
 
   private Run evolveRun(RunEvent event) {
@@ -334,9 +336,9 @@ public final class State {
     }
     lines.namespaces().happens(event, before);
     if (task == RunEvolution.WHOLE_RUN) {
-      delist(before);
+      indexes.delist(before);
     } else {
-      delist(before, task);
+      indexes.delist(before, task);
     }
     runs.change(before, after, event);
     if (event instanceof RunEvent.RunLate) {
@@ -360,9 +362,9 @@ public final class State {
       return after;
     }
     if (task == RunEvolution.WHOLE_RUN) {
-      enlist(after);
+      indexes.enlist(after);
     } else {
-      enlist(after, task);
+      indexes.enlist(after, task);
     }
     return after;
   }
@@ -380,14 +382,14 @@ public final class State {
       plans.setBack(clockMs());
     }
     TreeSet<Long> waiting = new TreeSet<>();
-    timers.forEach(timer -> waiting.add(timer.run()));
+    timers().forEach(timer -> waiting.add(timer.run()));
     lines.workers().forEach(worker -> worker.held().forEach(ref -> waiting.add(ref.run())));
     for (long id : waiting) {
       Run run = run(new RunId(id)).orElseThrow();
-      delist(run);
+      indexes.delist(run);
       Run moved = RunEvolution.moved(run, byMs);
       runs.replace(moved);
-      enlist(moved);
+      indexes.enlist(moved);
     }
   }
 
@@ -401,10 +403,10 @@ public final class State {
                         || !limits(run.submission())
                             .equals(JobLimits.of(run.submission(), newJobs, newLevels.active())))
             .toList();
-    moving.forEach(this::delist);
+    moving.forEach(indexes::delist);
     jobs = newJobs;
     levels = newLevels;
-    moving.forEach(this::enlist);
+    moving.forEach(indexes::enlist);
     moving.forEach(lines::ended);
   }
 
@@ -417,32 +419,6 @@ public final class State {
     return JobLimits.holds(jobs, run);
   }
 
-  // ---- what follows from the runs ------------------------------------------------------------
-
-  private void enlist(Run run) {
-    if (!held(run)) {
-      lines.enlist(run);
-    }
-    Timer.of(run, timers::add);
-  }
-
-  private void delist(Run run) {
-    if (!held(run)) {
-      lines.delist(run);
-    }
-    Timer.of(run, timers::remove);
-  }
-
-  private void enlist(Run run, int task) {
-    lines.enlist(run, task);
-    Timer.of(run, task).ifPresent(timers::add);
-  }
-
-  private void delist(Run run, int task) {
-    lines.delist(run, task);
-    Timer.of(run, task).ifPresent(timers::remove);
-  }
-
   // ---- for the machine and the codec ---------------------------------------------------------
 
   Run run(TaskRef ref) {
@@ -451,16 +427,16 @@ public final class State {
 
   /** The timers that are due, oldest first, at most so many. */
   List<Timer> due(int countMax) {
-    return timers.stream().takeWhile(t -> t.timeMs() <= clockMs()).limit(countMax).toList();
+    return timers().stream().takeWhile(t -> t.timeMs() <= clockMs()).limit(countMax).toList();
   }
 
   /** All that will be due, next one first. */
   NavigableSet<Timer> timers() {
-    return Collections.unmodifiableNavigableSet(timers);
+    return indexes.timers();
   }
 
   boolean pending(Timer timer) {
-    return timers.contains(timer);
+    return timers().contains(timer);
   }
 
   Requests requests() {
@@ -503,6 +479,6 @@ public final class State {
   /** Puts a run of a restored state in its place; queues and workers are there already. */
   void restore(Run run) {
     runs.add(run);
-    enlist(run);
+    indexes.enlist(run);
   }
 }

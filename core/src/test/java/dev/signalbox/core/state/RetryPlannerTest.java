@@ -89,14 +89,7 @@ class RetryPlannerTest {
               (task, seen) ->
                   plan.reused().contains(task) ? before.get(task) : today.apply(task, seen));
       assertThat(states(retry)).isEqualTo(states(fresh));
-      for (String task : plan.reused()) {
-        // So nothing upstream has produced anything new, and a numbered item is the same item.
-        Seen now = Objects.requireNonNull(inFresh.remove(task), task);
-        assertThat(now.item()).as(task).isEqualTo(recordedWith.get(task).item());
-        assertThat(now.artifacts())
-            .as(task)
-            .isSubsetOf(before.values().stream().map(Outcome::artifacts).toList());
-      }
+      removeReused(plan, inFresh, recordedWith, before);
       assertThat(inRetry).isEqualTo(inFresh);
       assertNothingRanNeedlessly(last, retry, inRetry, recordedWith);
       recordedWith.putAll(inRetry);
@@ -104,6 +97,21 @@ class RetryPlannerTest {
       last = retry;
     }
     return reused;
+  }
+
+  private static void removeReused(
+      Plan plan,
+      Map<String, Seen> inFresh,
+      Map<String, Seen> recordedWith,
+      Map<String, Outcome> before) {
+    for (String task : plan.reused()) {
+      // So nothing upstream has produced anything new, and a numbered item is the same item.
+      Seen now = Objects.requireNonNull(inFresh.remove(task), task);
+      assertThat(now.item()).as(task).isEqualTo(recordedWith.get(task).item());
+      assertThat(now.artifacts())
+          .as(task)
+          .isSubsetOf(before.values().stream().map(Outcome::artifacts).toList());
+    }
   }
 
   private static void assertNothingRanNeedlessly(

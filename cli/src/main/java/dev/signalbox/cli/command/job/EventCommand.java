@@ -73,6 +73,10 @@ public final class EventCommand extends CommandGroup {
       request.putFields(field.substring(0, equals), field.substring(equals + 1));
     }
     var response = target.call(context, JobServiceGrpc.getSendEventMethod(), request.build());
+    return report(response, target);
+  }
+
+  private int report(SendEventResponse response, TargetOptions target) {
     target.printer(context).line(response, text(response));
     context.terminal().flush();
     for (SendEventResponse.Ignored job : response.getIgnoredList()) {

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.sql.RunStage;
@@ -147,7 +148,10 @@ record ImageTasks(TaskSpec task, String url, String defaultEngine) {
         .withEnv(env)
         .withRunsOn(labels.toArray(String[]::new))
         .withRetry(((Action.Sql) task.action()).retryStatement() ? RetryPolicy.NONE : task.retry())
-        .with(TaskOption.POOL, task.get(TaskOption.POOL)).with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY)).with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST)).withTimeoutMs(task.timeoutMs())
+        .with(TaskOption.POOL, task.get(TaskOption.POOL))
+        .with(TaskOption.PRIORITY, task.get(TaskOption.PRIORITY))
+        .with(TaskOption.JOB_AT_MOST, task.get(TaskOption.JOB_AT_MOST))
+        .withTimeoutMs(task.timeoutMs())
         .withGraceMs(task.graceMs());
   }
 

@@ -265,13 +265,14 @@ class DetailsTest {
     assertThat(server.api().get(of(whole)).getState()).isEqualTo("SUCCEEDED");
     assertThat(server.api().get(of(partial)).getState()).isEqualTo("SUCCEEDED");
     assertThat(server.api().get(of(partial)).getTasksList())
+        .filteredOn(task -> !task.getBypassed())
         .extracting(Task::getName)
         .contains("load.south", "report")
         .doesNotContain("extract.a");
     assertThat(compare(whole).getBase().getId()).isEqualTo(partial);
     assertThat(compare(whole).getDefinitionList()).isEmpty();
-    assertThatThrownBy(() -> run(retry.setUnfinished(true)))
-        .hasMessageContaining("some tasks were generated from the old values");
+    assertThat(server.api().get(of(run(retry.setUnfinished(true)))).getState())
+        .isEqualTo("SUCCEEDED");
   }
 
   @Test

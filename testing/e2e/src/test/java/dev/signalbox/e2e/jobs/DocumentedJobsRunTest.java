@@ -48,7 +48,17 @@ class DocumentedJobsRunTest {
     try {
       ServerProcess server = SHARED.get();
       for (String page :
-          List.of("graphs", "parameters", "task-outputs", "artifacts", "limits", "migrating")) {
+          List.of(
+              "graphs",
+              "expressions",
+              "outcomes",
+              "waiting",
+              "state",
+              "parameters",
+              "task-outputs",
+              "artifacts",
+              "limits",
+              "migrating")) {
         String text = Files.readString(Launcher.root().resolve("docs/guides/" + page + ".md"));
         List<String> jobs = JOB.matcher(text).results().map(job -> job.group(1)).toList();
         assertThat(jobs).as(page).isNotEmpty();

@@ -175,8 +175,8 @@ class RegisteredJobsTest {
         .contains("reporting", "r2 SUCCEEDED", "retry of r1", "done by hand: load.x", ": typo")
         .doesNotContain("listing", "half is");
     assertThat(shell("echo 4 >items; signalbox retry r1 --task load").output())
-        .contains("half is 1")
-        .doesNotContain("listing", "report");
+        .contains("half is 1", "report SKIPPED")
+        .doesNotContain("listing", "reporting");
     assertThat(shell("signalbox retry r1 --task list --downstream").output())
         .contains("listing", "half is 2", "reporting")
         .doesNotContain("half is 1");

@@ -90,7 +90,7 @@ class SecretsTest {
         secrets: [key]
         script: |
           touch started; until test -e go; do sleep 0.1; done
-          echo "got=<$KEY>" >>"$SIGNALBOX_VALUES"
+          echo "got=<$KEY>" | tee -a "$SIGNALBOX_VALUES"
         """);
     Shell.Result submit =
         shell("echo the-first-value | signalbox secret set key && signalbox submit a.yaml");
@@ -101,7 +101,7 @@ class SecretsTest {
     server.restart();
     Files.createFile(temp.resolve("work/go"));
     assertThat(shell("signalbox logs r1 --follow; signalbox status r1 --json").output())
-        .contains("SUCCEEDED", "***")
+        .contains("got=<***>", "contains the value of a secret")
         .doesNotContain("the-first-value");
     for (Path file : files(temp)) {
       assertThat(bytes(file)).as(file.toString()).doesNotContain("the-first-value");
@@ -155,7 +155,7 @@ class SecretsTest {
         printf '%s' "$A"; printf ' and '; printf '%s' "$A" | base64; echo "$A" >&2
         test "$A" = "$(cat "$F")" || exit 1; echo "$F" >>"$GO.files"
         until test -e "$GO"; do sleep 0.1; done
-        echo "got=$A" >>"$SIGNALBOX_VALUES"
+        test $SIGNALBOX_TASK = t0 || echo "got=$A" >>"$SIGNALBOX_VALUES"
         """;
     for (int i = 0; i < COUNT; i++) {
       job.append(
@@ -197,7 +197,7 @@ class SecretsTest {
             curl -s http://%1$s/v1/runs/r1/logs http://%1$s/metrics
             """
                 .formatted(server.httpAddress()));
-    assertThat(all.output()).contains("SUCCEEDED", "\"got\"", "*** and ***");
+    assertThat(all.output()).contains("SUCCEEDED", "contains the value of a secret", "*** and ***");
     assertThat(
             found(
                 new String(
