@@ -35,7 +35,8 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
               + ")(?::-(.*?))? *");
 
   private static final Pattern IN_SQL =
-      Pattern.compile("(?:'(?:signalbox\\.)?|@[\"`])((?:run|self|tasks)\\.[\\w.-]+)['\"`]");
+      Pattern.compile(
+          "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`]|name\\s*=\\s*')((?:run|self|tasks)\\.[\\w.-]+)['\"`]");
 
   public Expression {
     filters = List.copyOf(filters);

@@ -197,9 +197,19 @@ public final class Reasons {
 
   /** The pool or other limit that has no room for the task. */
   private Optional<String> limit(int task) {
-    return Requirements.of(run, task).claims().stream()
+    List<Claim> claims = Requirements.of(run, task).claims();
+    boolean hasWorker =
+        !claims.isEmpty()
+            && state.lines().lacking(run.taskSpec(task)).isEmpty()
+            && state.workers().stream().anyMatch(worker -> worker.free() > 0);
+    return claims.stream()
         .filter(claim -> !state.lines().pools().hasRoom(claim))
         .findFirst()
+        .or(
+            () ->
+                claims.stream()
+                    .filter(claim -> hasWorker && claim.kind() == Claim.Kind.POOL)
+                    .findFirst())
         .map(
             claim ->
                 switch (claim.kind()) {
@@ -217,6 +227,9 @@ public final class Reasons {
     String advice = "; run: signalbox pool set " + claim.name() + " --slots N";
     if (!pools.sizes().containsKey(claim.name())) {
       return "its pool " + claim.name() + " does not exist" + advice;
+    }
+    if (pools.hasRoom(claim)) {
+      return "waits behind other tasks of pool " + claim.name() + ", or for a matching worker";
     }
     return "waits for pool %s: it needs %d, and %d of %d slots are in use"
             .formatted(claim.name(), claim.weight(), pools.used(claim), pools.slots(claim))

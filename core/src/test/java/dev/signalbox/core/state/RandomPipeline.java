@@ -9,6 +9,7 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
@@ -34,6 +35,7 @@ import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A seeded job with conditions, trigger rules, loops and a nested job, and a world to run it in.
@@ -52,12 +54,17 @@ final class RandomPipeline {
 
   final Story story = Story.withSlots(1);
   private final Random random;
+  private final boolean outcomes;
   private final List<TaskSpec> tasks = new ArrayList<>();
 
   /** What a task was given when it ran. */
   record Seen(Map<String, String> inputs, String item, List<Blob> artifacts) {}
 
-  RandomPipeline(Random random) {
+  /**
+   * With {@code outcomes}, it also has optional tasks and the other rules that wait for all needs.
+   */
+  RandomPipeline(Random random, boolean outcomes) {
+    this.outcomes = outcomes;
     this.random = random;
     story.keep(
         Story.definition(
@@ -109,7 +116,17 @@ final class RandomPipeline {
           case 1 -> source.map(each -> each + ".flag == 'yes'").orElse("");
           default -> "";
         };
-    tasks.add(task.withWhen(new Trigger(rule, condition)));
+    task = task.withWhen(new Trigger(rule, condition));
+    tasks.add(outcomes ? withOutcomes(task) : task);
+  }
+
+  private TaskSpec withOutcomes(TaskSpec task) {
+    List<TriggerRule> rules =
+        Stream.of(TriggerRule.values())
+            .filter(rule -> !rule.startsEarly() && rule != TriggerRule.ALWAYS)
+            .toList();
+    return (task.needs().isEmpty() ? task : task.withWhen(rules.get(random.nextInt(rules.size()))))
+        .with(TaskOption.OPTIONAL, random.nextInt(3) == 0);
   }
 
   void register() {

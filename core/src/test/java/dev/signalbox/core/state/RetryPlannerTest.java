@@ -15,6 +15,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RetryPlanner;
 import dev.signalbox.core.run.RetryPlanner.Plan;
 import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunId;
@@ -28,6 +29,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetryPlannerTest {
@@ -41,7 +43,9 @@ class RetryPlannerTest {
     int reused = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       try {
-        reused += compareWithFreshRuns(new Random(seed));
+        reused +=
+            compareWithFreshRuns(new Random(seed), false)
+                + compareWithFreshRuns(new Random(seed), true);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed, e);
       }
@@ -50,8 +54,8 @@ class RetryPlannerTest {
   }
 
   /** Retries up to three times, with failures each day. Returns the number of reused results. */
-  private static int compareWithFreshRuns(Random random) {
-    RandomPipeline pipeline = new RandomPipeline(random);
+  private static int compareWithFreshRuns(Random random, boolean outcomes) {
+    RandomPipeline pipeline = new RandomPipeline(random, outcomes);
     Map<String, Outcome> recorded = new TreeMap<>();
     Map<String, Seen> recordedWith = new TreeMap<>();
     Run last =
@@ -64,12 +68,8 @@ class RetryPlannerTest {
       }
       Submission next =
           pipeline.submission(random.nextInt(3) == 0 ? Map.of("mode", "full") : Map.of());
-      Plan plan =
-          RetryPlanner.plan(
-              next,
-              new EarlierResults(List.of(last), pipeline.context()),
-              Selection.UNFINISHED,
-              pipeline.context());
+      var earlier = new EarlierResults(List.of(last), pipeline.context());
+      Plan plan = RetryPlanner.plan(next, earlier, Selection.UNFINISHED, pipeline.context());
       Map<String, Outcome> before = Map.copyOf(recorded);
       Map<String, Seen> inRetry = new TreeMap<>();
       Run retry =
@@ -81,13 +81,17 @@ class RetryPlannerTest {
 
       var today = world(day, new TreeMap<>());
       Map<String, Seen> inFresh = new TreeMap<>();
+      List<String> failed = reusedFailures(plan);
       Run fresh =
           pipeline.run(
               next,
-              plan.reused(),
+              Stream.concat(plan.reused().stream(), failed.stream()).toList(),
               inFresh,
               (task, seen) ->
-                  plan.reused().contains(task) ? before.get(task) : today.apply(task, seen));
+                  plan.reused().contains(task)
+                      ? before.get(task)
+                      : failed.contains(task) ? Outcome.exited(1) : today.apply(task, seen));
+      failed.forEach(inFresh::remove);
       assertThat(states(retry)).isEqualTo(states(fresh));
       removeReused(plan, inFresh, recordedWith, before);
       assertThat(inRetry).isEqualTo(inFresh);
@@ -97,6 +101,13 @@ class RetryPlannerTest {
       last = retry;
     }
     return reused;
+  }
+
+  private static List<String> reusedFailures(Plan plan) {
+    return plan.reuse().results().entrySet().stream()
+        .filter(each -> each.getValue().kind() == Reuse.Kind.FAILED)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static void removeReused(

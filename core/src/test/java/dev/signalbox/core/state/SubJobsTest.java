@@ -339,8 +339,7 @@ class SubJobsTest {
                 + " its tasks");
     assertThat(problems(Story.task("b"), task.withNeeds("b").withWhen(TriggerRule.ALWAYS)))
         .containsExactly("tasks.a.when: a cancelled run starts no nested job; use all-done");
-    assertThat(problems(task.withFanOut(FanOut.of(List.of("1"), 2))))
-        .containsExactly("tasks.a.forEach: at-most cannot be used with a nested job");
+    assertThat(problems(task.withFanOut(FanOut.of(List.of("1"), 2)))).isEmpty();
     assertThat(problems(runs("a", "no name", Map.of("no name", "")))).hasSize(2);
   }
 

@@ -75,13 +75,4 @@ class ForEachTest {
               assertThat(problem.place().line()).isEqualTo(2);
             });
   }
-
-  @Test
-  void tasksThatTheRunMakesHandOnNoValuesTogether() {
-    String job =
-        "tasks: {a: {for-each: [1], at-most: 1, script: x}, b: {needs: a, command: ['${tasks.a.n}']}}";
-    assertThat(JobFile.parse(job.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("f", "/")))
-        .asString()
-        .contains("refers to several tasks");
-  }
 }

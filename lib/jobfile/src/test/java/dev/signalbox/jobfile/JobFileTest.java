@@ -57,9 +57,7 @@ public class JobFileTest {
             "f:5:5: SB-JOB-403: tasks.fetch.rows is read here; add \"fetch\" to the task's"
                 + " \"needs\"",
             "f:6:9: SB-JOB-404: tasks.fetsh.rows refers to an unknown task. Did you"
-                + " mean \"fetch\"?",
-            "f:7:9: SB-JOB-404: tasks.many.rows refers to several tasks; name one of them, such as"
-                + " \"many.a\"");
+                + " mean \"fetch\"?");
   }
 
   private static final String EVERY_KEY =
@@ -268,7 +266,8 @@ public class JobFileTest {
     assertThat(bad("tasks: {a: {script: x}, b: {needs: a, when: failed, script: x}}"))
         .singleElement()
         .asString()
-        .endsWith("it must be one of all-succeeded, all-done, any-failed, none-failed, always");
+        .endsWith(
+            "it must be one of all-succeeded, all-done, any-failed, none-failed, always, all-failed, all-skipped, any-succeeded, none-skipped, first-succeeded, first-failed, first-done");
   }
 
   @Test

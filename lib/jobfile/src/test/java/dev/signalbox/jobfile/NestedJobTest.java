@@ -57,7 +57,6 @@ class NestedJobTest {
           """
           tasks: {a: {job: x, script: y}}                         ; "job" of task "a" conflicts with "script"
           tasks: {a: {job: x, timeout: 5m}}                       ; "timeout" of task "a" cannot be used with "job"
-          tasks: {a: {for-each: ['1'], at-most: 1, job: x}}       ; "at-most" of task "a" cannot be used
           tasks: {a: {script: x, params: {b: 1}}}                 ; "params" of task "a" requires "job"
           tasks: {a: {job: no name}}                              ; it must be a name
           tasks: {a: {job: x, params: {r: '${tasks.b.v}'}}}       ; refers to an unknown task

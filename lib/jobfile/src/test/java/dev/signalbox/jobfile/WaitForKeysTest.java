@@ -59,8 +59,8 @@ class WaitForKeysTest {
           wait-for: {file: /a}, script: x               ; "wait-for" of task "a" conflicts with "script"
           wait-for: {file: /a}, container: x            ; "container" of task "a" cannot be used with "wait-for"
           wait-for: {file: /a}, retries: 1              ; "retries" of task "a" cannot be used with "wait-for"
-          wait-for: {file: /a, url: 'http://h'}         ; must have either "file" or "url"
-          wait-for: {every: 1m}                         ; must have either "file" or "url"
+          wait-for: {file: /a, url: 'http://h'}         ; must have one of file, url
+          wait-for: {every: 1m}                         ; must have one of file, url
           wait-for: {file: a}                           ; use an absolute path
           wait-for: {file: /a, contains: x}             ; "contains" of "wait-for" of task "a" requires "url"
           wait-for: {file: /a, every: 10ms}             ; must be at least 1s

@@ -1,18 +1,18 @@
 package dev.signalbox.jobfile.tasks;
-import dev.signalbox.core.job.TaskOption;
-import java.util.stream.Collectors;
-import dev.signalbox.jobfile.yaml.YamlJson;
-import dev.signalbox.core.expression.Expression;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.TaskSize;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problem.Place;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlJson;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,11 +26,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
  * Reads {@code for-each}. A plain list is expanded here, and tasks that need the original need all
- * copies. A reference, a list with {@code at-most}, and a loop that must remain a task of its own are expanded by the run.
+ * copies. A reference, a list with {@code at-most}, and a loop that must remain a task of its own
+ * are expanded by the run.
  */
 final class ForEach {
   private static final Pattern REFERENCE = Pattern.compile(TaskKeys.ITEMS_REFERENCE);
@@ -63,7 +65,9 @@ final class ForEach {
       return FanOut.NONE;
     }
     Matcher reference = REFERENCE.matcher(node.text());
-    if (reference.matches() && (reference.group(1).matches("[\\w.-]+") || Expression.parse(reference.group(1)).isPresent())) {
+    if (reference.matches()
+        && (reference.group(1).matches("[\\w.-]+")
+            || Expression.parse(reference.group(1)).isPresent())) {
       return FanOut.over(reference.group(1), atMost);
     }
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
@@ -74,7 +78,9 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    if (atMost > 0 || (node instanceof YamlNode.Sequence && !node.items().stream().allMatch(YamlNode.Scalar.class::isInstance))) {
+    if (atMost > 0
+        || (node instanceof YamlNode.Sequence
+            && !node.items().stream().allMatch(YamlNode.Scalar.class::isInstance))) {
       return FanOut.of(texts, atMost);
     }
     items.put(task, new Items(texts, node.place()));
@@ -102,7 +108,9 @@ final class ForEach {
   private static List<String> list(Fields task, YamlNode node) {
     Predicate<YamlNode> valid =
         item ->
-            Bounds.bytes(YamlJson.flatten(item).text()) <= Bounds.VALUE_BYTES_MAX && (item instanceof YamlNode.Scalar || !YamlJson.flatten(item).text().contains("${"));
+            Bounds.bytes(YamlJson.flatten(item).text()) <= Bounds.VALUE_BYTES_MAX
+                && (item instanceof YamlNode.Scalar
+                    || !YamlJson.flatten(item).text().contains("${"));
     if (node instanceof YamlNode.Sequence
         && !node.items().isEmpty()
         && node.items().stream().allMatch(valid)) {
@@ -138,35 +146,58 @@ final class ForEach {
   }
 
   /** Leaves to the run the loops that tasks refer to as a whole, or whose tasks need their item. */
-private List<TaskSpec> defer(List<TaskSpec> tasks) {
-Set<String> whole = new HashSet<>();
-Set<String> names = tasks.stream().map(TaskSpec::name).collect(Collectors.toSet());
-for (TaskSpec task : tasks) {
-  whole.addAll(task.get(TaskOption.TEARS_DOWN));
-  if (!task.get(TaskOption.STATE).isEmpty()) { whole.add(task.name()); }
-  for (Expression each : TaskExpressions.of(asLoop(task))) {
-    if (each.root().equals("each") && !each.isPlain()) { whole.add(task.name()); }
-    each.source(names::contains).filter(loop -> !namesItem(each, loop)).ifPresent(whole::add);
+  private List<TaskSpec> defer(List<TaskSpec> tasks) {
+    Set<String> whole = new HashSet<>();
+    Set<String> byItem = new HashSet<>();
+    Set<String> names = tasks.stream().map(TaskSpec::name).collect(Collectors.toSet());
+    for (TaskSpec task : tasks) {
+      whole.addAll(task.get(TaskOption.TEARS_DOWN));
+      if (!task.get(TaskOption.STATE).isEmpty()) {
+        whole.add(task.name());
+      }
+      for (Expression each : TaskExpressions.of(asLoop(task))) {
+        if (each.root().equals("each") && !each.isPlain()) {
+          whole.add(task.name());
+        }
+        each.source(names::contains)
+            .ifPresent(loop -> (namesItem(each, loop) ? byItem : whole).add(loop));
+      }
+    }
+    // The state of a nested task must follow its item, which a numbered name does not identify.
+    tasks.stream()
+        .filter(
+            task ->
+                task.action() instanceof Action.SubJob
+                    && !byItem.contains(task.name())
+                    && !asLoop(task).fanOut().items().stream()
+                        .allMatch(item -> Bounds.isName(task.name() + "." + item)))
+        .forEach(task -> whole.add(task.name()));
+    List<TaskSpec> result =
+        tasks.stream().map(task -> whole.contains(task.name()) ? asLoop(task) : task).toList();
+    items.keySet().removeAll(whole);
+    return result;
   }
-}
-List<TaskSpec> result = tasks.stream().map(task -> whole.contains(task.name()) ? asLoop(task) : task).toList();
-items.keySet().removeAll(whole);
-return result;
-}
 
-private TaskSpec asLoop(TaskSpec task) { Items of = items.get(task.name()); return of == null ? task : task.withFanOut(FanOut.of(of.texts(), 0)); }
+  private TaskSpec asLoop(TaskSpec task) {
+    Items of = items.get(task.name());
+    return of == null ? task : task.withFanOut(FanOut.of(of.texts(), 0));
+  }
 
-/** Whether it reads one task of the loop, as {@code tasks.load.north.rows} does. */
-private boolean namesItem(Expression reference, String loop) {
-Items of = items.get(loop);
-String rest = reference.path().substring("tasks.".length() + loop.length() + 1);
-return of != null && (rest.matches("[0-9]+\\..+") || of.texts().stream().anyMatch(item -> rest.startsWith(item + ".")));
-}
+  /** Whether it reads one task of the loop, as {@code tasks.load.north.rows} does. */
+  private boolean namesItem(Expression reference, String loop) {
+    Items of = items.get(loop);
+    String rest = reference.path().substring("tasks.".length() + loop.length() + 1);
+    return of != null
+        && (rest.matches("[0-9]+\\..+")
+            || of.texts().stream().anyMatch(item -> rest.startsWith(item + ".")));
+  }
 
-/** The tasks as they will run. */
-List<TaskSpec> expand(List<TaskSpec> written) {
-if (items.isEmpty()) { return written; }
-List<TaskSpec> tasks = defer(written);
+  /** The tasks as they will run. */
+  List<TaskSpec> expand(List<TaskSpec> written) {
+    if (items.isEmpty()) {
+      return written;
+    }
+    List<TaskSpec> tasks = defer(written);
     Set<String> taken = new HashSet<>();
     tasks.forEach(task -> taken.add(task.name()));
     Map<String, List<TaskSpec>> made = new LinkedHashMap<>();

@@ -1,0 +1,261 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Reasons;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ControlFlowTest {
+  private static final String APPROVAL =
+      """
+    params: {to: a}
+    tasks:
+      build: {script: x, retries: {count: 1, delay: 1s}, exit-codes: {no-retry: 1}}
+      ok: {needs: build, wait-for: {approval: "Go?", inputs: {n: {type: integer, default: 1}}}%s}
+      stage: {needs: ok, script: x}
+      publish: {needs: stage, command: [x, "${tasks.ok.n:-0}"]}
+    """;
+  private static final String GROUP =
+      """
+    tasks:
+      create: {script: x}
+      one: {needs: create, script: x}
+      two: {needs: one, script: x}
+      drop: {needs: two, tears-down: create, script: x}
+      report: {needs: two, script: x}
+    """;
+  private final JobDriver jobs = new JobDriver();
+
+  private static Selection only(String... tasks) {
+    return new Selection(List.of(tasks), false, List.of());
+  }
+
+  private Decision answer(boolean approved, Map<String, String> inputs) {
+    return jobs.apply(
+        new Command.AnswerApproval(jobs.current, "ok", approved, inputs, "tester", ""));
+  }
+
+  @Test
+  void exitCodesSkipOrEndTheRetries() {
+    jobs.submit(
+        """
+    defaults: {retries: 5, exit-codes: {skip: 99, no-retry: 2}}
+    tasks: {a: {script: x}, b: {needs: a, when: all-done, script: x}, c: {needs: b, when: none-failed, script: x}}
+    """);
+    jobs.exit("a", 1);
+    jobs.exit("a", 2);
+    jobs.exit("b", 99);
+    assertThat(jobs.task("a").state()).isEqualTo(TaskState.FAILED);
+    assertThat(jobs.task("b").state()).isEqualTo(TaskState.SKIPPED);
+    assertThat(jobs.running()).containsExactly("c");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "script: x; a",
+        "script: x, for-each: [i]; a.i",
+        "script: x, for-each: [i], at-most: 1; a.i",
+        "job: inner; a.inner"
+      })
+  void aFallbackSavesTheRunAndIsNotRepeated(String keys, String failing) {
+    jobs.register("name: inner\nscript: x");
+    jobs.submit(
+        """
+    tasks:
+      a: {%s, optional: true}
+      fallback: {needs: a, when: any-failed, script: x}
+      last: {needs: [a, fallback], script: x}
+    hooks: {on-failure: {script: x}}
+    """
+            .formatted(keys));
+    jobs.exit(failing, 1);
+    jobs.succeed("fallback");
+    jobs.exit("last", 1);
+    jobs.succeed("on-failure");
+    assertThat(jobs.run().message()).startsWith("task last:");
+    jobs.retry(Selection.UNFINISHED);
+    assertThat(jobs.running()).containsExactly("last");
+    jobs.succeed("last");
+    assertThat(jobs.run().state()).isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
+  void earlyRulesDoNotWaitForTheOtherItems() {
+    jobs.submit(
+        """
+    tasks:
+      a: {for-each: [x, y, z], at-most: 3, script: x}
+      bad: {needs: a, when: first-failed, script: x}
+      good: {needs: a, when: first-succeeded, script: x}
+    """);
+    jobs.succeed("a.y");
+    assertThat(jobs.running()).containsExactly("good", "a.x", "a.z");
+    jobs.exit("a.z", 1);
+    assertThat(jobs.running()).containsExactly("bad", "good", "a.x");
+  }
+
+  @Test
+  void aRetryRepeatsSetUpAndTeardownOnlyForTheirGroup() {
+    jobs.submit(GROUP);
+    jobs.succeed("create", "one");
+    jobs.exit("two", 1);
+    jobs.succeed("drop");
+    assertThat(jobs.plan(only("one"), Map.of()).tasks()).containsExactly("create", "one", "drop");
+    jobs.retry(Selection.UNFINISHED);
+    jobs.succeed("create", "two");
+    jobs.exit("drop", 1);
+    jobs.exit("report", 1);
+    assertThat(jobs.plan(Selection.UNFINISHED, Map.of()).tasks()).containsExactly("drop", "report");
+  }
+
+  @Test
+  void aTeardownFollowsACancellationButNotAFailedSetUp() {
+    jobs.submit(GROUP);
+    jobs.exit("create", 1);
+    assertThat(jobs.task("drop").state()).isEqualTo(TaskState.SKIPPED);
+    jobs.retry(Selection.UNFINISHED);
+    jobs.succeed("create");
+    jobs.apply(new Command.CancelRun(jobs.current, StopCause.CANCEL, ""));
+    jobs.exit("one", 1);
+    assertThat(jobs.running()).containsExactly("drop");
+  }
+
+  @Test
+  void eachRepetitionHasItsRetriesAndTheEarlierOutputs() throws Exception {
+    jobs.submit(
+        "{command: [x, '${self.n:-0}'], retries: 1, repeat: {until: self.n > 200, at-most: 120}}");
+    for (int n = 0; n < 120; n++) {
+      if (n < 3) {
+        jobs.exit("job", 1);
+      }
+      assertThat(jobs.arguments("job")).containsExactly("" + n);
+      jobs.output("job", "n", "" + (n + 1));
+    }
+    assertThat(jobs.run().message()).contains("still false after 120");
+  }
+
+  @Test
+  void aPoolServesByPriorityAndDoesNotStarveAHeavyTask() {
+    jobs.apply(new Command.SetPool("p", 2));
+    RunId first =
+        jobs.submit(
+            """
+    tasks:
+      heavy: {script: x, pool: {name: p, weight: 2}}
+      urgent: {script: x, pool: p, priority: 1, retries: {count: 1, delay: 1h}}
+    """);
+    jobs.submit("{script: x, pool: p}");
+    assertThat(jobs.running()).isEmpty();
+    assertThat(Reasons.of(jobs.state, jobs.run(), _ -> true).toString()).contains("pool p");
+    jobs.current = first;
+    assertThat(jobs.running()).containsExactly("urgent");
+    jobs.exit("urgent", 1);
+    assertThat(jobs.running()).containsExactly("heavy");
+    assertThat(jobs.apply(new Command.SetPool("p", -1)).toString()).contains("SB-POOL-409");
+  }
+
+  @Test
+  void stateChangesOnlyWithTheSuccessOfTheLiveAttempt() throws Exception {
+    String text = "{state: {w: '0'}, retries: 1, command: [x, '${state.w}']}";
+    RunId first = jobs.submit(text);
+    RunId second = jobs.submit(text);
+    assertThat(jobs.running()).isEmpty();
+    jobs.current = first;
+    AttemptKey stale = jobs.key("job");
+    jobs.end("job", Outcome.exited(1).with(Map.of("w", "9")));
+    jobs.apply(new Command.ReportEnded(stale, Outcome.exited(0).with(Map.of("w", "8")), 0, 0));
+    assertThat(jobs.arguments("job")).containsExactly("0");
+    jobs.output("job", "w", "5");
+    jobs.current = second;
+    assertThat(jobs.arguments("job")).containsExactly("5");
+    jobs.output("job", "w", "");
+    jobs.submit(text);
+    assertThat(jobs.arguments("job")).containsExactly("5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"script: x, state: {w: '0'}", "job: inner"})
+  void stateFollowsTheItemAndNotItsPosition(String keys) {
+    jobs.register("{name: inner, script: x, state: {w: '0'}}");
+    String text = "tasks: {t: {for-each: [%s], " + keys + "}}";
+    jobs.submit(text.formatted("'a b'"));
+    jobs.output(jobs.running().getFirst(), "w", "5");
+    jobs.submit(text.formatted("'c d', 'a b'"));
+    assertThat(jobs.running().stream().map(task -> jobs.task(task).stored()))
+        .containsExactly(Map.of(), Map.of("w", "5"));
+  }
+
+  @Test
+  void anApprovalTakesOneValidAnswerAfterItsNeeds() throws Exception {
+    jobs.submit(APPROVAL.formatted(""));
+    assertThat(answer(true, Map.of()).toString()).contains("not open yet");
+    jobs.exit("build", 2);
+    for (String task : List.of("build", "ok", "stage")) {
+      assertThat(
+              jobs.apply(new Command.MarkTask(jobs.current, task, TaskState.SKIPPED, ""))
+                  .toString())
+          .contains("SB-APPROVAL-412");
+    }
+    jobs.pass(1_000);
+    jobs.succeed("build");
+    assertThat(answer(true, Map.of("n", "x")).toString()).contains("SB-APPROVAL-400");
+    answer(true, Map.of("n", "7"));
+    assertThat(answer(false, Map.of()).toString()).contains("approved by tester");
+    jobs.succeed("stage");
+    assertThat(jobs.arguments("publish")).containsExactly("7");
+    jobs.exit("publish", 1);
+    assertThat(jobs.plan(only("publish"), Map.of()).problems()).isEmpty();
+    assertThat(jobs.plan(Selection.UNFINISHED, Map.of()).tasks()).containsExactly("publish");
+    assertThat(jobs.plan(Selection.UNFINISHED, Map.of("to", "b")).tasks())
+        .containsExactly("ok", "publish");
+    assertThat(jobs.plan(only("build", "publish"), Map.of()).problems()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, FAILED", "true, SUCCEEDED"})
+  void noRetryGetsPastARejection(boolean optional, RunState end) {
+    jobs.submit(APPROVAL.formatted(", optional: " + optional));
+    jobs.succeed("build");
+    answer(false, Map.of());
+    assertThat(jobs.run().state()).isEqualTo(end);
+    assertThat(jobs.plan(only("publish"), Map.of()).problems())
+        .contains("task publish needs the approval ok");
+    var done = jobs.plan(new Selection(List.of(), false, List.of("ok")), Map.of());
+    assertThat(done.tasks().isEmpty() || !done.problems().isEmpty()).isTrue();
+    jobs.retry(new Selection(List.of("ok"), true, List.of()));
+    assertThat(jobs.running()).containsExactly("ok");
+  }
+
+  @Test
+  void aRetryDoesNotOpenAnApprovalAfterAFailure() {
+    jobs.submit(APPROVAL.formatted(""));
+    jobs.exit("build", 1);
+    assertThat(jobs.plan(only("ok"), Map.of()).problems().toString()).contains("cannot open");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"fail, FAILED", "skip, SKIPPED", "succeed, SUCCEEDED"})
+  void aTimeoutEndsAsTheTaskSays(String word, TaskState end) {
+    jobs.submit(APPROVAL.formatted(", timeout: 1m, on-timeout: " + word));
+    jobs.succeed("build");
+    jobs.timeOut("ok", 60_000);
+    assertThat(jobs.task("ok").state()).isEqualTo(end);
+    assertThat(jobs.running()).hasSize(end == TaskState.SUCCEEDED ? 1 : 0);
+  }
+}

@@ -1,0 +1,180 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.EarlierResults;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RetryPlanner;
+import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.run.RunContext;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.state.StateCodec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Runs job files on the state machine. Each command is encoded, and each step restores a snapshot.
+ */
+final class JobDriver {
+  private static final WorkerId WORKER = new WorkerId("n1");
+  private final Map<RunId, Run> ended = new TreeMap<>();
+  State state = new State();
+  RunId current = new RunId(1);
+  private long nowMs = Instant.parse("2026-03-01T10:00:00Z").toEpochMilli();
+
+  JobDriver() {
+    apply(new Command.RegisterWorker(WORKER, 100));
+  }
+
+  static JobFile.Result read(String text) {
+    return JobFile.parse(text.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", ""));
+  }
+
+  static JobSpec parse(String text) {
+    JobFile.Result result = read(text);
+    assertThat(result).isInstanceOf(JobFile.Result.Good.class);
+    return ((JobFile.Result.Good) result).spec();
+  }
+
+  Decision apply(Command command) {
+    Decision decision = applyOne(command);
+    applyOne(new Command.FillSlots(List.of(WORKER)));
+    try {
+      var bytes = new ByteArrayOutputStream();
+      StateCodec.copy(state).write(bytes);
+      state = StateCodec.read(new ByteArrayInputStream(bytes.toByteArray()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return decision;
+  }
+
+  private Decision applyOne(Command command) {
+    Decision decision =
+        state.apply(state.index() + 1, nowMs, Entry.decodeCommand(Entry.encode(command)));
+    if (decision instanceof Decision.Accepted accepted) {
+      accepted.ended().forEach(run -> ended.put(run.id(), run));
+    }
+    return decision;
+  }
+
+  void register(String text) {
+    JobSpec job = parse(text);
+    assertThat(
+            apply(
+                new Command.ChangeJobs(
+                    List.of(new JobChange(job.name(), 0, new JobDefinition(job, 0, text, ""))),
+                    "test")))
+        .isInstanceOf(Decision.Accepted.class);
+  }
+
+  RunId submit(String text) {
+    return submit(Submission.of(parse(text)));
+  }
+
+  RunId submit(Submission submission) {
+    current = new RunId(state.nextRun());
+    assertThat(apply(new Command.SubmitRun(submission))).isInstanceOf(Decision.Accepted.class);
+    return current;
+  }
+
+  RetryPlanner.Plan plan(Selection selection, Map<String, String> params) {
+    var context = new RunContext(state.jobs(), state.values()::variable, state.level());
+    return RetryPlanner.plan(
+        Submission.of(run().submission().spec()).withParams(params),
+        new EarlierResults(List.of(run()), context),
+        selection,
+        context);
+  }
+
+  void retry(Selection selection) {
+    RetryPlanner.Plan plan = plan(selection, Map.of());
+    assertThat(plan.problems()).isEmpty();
+    submit(
+        Submission.of(run().submission().spec()).withOrigin(Origin.NONE.withReuse(plan.reuse())));
+  }
+
+  Run run() {
+    return state.run(current).orElseGet(() -> Objects.requireNonNull(ended.get(current)));
+  }
+
+  Task task(String name) {
+    return run().task(run().spec().indexOf(name));
+  }
+
+  List<String> running() {
+    return run().spec().tasks().stream()
+        .map(TaskSpec::name)
+        .filter(name -> task(name).live().isPresent())
+        .toList();
+  }
+
+  AttemptKey key(String task) {
+    return run().key(run().spec().indexOf(task), task(task).live().orElseThrow());
+  }
+
+  void end(String task, Outcome outcome) {
+    apply(new Command.ReportEnded(key(task), outcome, nowMs, 0));
+  }
+
+  void exit(String task, int code) {
+    end(task, Outcome.exited(code));
+  }
+
+  void succeed(String... tasks) {
+    List.of(tasks).forEach(task -> exit(task, 0));
+  }
+
+  void output(String task, String name, String value) {
+    end(task, Outcome.exited(0).with(Map.of(name, value)));
+  }
+
+  void pass(long ms) {
+    nowMs += ms;
+    apply(new Command.PassTime());
+  }
+
+  /** Lets the attempt run for so long, and stops it as a worker would. */
+  void timeOut(String task, long ms) {
+    apply(new Command.ReportStarted(key(task), nowMs));
+    pass(ms);
+    assertThat(task(task).live().orElseThrow().stop()).isEqualTo(StopCause.TIMEOUT);
+    end(task, new Outcome(AttemptState.TIMED_OUT, -1, 0, ""));
+  }
+
+  /** The arguments after the program, which must be the same on a separate worker. */
+  List<String> arguments(String name) throws Parameters.UnknownParameterException {
+    int task = run().spec().indexOf(name);
+    Action here = Parameters.resolve(run().taskSpec(task), run().inputs(task)).action();
+    Run sent = RunCodec.decode(RunCodec.encode(run().only(task)));
+    assertThat(Parameters.resolve(sent.taskSpec(0), sent.inputs(0)).action()).isEqualTo(here);
+    return ((Action.Command) here).argv().stream().skip(1).toList();
+  }
+}
