@@ -64,6 +64,11 @@ public final class TaskGroups {
     return !names.isEmpty() && lineage(task).stream().anyMatch(names::contains);
   }
 
+  /** Whether the task is an item of a loop. */
+  public boolean isItem(TaskSpec task) {
+    return !loop(task, 1).isEmpty();
+  }
+
   /** All names that select a task. */
   public Set<String> names() {
     Set<String> names = new TreeSet<>();

@@ -12,8 +12,10 @@ import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.validation.Engines;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,6 +42,14 @@ public final class EarlierResults {
   private final Set<String> finished = new TreeSet<>();
   private final Map<String, String> statements = new TreeMap<>();
   private final Map<String, String> params;
+  private final Map<String, String> items = new TreeMap<>();
+  private final Set<String> leftOut = new TreeSet<>();
+
+  /** By task, the loop items among its needs. */
+  private final Map<String, List<String>> neededItems = new TreeMap<>();
+
+  /** The names of the items that have results, by their identity. */
+  private final Map<String, List<String>> itemNames = new TreeMap<>();
 
   /**
    * @param runs the run that is retried. If it does not have its whole job, the runs that it
@@ -49,7 +59,7 @@ public final class EarlierResults {
     params =
         runs.isEmpty()
             ? Map.of()
-            : Parameters.withoutVariables(runs.getFirst().submission().params());
+            : Parameters.withoutVariables(runs.getFirst().submission().effectiveParams());
     for (Run run : runs) {
       TaskGroups groups = new TaskGroups(run.spec());
       Reuse reuse = run.submission().origin().reuse();
@@ -60,12 +70,19 @@ public final class EarlierResults {
         TaskSpec spec = run.taskSpec(task);
         if (specs.putIfAbsent(spec.name(), spec) == null) {
           record(run, task, context);
+          items.put(spec.name(), item(run, task));
+          neededItems.put(spec.name(), neededItems(run, task, groups));
         }
         if (!added.contains(spec.name())) {
           known.addAll(groups.lineage(spec));
         }
       }
     }
+    results.forEach(
+        (name, result) ->
+            itemNames
+                .computeIfAbsent(identity(name, result.item()), _ -> new ArrayList<>())
+                .add(name));
   }
 
   /** Also the results that the run did not reach, because it failed or was cancelled before. */
@@ -77,6 +94,8 @@ public final class EarlierResults {
             (task, result) -> {
               if (result.kind() != Reuse.Kind.LEFT_OUT && !specs.containsKey(task)) {
                 results.put(task, result);
+              } else if (!specs.containsKey(task)) {
+                leftOut.add(task);
               }
             });
   }
@@ -101,11 +120,13 @@ public final class EarlierResults {
         Blob artifacts = run.artifacts(task).orElse(null);
         results.put(
             spec.name(),
-            new Reuse.Result(kind, run.id(), item(run, task), run.values(task), artifacts));
+            new Reuse.Result(
+                kind, run.id(), run.endedMs(), item(run, task), run.values(task), artifacts));
       } else if (state == TaskState.FAILED && !run.failsRun(task) && hasContinued(run, task)) {
         results.put(
             spec.name(),
-            new Reuse.Result(Reuse.Kind.FAILED, run.id(), item(run, task), Map.of(), null));
+            new Reuse.Result(
+                Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Map.of(), null));
       } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
         Optional.ofNullable(run.values(task).get(ContainerOrder.RESUME_VALUE))
             .or(() -> Optional.ofNullable(spec.env().get(ContainerOrder.FROM_VARIABLE)))
@@ -126,7 +147,8 @@ public final class EarlierResults {
 
   /** Whether the retry has other parameters than the run, so that its approvals no longer count. */
   boolean hasOtherParams(Submission next) {
-    return !params.equals(Parameters.withoutVariables(next.params()));
+    return next.params().entrySet().stream()
+        .anyMatch(each -> !each.getValue().equals(params.get(each.getKey())));
   }
 
   /** A hash of the items of the loops that a task is in; empty if its name says all. */
@@ -159,10 +181,57 @@ public final class EarlierResults {
     return specs.isEmpty();
   }
 
-  /** The recorded result for a task of the new run. */
-  Optional<Reuse.Result> resultFor(Run run, int task) {
-    return Optional.ofNullable(results.get(run.taskSpec(task).name()))
-        .filter(result -> result.item().equals(item(run, task)));
+  /** A task's name without the positions of its items, which a changed list shifts. */
+  private static String identity(String name, String item) {
+    return item.isEmpty() ? name : name.replaceAll("\\.[0-9]+(?=\\.|$)", ".") + " " + item;
+  }
+
+  private static List<String> neededItems(Run run, int task, TaskGroups groups) {
+    return run.spec().tasks().needs(task).stream()
+        .filter(need -> groups.isItem(run.taskSpec(need)))
+        .map(need -> identity(run.taskSpec(need).name(), item(run, need)))
+        .toList();
+  }
+
+  /** Whether a loop that the task needs, or stands for, has lost an item or has another order. */
+  boolean hasLostItems(Run run, int task, TaskGroups groups) {
+    TaskSpec spec = run.taskSpec(task);
+    List<String> before = neededItems.getOrDefault(spec.name(), List.of());
+    return !before.isEmpty()
+        && spec.standsForOthers() == wasExpanded(spec.name())
+        && !neededItems(run, task, groups).stream()
+            .filter(new TreeSet<>(before)::contains)
+            .toList()
+            .equals(before);
+  }
+
+  boolean wasLeftOut(String task) {
+    return leftOut.contains(task);
+  }
+
+  /**
+   * The recorded result for a task of the new run.
+   *
+   * @param taken the names whose results other tasks have; this adds to it
+   */
+  Optional<Reuse.Result> resultFor(Run run, int task, Set<String> taken) {
+    TaskSpec spec = run.taskSpec(task);
+    List<String> names = itemNames.getOrDefault(identity(spec.name(), item(run, task)), List.of());
+    // The archives of a nested job refer to each other by task name, so they cannot move.
+    Optional<String> source =
+        Optional.of(spec.name())
+            .filter(names::contains)
+            .or(
+                () ->
+                    names.stream()
+                        .filter(_ -> !item(run, task).equals(items.get(spec.name())))
+                        .filter(
+                            name ->
+                                spec.parent().isEmpty()
+                                    || Objects.requireNonNull(results.get(name)).artifacts()
+                                        == null)
+                        .findFirst());
+    return source.filter(taken::add).map(results::get);
   }
 
   Optional<TaskSpec> spec(String task) {

@@ -45,7 +45,8 @@ public record FilePlan(
         inPlace,
         all.stream().map(Artifact::task).toList(),
         Artifacts.outputNames(run, task),
-        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs));
+        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs)
+            .withReused(ReusedFiles.of(run, task, inputs)));
   }
 
   private static boolean isInPlace(Run run, int task, Artifact artifact) {

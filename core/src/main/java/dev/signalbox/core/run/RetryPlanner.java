@@ -67,6 +67,7 @@ public final class RetryPlanner {
   private final Set<String> added = new TreeSet<>();
   private final Map<String, String> statements = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
+  private final Set<String> taken = new TreeSet<>();
   private final BitSet decided = new BitSet();
 
   /** Tasks that run or may, and the loops and nested jobs that have such tasks. */
@@ -159,6 +160,7 @@ public final class RetryPlanner {
     boolean uncertain = anyNeed(task, stale) || anyNeed(task, running);
     if (spec.standsForOthers()) {
       running.set(task, running.get(task) || anyNeed(task, running));
+      stale.set(task, stale.get(task) || earlier.hasLostItems(trial, task, groups));
     } else if (state == TaskState.FAILED && !results.containsKey(spec.name())) {
       // Its condition or its expansion failed. New outputs may change that.
       stale.set(task);
@@ -195,9 +197,10 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> decide(int task) {
     decided.set(task);
     TaskSpec spec = trial.taskSpec(task);
-    stale.set(task, stale.get(task) || anyNeed(task, stale));
+    stale.set(
+        task, stale.get(task) || anyNeed(task, stale) || earlier.hasLostItems(trial, task, groups));
     boolean isChosen = groups.isPartOf(spec, chosen);
-    Optional<Reuse.Result> recorded = earlier.resultFor(trial, task);
+    Optional<Reuse.Result> recorded = earlier.resultFor(trial, task, taken);
     boolean isRepeated = groups.isPartOf(spec, repeated);
     if (recorded.isPresent() && !isChosen && !isRepeated && !stale.get(task)) {
       return reuse(task, recorded.get());
@@ -247,7 +250,7 @@ public final class RetryPlanner {
       stale.set(task);
     }
     Map<String, String> values = recorded.map(Reuse.Result::values).orElse(Map.of());
-    return new Reuse.Result(Reuse.Kind.DONE, null, "", values, null);
+    return new Reuse.Result(Reuse.Kind.DONE, null, 0, "", values, null);
   }
 
   private Optional<Reuse.Result> reuse(int task, Reuse.Result result) {
@@ -263,7 +266,8 @@ public final class RetryPlanner {
   private Optional<Reuse.Result> leaveOut(int task) {
     TaskSpec spec = trial.taskSpec(task);
     blocked.set(task, isOwed(spec));
-    if (earlier.isEmpty() && !spec.files().artifacts().isEmpty()) {
+    if ((earlier.isEmpty() || earlier.wasLeftOut(spec.name()))
+        && !spec.files().artifacts().isEmpty()) {
       lacking.put(task, spec.name());
     }
     return give(task, Reuse.Kind.LEFT_OUT);

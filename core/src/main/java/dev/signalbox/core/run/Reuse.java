@@ -43,11 +43,13 @@ public final class Reuse {
    * How a task ends without an attempt.
    *
    * @param run the run that produced the result; null if none did
+   * @param endedMs when that run ended; 0 if there is none
    * @param item tells apart the items of a loop that get the same numbered name in different runs
    */
   public record Result(
       Kind kind,
       @Nullable RunId run,
+      long endedMs,
       String item,
       Map<String, String> values,
       @Nullable Blob artifacts) {
@@ -56,7 +58,7 @@ public final class Reuse {
     }
 
     static Result of(Kind kind, String item) {
-      return new Result(kind, null, item, Map.of(), null);
+      return new Result(kind, null, 0, item, Map.of(), null);
     }
 
     TaskState state() {
@@ -167,7 +169,10 @@ public final class Reuse {
           RunId run = result.run();
           Blob artifacts = result.artifacts();
           out.string(task).u8(result.kind().ordinal()).varint(run == null ? 0 : run.value());
-          out.string(result.item()).map(result.values()).bool(artifacts != null);
+          out.varint(result.endedMs())
+              .string(result.item())
+              .map(result.values())
+              .bool(artifacts != null);
           if (artifacts != null) {
             artifacts.write(out);
           }
@@ -186,6 +191,7 @@ public final class Reuse {
           new Result(
               kind,
               run == 0 ? null : new RunId(run),
+              in.varint(),
               in.string(),
               in.map(),
               in.bool() ? Blob.read(in) : null));

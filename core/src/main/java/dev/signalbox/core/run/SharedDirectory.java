@@ -10,14 +10,11 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.validation.Engines;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -28,7 +25,8 @@ import java.util.stream.IntStream;
  * @param sequential whether the run is one chain of tasks, so that none runs beside another
  * @param rivals parallel tasks that declare an artifact which this task receives from another one
  */
-public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> rivals) {
+public record SharedDirectory(
+    String assetsIn, boolean sequential, List<Rival> rivals, List<ReusedFiles> reused) {
   public static final SharedDirectory NONE = new SharedDirectory("", false, List.of());
 
   /**
@@ -41,6 +39,15 @@ public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> r
 
   public SharedDirectory {
     rivals = List.copyOf(rivals);
+    reused = List.copyOf(reused);
+  }
+
+  public SharedDirectory(String assetsIn, boolean sequential, List<Rival> rivals) {
+    this(assetsIn, sequential, rivals, List.of());
+  }
+
+  SharedDirectory withReused(List<ReusedFiles> files) {
+    return new SharedDirectory(assetsIn, sequential, rivals, files);
   }
 
   /** The inputs are empty unless the task uses them in place. */
@@ -56,9 +63,9 @@ public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> r
           .filter(pattern -> !pattern.contains("${"))
           .forEach(pattern -> producers.put(PathPattern.of(pattern).toString(), producer));
     }
-    BitSet ordered = reach(task, each -> run.spec().tasks().dependents(each));
-    ordered.or(
-        reach(task, each -> run.taskSpec(each).needs().stream().map(run.spec()::indexOf).toList()));
+    BitSet ordered = run.spec().tasks().downstream(task);
+    ordered.or(run.spec().tasks().upstream(task));
+    ordered.set(task);
     Map<String, Rival> rivals = new TreeMap<>();
     for (int other = ordered.nextClearBit(0);
         other < run.tasks().size();
@@ -109,19 +116,6 @@ public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> r
         && !Engines.isInContainer(spec);
   }
 
-  private static BitSet reach(int start, IntFunction<List<Integer>> next) {
-    BitSet reached = new BitSet();
-    Deque<Integer> open = new ArrayDeque<>(List.of(start));
-    while (!open.isEmpty()) {
-      int task = open.remove();
-      if (!reached.get(task)) {
-        reached.set(task);
-        open.addAll(next.apply(task));
-      }
-    }
-    return reached;
-  }
-
   /** An ad hoc run has no version, so it uses the files as they are. */
   private static String assetsIn(Run run, int task, JobRegistry jobs) {
     TaskSpec spec = run.taskSpec(task);
@@ -151,6 +145,8 @@ public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> r
                 .string(each.producer())
                 .string(each.task())
                 .bool(each.sameJob()));
+    out.varint(reused.size());
+    reused.forEach(each -> each.write(out));
   }
 
   static SharedDirectory read(ByteReader in) {
@@ -160,6 +156,10 @@ public record SharedDirectory(String assetsIn, boolean sequential, List<Rival> r
     for (int count = in.count(in.remaining()); count > 0; count--) {
       rivals.add(new Rival(in.string(), in.string(), in.string(), in.bool()));
     }
-    return new SharedDirectory(assetsIn, sequential, rivals);
+    return new SharedDirectory(
+        assetsIn,
+        sequential,
+        rivals,
+        IntStream.range(0, in.count(in.remaining())).mapToObj(_ -> ReusedFiles.read(in)).toList());
   }
 }

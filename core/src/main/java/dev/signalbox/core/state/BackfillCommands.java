@@ -169,7 +169,7 @@ final class BackfillCommands {
             job ->
                 state
                     .backfills()
-                    .lacks(job, dependency, backfill.beganMs())
+                    .lacks(job, dependency, scheduledToo ? 0 : backfill.beganMs())
                     .or(
                         () ->
                             scheduledToo ? state.plans().lacks(job, dependency) : Optional.empty())

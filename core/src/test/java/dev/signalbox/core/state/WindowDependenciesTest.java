@@ -165,4 +165,20 @@ class WindowDependenciesTest {
     passUntil(3 * DAY + 3 * HOUR);
     assertThat(live()).containsExactly("orders");
   }
+
+  @Test
+  void aBackfillWaitsForAnEarlierBackfillThatFailed() {
+    register("orders", DAILY, Overlap.ALLOW);
+    plan("orders", tick(5, 3), tick(6, 3));
+    register("report", DAILY, Overlap.ALLOW, "orders");
+    story.accept(
+        new Command.BeginBackfill(
+            new BackfillOrder("a", "orders", "", 1, false, List.of(tick(1, 3)))));
+    endOldest(AttemptState.FAILED);
+    passUntil(2 * DAY);
+    story.accept(
+        new Command.BeginBackfill(
+            new BackfillOrder("b", "report", "", 1, false, List.of(tick(1, 1)))));
+    assertThat(live()).isEmpty();
+  }
 }

@@ -8,6 +8,7 @@ import dev.signalbox.core.run.RetryPlanner.Selection;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
@@ -257,5 +258,52 @@ class ControlFlowTest {
     jobs.timeOut("ok", 60_000);
     assertThat(jobs.task("ok").state()).isEqualTo(end);
     assertThat(jobs.running()).hasSize(end == TaskState.SUCCEEDED ? 1 : 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"script: x", "script: x, at-most: 5", "job: inner, params: {p: '${each}'}"})
+  void aChangedListReusesItsItemsButNotTheirSum(String keys) {
+    jobs.register("{name: inner, script: x}");
+    String text =
+        "tasks: {l: {for-each: [%s], "
+            + keys
+            + "}, sum: {needs: l, script: x}, end: {needs: sum, script: x}}";
+    jobs.submit(text.formatted("a/1, a/2, a/3"));
+    jobs.running().forEach(jobs::succeed);
+    jobs.succeed("sum");
+    jobs.exit("end", 1);
+    Map.of(
+            "a/1, a/2, a/3",
+            1,
+            "a/1, a/2",
+            2,
+            "a/2, a/3",
+            2,
+            "a/3, a/2, a/1",
+            2,
+            "a/0, a/1, a/2, a/3",
+            3,
+            "a/1, a/1",
+            3)
+        .forEach(
+            (items, count) ->
+                assertThat(
+                        jobs.plan(
+                                Submission.of(JobDriver.parse(text.formatted(items))),
+                                Selection.UNFINISHED)
+                            .tasks())
+                    .as(items)
+                    .hasSize(count));
+  }
+
+  @Test
+  void aRetryNeedsTheArtifactsOfATaskThatWasLeftOut() {
+    jobs.submit(
+        "tasks: {a: {script: x}, b: {needs: a, script: x, artifacts: f}, c: {needs: b, script: x}}");
+    jobs.exit("a", 1);
+    jobs.retry(only("a"));
+    jobs.succeed("a");
+    assertThat(jobs.plan(only("c"), Map.of()).problems().toString()).contains("artifacts of b");
   }
 }

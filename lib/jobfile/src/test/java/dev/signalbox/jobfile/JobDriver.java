@@ -106,12 +106,12 @@ final class JobDriver {
   }
 
   RetryPlanner.Plan plan(Selection selection, Map<String, String> params) {
+    return plan(Submission.of(run().submission().spec()).withParams(params), selection);
+  }
+
+  RetryPlanner.Plan plan(Submission next, Selection selection) {
     var context = new RunContext(state.jobs(), state.values()::variable, state.level());
-    return RetryPlanner.plan(
-        Submission.of(run().submission().spec()).withParams(params),
-        new EarlierResults(List.of(run()), context),
-        selection,
-        context);
+    return RetryPlanner.plan(next, new EarlierResults(List.of(run()), context), selection, context);
   }
 
   void retry(Selection selection) {

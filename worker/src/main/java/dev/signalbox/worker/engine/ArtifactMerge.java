@@ -298,7 +298,7 @@ final class ArtifactMerge {
     private FileProblem conflict(String other, String name) {
       return new FileProblem(
           ErrorCode.FILE_CHANGED,
-          "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from"
+          "tasks %s and %s both produce the artifact %s, with different contents. Give the files different names, or choose one task with artifacts-from. If a retry reuses one of them, run that again with --task"
               .formatted(task, other, name));
     }
 

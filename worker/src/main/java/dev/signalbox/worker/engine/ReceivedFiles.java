@@ -44,7 +44,22 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
     Files.write(sources(), sources);
   }
 
-  /** Each line has a task and one of its files, or a task alone if it is needed in any case. */
+  /** Fails if the directory has newer files where a retry expects those of a reused task. */
+void checkReused() throws IOException {
+Set<String> restored = plan.shared().reused().isEmpty() ? Set.of() : fates().keySet();
+for (ReusedFiles reused : plan.shared().reused()) {
+  PathPattern pattern = PathPattern.of(reused.path());
+  FileSet matches = new FileSet();
+  if (reused.declared() || isFile(pattern.toString())) { matches.addMatches(directory, pattern); }
+  for (String name : matches.names()) {
+    long writtenMs = directory.resolve(name).toFile().lastModified();
+    if (isFile(name) && !restored.contains(name) && writtenMs > reused.fromMs() && writtenMs <= reused.toMs()) {
+      throw new FileProblem(ErrorCode.FILE_CHANGED, "%s in %s was written after the run from which task %s is reused. %s with --task %s --downstream".formatted(name, directory, reused.task(), reused.declared() ? "Move the file away, or retry" : "Retry", reused.task()));
+    }
+  }
+}}
+
+/** Each line has a task and one of its files, or a task alone if it is needed in any case. */
   private Path sources() {
     return record.resolveSibling(record.getFileName() + "-from");
   }

@@ -253,7 +253,9 @@ private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry
     Map<String, String> params =
         new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
     if (options.getLatest()) {
-      params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
+      // The reused results were computed with the old defaults.
+before.spec().params().forEach((name, value) -> { if (!isWhole() && !value.equals(job.params().getOrDefault(name, value))) { params.putIfAbsent(name, value); } });
+params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
     }
     return params;
   }

@@ -213,4 +213,30 @@ class RepairTest {
         .contains("white space", "is not masked");
     cli.succeeds("secret", "delete", "repair-user");
   }
+
+@ParameterizedTest
+@ValueSource(strings = {"echo $D >g; echo f=g >>$SIGNALBOX_VALUES'", "rm -rf o; mkdir o; echo $D >o/$D; echo f=o/* >>$SIGNALBOX_VALUES', artifacts: o"})
+void aRetryDoesNotReadTheFilesOfALaterRun(String producer) throws Exception {
+apply("repair-shared", """
+    params: {d: mon}
+    tasks:
+      a: {env: {D: '${params.d}'}, script: '%s}
+      b: {needs: a, env: {F: '${tasks.a.f}'}, script: 'cat $F; exit 1'}
+    """.formatted(producer));
+cli.fails("run", "repair-shared");
+String monday = latest("repair-shared").getId();
+assertThat(cli.run("retry", monday, "--failed").out()).isEqualTo("mon\n");
+cli.fails("run", "repair-shared", "-p", "d=tue");
+assertThat(cli.fails("retry", monday, "--failed")).contains("SB-FILE-409");
+}
+
+@Test void aRetryKeepsItsDefaultsAndRepairsOnlyItsOwnTime() throws Exception {
+String job = "schedule: '0 3 1 1 *'\nparams: {d: %s}\ntasks: {a: {script: 'true'}, b: {needs: a, script: '%s'}}";
+apply("repair-defaults", job.formatted("mon", "exit 1"));
+cli.fails("run", "repair-defaults", "-p", "tick=2020-01-01");
+String failed = latest("repair-defaults").getId();
+apply("repair-defaults", job.formatted("tue", "echo $SIGNALBOX_PARAM_d"));
+assertThat(cli.succeeds("retry", failed, "--failed", "--latest", "-p", "tick=2021-01-01")).isEqualTo("mon\n");
+assertThat(unresolved("repair-defaults")).containsExactly(failed);
+}
 }
