@@ -7,12 +7,16 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -58,7 +62,31 @@ final class Triggers {
             .forEach(concerned::add);
       }
     }
+    addIndirectTeardowns(run, ended, concerned);
     return concerned;
+  }
+
+  /** Adds the teardowns that depend on this task through tasks that have ended before it. */
+  private static void addIndirectTeardowns(Run run, int ended, List<Integer> concerned) {
+    BitSet seen = new BitSet();
+    Deque<Integer> open = new ArrayDeque<>(List.of(ended));
+    while (!open.isEmpty()) {
+      int from = open.remove();
+      for (int task : run.spec().tasks().dependents(from)) {
+        if (seen.get(task)) {
+          continue;
+        }
+        seen.set(task);
+        TaskState state = run.task(task).state();
+        if (state.terminal()) {
+          open.add(task);
+        } else if (from != ended
+            && state == TaskState.WAITING
+            && !run.taskSpec(task).get(TaskOption.TEARS_DOWN).isEmpty()) {
+          concerned.add(task);
+        }
+      }
+    }
   }
 
   private static boolean startsEarly(Run run, int task, int ended) {
@@ -156,7 +184,16 @@ final class Triggers {
     if (spec.when().rules().stream().allMatch(rule -> Upstream.satisfies(rule, results))) {
       return START;
     }
-    return waits ? WAIT : skip(run, task, "its trigger rule is not met: " + spec.when().words());
+    if (waits) {
+      return WAIT;
+    }
+    String notMet = Upstream.RULE_NOT_MET + spec.when().words();
+    List<TriggerRule> rules = spec.when().rules();
+    boolean skipDecides =
+        results.contains(Upstream.Result.SKIPPED)
+            && rules.contains(TriggerRule.NONE_SKIPPED)
+            && !rules.contains(TriggerRule.NONE_FAILED);
+    return skipDecides ? new Verdict.Skip(notMet) : skip(run, task, notMet);
   }
 
   private static Verdict skip(Run run, int task, String unlessFailed) {
@@ -180,12 +217,31 @@ final class Triggers {
           .<Verdict>map(need -> new Verdict.Skip(FrozenText.NEEDS + need))
           .orElse(START);
     }
-    List<String> setups = spec.get(TaskOption.TEARS_DOWN);
-    return setups.isEmpty()
-            || Upstream.results(run, setups.stream().map(spec::sibling).toList())
-                .contains(Upstream.Result.SUCCEEDED)
-        ? START
-        : skip(run, task, "there is nothing to tear down");
+    return spec.get(TaskOption.TEARS_DOWN).isEmpty() ? START : teardown(run, task);
+  }
+
+  private static Verdict teardown(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    List<String> setups = spec.get(TaskOption.TEARS_DOWN).stream().map(spec::sibling).toList();
+    Set<Upstream.Result> results = Upstream.results(run, setups);
+    if (results.contains(Upstream.Result.SUCCEEDED)) {
+      return groupHasEnded(run, setups, task) ? START : WAIT;
+    }
+    return Upstream.satisfies(TriggerRule.ALL_SKIPPED, results)
+        ? new Verdict.Skip(Upstream.NOTHING_TO_TEAR_DOWN)
+        : skip(run, task, Upstream.NOTHING_TO_TEAR_DOWN);
+  }
+
+  /**
+   * A teardown's dependencies can end before their own: after a failure, a cancellation or an early
+   * start.
+   */
+  private static boolean groupHasEnded(Run run, List<String> setups, int teardown) {
+    TaskGraph tasks = run.spec().tasks();
+    BitSet group = new BitSet();
+    setups.forEach(setup -> group.or(tasks.downstream(tasks.place(setup))));
+    group.and(tasks.upstream(teardown));
+    return group.stream().allMatch(task -> run.task(task).state().terminal());
   }
 
   /** Each waiting task with its first dependency that has ended without success. */

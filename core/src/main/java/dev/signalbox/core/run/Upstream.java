@@ -26,6 +26,10 @@ final class Upstream {
     SKIPPED
   }
 
+  // These messages record that no failure caused a skip, so they must not be reworded.
+  static final String RULE_NOT_MET = "its trigger rule is not met: ";
+  static final String NOTHING_TO_TEAR_DOWN = "there is nothing to tear down";
+
   private Upstream() {}
 
   /** The results that occur among the named tasks. A loop counts as its items. */
@@ -95,6 +99,11 @@ final class Upstream {
     TaskSpec spec = run.taskSpec(task);
     if (spec.maySkipItself()
         && (run.task(task).last().isPresent() || Reuse.resultOf(run, task).isPresent())) {
+      return false;
+    }
+    String why = run.task(task).message();
+    if ((!spec.when().isBasic() && why.startsWith(RULE_NOT_MET))
+        || (!spec.get(TaskOption.TEARS_DOWN).isEmpty() && why.equals(NOTHING_TO_TEAR_DOWN))) {
       return false;
     }
     List<TriggerRule> rules = spec.when().rules();
