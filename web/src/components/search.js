@@ -15,6 +15,7 @@ const PAGES = Object.entries({
   'SQL editor': href('sql'),
   'Servers and workers': href('cluster'),
   Queues: href('cluster/queues'),
+  Pools: href('cluster/pools'),
   'Armada job sets': href('cluster/armada'),
   Variables: href('admin'),
   Secrets: href('admin/secrets'),

@@ -20,6 +20,7 @@ const LOOKS = {
   QUEUED: { tone: 'idle', line: `${RING}M8 4.8V8l2 1.4` },
   WAITING: { tone: 'idle', line: RING },
 };
+LOOKS.OPTIONAL_FAILURE = { ...LOOKS.FAILED, tone: 'warn', fill: DISC };
 LOOKS.READY = LOOKS.QUEUED;
 LOOKS.ASSIGNED = LOOKS.RUNNING;
 
@@ -34,9 +35,10 @@ export const isLive = (state) => ['QUEUED', 'WAITING', 'READY', 'ASSIGNED', 'RUN
 
 /**
  * A task's state, which tells a task that never ran because of another from one that failed itself.
- * @param {{ state?: string, upstreamFailed?: boolean }} task
+ * @param {{ state?: string, upstreamFailed?: boolean, optionalFailure?: boolean }} task
  */
-export const stateOf = (task) => (task.upstreamFailed ? 'UPSTREAM_FAILED' : (task.state ?? ''));
+export const stateOf = (task) =>
+  task.upstreamFailed ? 'UPSTREAM_FAILED' : task.optionalFailure ? 'OPTIONAL_FAILURE' : (task.state ?? '');
 
 /** @param {{ state?: string, labelled?: boolean, x?: number, y?: number }} props */
 export function StateIcon({ state = '', labelled, x, y }) {

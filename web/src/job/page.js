@@ -2,6 +2,7 @@ import { useEffect } from 'preact/hooks';
 import { Button, confirmChange } from '../components/dialog.js';
 import { Card, Code, Diff, Empty, Facts, FullName, loaded, Notice, PageHeader, Tabs } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
+import { Pager, table } from '../components/table.js';
 import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
 import { count, dateTime, plural } from '../core/format.js';
@@ -96,10 +97,32 @@ function ActiveBackfills({ name }) {
     );
 }
 
+/** @param {{ job: Api.KeptJob }} props */
+function TaskStates({ job: { name = '' } }) {
+  const page = { pageSize: 100, pageToken: useLocation().query.get('page') ?? '' };
+  return html`<${Card} title="Task state">
+    ${loaded(useQuery(api.taskStates(name, page), onTopic('jobs')), ({ states = [], nextPageToken }) =>
+      states.length
+        ? html`${table(states, ({ task }) => task, [
+            ['Task', ({ task }) => html`<span class="name">${task}</span>`, 'text'],
+            [
+              'Values',
+              ({ values = {} }) => Object.entries(values).map(([key, value]) => html`<div>${key} = ${value}</div>`),
+              'text',
+            ],
+            ['Changed', ({ time }) => (time ? html`<${Time} time=${time} />` : 'never')],
+            ['By', ({ author }) => author, 'wide'],
+          ])}<${Pager} next=${nextPageToken} />`
+        : html`<${Empty} title="No task has state">A task can keep values between runs, such as a watermark.<//>`,
+    )}
+  <//>`;
+}
+
 const TABS = {
   history: ['History', History],
   graph: ['Graph', JobGraph],
   schedule: ['Schedule', Schedule],
+  state: ['State', TaskStates],
   versions: ['Versions', Versions],
 };
 

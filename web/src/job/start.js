@@ -15,7 +15,26 @@ const INPUTS = {
   integer: { pattern: '-?[0-9]+', title: 'A whole number' },
   number: { pattern: '-?[0-9]+(\\.[0-9]+)?', title: 'A number such as 1.5' },
   date: { type: 'date' },
+  list: { rows: 3 },
+  object: { rows: 3 },
 };
+
+/** What `min` and `max` count. @type {Record<string, string>} */
+const UNITS = { text: 'Characters', list: 'Items', object: 'Fields' };
+
+/**
+ * Describes the valid values. The server checks them.
+ * @param {Api.Parameter} parameter
+ */
+function hints({ type = '', choices, min, max, pattern }) {
+  const range = [min && `at least ${min}`, max && `at most ${max}`].filter(Boolean).join(', ');
+  return [
+    type === 'list' && (choices ? `A JSON array of: ${choices.join(', ')}.` : 'A JSON array, such as ["a", "b"].'),
+    type === 'object' && 'A JSON object, such as {"a": 1}.',
+    range && `${UNITS[type] ?? 'Value'}: ${range}.`,
+    pattern && `Pattern: ${pattern}`,
+  ];
+}
 
 /** @type {Api.Parameter} */
 const TICK = {
@@ -25,7 +44,9 @@ const TICK = {
 };
 
 /** @param {{ parameter: Api.Parameter, value: string, onValue: (value: string) => void }} props */
-export function ParameterField({ parameter: { name, type = '', choices, help, default: preset }, value, onValue }) {
+export function ParameterField({ parameter, value, onValue }) {
+  const { name, type = '', help, default: preset } = parameter;
+  const choices = type === 'list' ? undefined : parameter.choices;
   const [initial] = useState(value);
   const values = choices ?? (type === 'boolean' ? ['true', 'false'] : undefined);
   const unlisted = [...new Set([preset ?? '', initial])].filter((each) => !values?.includes(each));
@@ -36,7 +57,7 @@ export function ParameterField({ parameter: { name, type = '', choices, help, de
   // A single-line input would drop line breaks, and a date input would hide what is not a date.
   const hidden = type === 'date' && initial && new Date(initial).toJSON()?.slice(0, 10) !== initial;
   const input = options || hidden ? {} : `${initial}${preset}`.includes('\n') ? { rows: 4 } : INPUTS[type];
-  const notes = [preset === undefined && 'Required.', help].filter(Boolean).join(' ');
+  const notes = [preset === undefined && 'Required.', help, ...hints(parameter)].filter(Boolean).join(' ');
   return html`<${Field} label=${name} help=${notes} value=${value} onValue=${onValue} options=${options}
     required=${preset === undefined || (preset !== '' && Object.hasOwn(INPUTS, type))} ...${input} />`;
 }

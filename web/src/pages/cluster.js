@@ -162,6 +162,51 @@ function Queues() {
   <//>`;
 }
 
+/** @param {{ pool?: Api.Pool }} props */
+function PoolForm({ pool }) {
+  const [name, setName] = useState(pool?.name ?? namePrefix());
+  const [slots, setSlots] = useState(String(pool ? (pool.slots ?? 0) : 1));
+  const onSubmit = () => sendWithRetries(api.setPool({ name: name.trim(), slots: Number(slots) }));
+  return html`<${DialogForm} title=${pool ? `Edit ${name}` : 'New pool'} action="Save" onSubmit=${onSubmit}>
+    ${!pool && html`<${Field} label="Name" required value=${name} onValue=${setName} />`}
+    <${Field} label="Slots" type="number" required min="0" max="1000000" value=${slots} onValue=${setSlots}
+      help="With 0, no task of the pool starts." />
+  <//>`;
+}
+
+/** @param {Api.Pool} [pool] */
+const editPool = (pool) => openDialog(html`<${PoolForm} pool=${pool} />`);
+
+/** @param {Api.Pool} pool */
+function poolButtons(pool) {
+  const { name = '' } = pool;
+  const text = 'A pool that an unfinished task or a registered job uses cannot be deleted.';
+  const onSubmit = () => send(api.deletePool(name));
+  const ask = () => confirmChange({ title: `Delete ${name}`, action: 'Delete', danger: true, text, onSubmit });
+  return (
+    canOn('editor', name) &&
+    html`<${Button} aria-label="Edit ${name}" onClick=${() => editPool(pool)}>Edit<//>${' '}
+      <${Button} aria-label="Delete ${name}" onClick=${ask}>Delete<//>`
+  );
+}
+
+function Pools() {
+  const query = useQuery(api.pools({ pageSize: 100, pageToken: useLocation().query.get('page') ?? '' }), POLL_MS);
+  const create = can('editor') && html`<${Button} icon="plus" onClick=${() => editPool()}>New pool<//>`;
+  return html`<${Card} title="Pools" actions=${create}>
+    ${loaded(query, ({ pools = [], nextPageToken }) =>
+      pools.length
+        ? html`${table(pools, ({ name }) => name, [
+            ['Pool', ({ name }) => html`<span class="name"><${FullName} name=${name} /></span>`, 'text'],
+            ['Slots in use', ({ used, slots }) => html`<${Usage} used=${used} total=${slots} />`],
+            ['Waiting', ({ waiting = 0 }) => count(waiting), 'number'],
+            [ACTIONS, poolButtons, 'tight'],
+          ])}<${Pager} next=${nextPageToken} />`
+        : html`<${Empty} title="There are no pools">A pool limits how many tasks execute at a time, across runs.<//>`,
+    )}
+  <//>`;
+}
+
 function Armada() {
   const [absent, setAbsent] = useState(false);
   const query = useQuery(absent ? null : api.armadaJobSets(), POLL_MS);
@@ -214,6 +259,7 @@ export function ClusterPage({ tab }) {
   const tabs = [
     ['', 'Servers and workers', Servers],
     ['queues', 'Queues', Queues],
+    ['pools', 'Pools', Pools],
     ['armada', 'Armada', Armada],
   ];
   return html`<${TabbedPage} title="Cluster" tab=${tab} tabs=${tabs} />`;

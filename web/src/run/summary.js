@@ -2,7 +2,7 @@
 import { Button } from '../components/dialog.js';
 import { Card, Diff, Empty, Facts, loaded } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
-import { isLive, StateIcon } from '../components/state.js';
+import { isLive, StateIcon, stateOf } from '../components/state.js';
 import { table } from '../components/table.js';
 import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
@@ -13,14 +13,15 @@ import { canOn } from '../core/session.js';
 import { Graph } from '../graph/view.js';
 import { LogTail } from '../log/view.js';
 import { Results } from '../sql/results.js';
+import { ApprovalCard } from './approval.js';
 import { openRetryForm } from './retry.js';
 
 const REASONS_LISTED_MAX = 6;
 const TASKS_SHOWN_MAX = 2;
 const NAMES_LISTED_MAX = 3;
 
-/** The reasons that the graph already shows: a task runs, or waits for other tasks. */
-const ROUTINE = /^(runs on |waits for (other items:|[\w.-]+(, |$)))/;
+/** The reasons that the page already shows: a task runs, or waits for other tasks or for approval. */
+const ROUTINE = /^(runs on |waits for (other items:|approval:|[\w.-]+(, |$)))/;
 
 /** @typedef {{ run: Api.Run, summary: Api.RunSummary }} RunProps */
 
@@ -48,7 +49,7 @@ function Output({ run, task }) {
   const source = { run: run.id, task: task.name, attempt: task.attempts?.at(-1)?.number };
   const values = Object.entries(task.values ?? {});
   const sql = task.kind === 'sql';
-  const title = html`<${StateIcon} state=${task.state} labelled />${sql ? 'Result' : 'Output'} of ${task.name}`;
+  const title = html`<${StateIcon} state=${stateOf(task)} labelled />${sql ? 'Result' : 'Output'} of ${task.name}`;
   const link = html`<a href=${runHref(run.id, { task: task.name })}>Open ${task.name}</a>`;
   const live = isLive(task.state);
   return html`<${Card} title=${title} actions=${link}>
@@ -131,7 +132,7 @@ export function Changes({ run, quiet }) {
 }
 
 /** @param {RunProps} props */
-export function Summary({ run, summary: { failures = [], results = [] } }) {
+export function Summary({ run, summary: { failures = [], results = [], approvals = [] } }) {
   const id = run.id ?? '';
   const graph = useQuery(api.runGraph(id), onRun(id));
   const params = Object.entries(run.params ?? {}).sort();
@@ -146,6 +147,7 @@ export function Summary({ run, summary: { failures = [], results = [] } }) {
   /** @param {string} task */
   const taskHref = (task) => runHref(id, { task });
   return html`
+    ${approvals.map((task) => html`<${ApprovalCard} key=${task.name} run=${run} task=${task} />`)}
     ${failures.slice(0, TASKS_SHOWN_MAX).map((task) => html`<${Failure} key=${task.name} run=${run} task=${task} />`)}
     ${failures.length > TASKS_SHOWN_MAX && html`<p>${allFailures}</p>`}
     ${

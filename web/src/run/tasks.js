@@ -12,6 +12,7 @@ import { onRun, useQuery } from '../core/query.js';
 import { hrefWith, setParams, useLocation } from '../core/router.js';
 import { LogViewer } from '../log/view.js';
 import { Results } from '../sql/results.js';
+import { AnswerButtons, Question } from './approval.js';
 import { useFresh } from './fresh.js';
 import { RetryFromTask, Waiting } from './summary.js';
 
@@ -100,11 +101,12 @@ function TaskDetail({ run, task, definition, opened }) {
     latest &&
     attempt !== latest &&
     !query.has('attempt') &&
-    html`<${Notice}>The task was retried. <a href=${attemptHref(latest)}>Show attempt ${latest.number}</a><//>`;
+    html`<${Notice}>${attempt?.state === 'SUCCEEDED' ? 'The task was repeated.' : 'The task was retried.'} <a href=${attemptHref(latest)}>Show attempt ${latest.number}</a><//>`;
   return html`<${Card} title=${html`${name} <${State} pill state=${stateOf(task)} />`}
-    actions=${html`<${RetryFromTask} run=${run} task=${task} />`}>
+    actions=${html`<${AnswerButtons} run=${run} task=${task} /><${RetryFromTask} run=${run} task=${task} />`}>
     <div class="padded stack">
       ${newer}
+      ${task.approval && html`<${Question} approval=${task.approval} />`}
       ${attempts.length > 1 && html`<${Tabs} kind="segments" label="Attempts" items=${attemptTabs} />`}
       ${message && html`<pre class="message">${message}</pre>`}
       <${Facts} items=${factsOf(id, task, attempt)} />

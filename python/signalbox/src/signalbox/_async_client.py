@@ -150,6 +150,16 @@ class AsyncRun(_operations.RunBase):
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
         await _steps.run_async(_operations.cancel(self._handle, reason))
 
+    async def approve(
+        self, task: str, inputs: Mapping[str, object] | None = None, *, reason: str = ""
+    ) -> None:
+        """Approves an open approval. The inputs are converted like parameters."""
+        await _steps.run_async(_operations.answer(self._handle, "Approve", task, inputs, reason))
+
+    async def reject(self, task: str, *, reason: str = "") -> None:
+        """Rejects an open approval."""
+        await _steps.run_async(_operations.answer(self._handle, "Reject", task, None, reason))
+
     async def retry(self, **options: Unpack[RetryOptions]) -> AsyncRun:
         """Starts a new run that repeats this finished one, or some of its tasks."""
         return AsyncRun(await _steps.run_async(_repair.retry(self._handle, options)))

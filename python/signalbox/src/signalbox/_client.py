@@ -145,6 +145,16 @@ class Run(_operations.RunBase):
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
         _steps.run(_operations.cancel(self._handle, reason))
 
+    def approve(
+        self, task: str, inputs: Mapping[str, object] | None = None, *, reason: str = ""
+    ) -> None:
+        """Approves an open approval. The inputs are converted like parameters."""
+        _steps.run(_operations.answer(self._handle, "Approve", task, inputs, reason))
+
+    def reject(self, task: str, *, reason: str = "") -> None:
+        """Rejects an open approval."""
+        _steps.run(_operations.answer(self._handle, "Reject", task, None, reason))
+
     def retry(self, **options: Unpack[RetryOptions]) -> Run:
         """Starts a new run that repeats this finished one, or some of its tasks."""
         return Run(_steps.run(_repair.retry(self._handle, options)))

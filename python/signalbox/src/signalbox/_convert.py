@@ -46,7 +46,9 @@ def run_info(run: Any) -> models.RunInfo:
 
 def _task_info(task: Any) -> models.TaskInfo:
     return models.TaskInfo(
-        **_copy(task, "name kind state message reused_from"),
+        **_copy(task, "name kind state message reused_from optional_failure"),
+        awaits_approval=task.approval.open,
+        question=task.approval.question,
         needs=tuple(task.needs),
         attempts=tuple(map(_attempt_info, task.attempts)),
         outputs=dict(task.values),

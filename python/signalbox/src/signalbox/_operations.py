@@ -6,7 +6,7 @@ import math
 import os
 import time
 import uuid
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -164,6 +164,14 @@ def outputs(run: Handle) -> Steps[dict[str, dict[str, str]]]:
 
 def cancel(run: Handle, reason: str) -> Steps[None]:
     yield from run.link.call("Signalbox/Cancel", {"run": run.start, "reason": reason})
+
+
+def answer(
+    run: Handle, method: str, task: str, inputs: Mapping[str, object] | None, reason: str
+) -> Steps[None]:
+    texts = _requests.texts("inputs", inputs)
+    request = {"run": run.start, "task": task, "inputs": texts, "reason": reason}
+    yield from run.link.call(f"Signalbox/{method}", request)
 
 
 def status(run: Handle) -> Steps[Status]:

@@ -169,21 +169,29 @@ def table(
 
 
 def rows(run: Handle, task: str | None, statement: int | None) -> Steps[None]:
-    """Emits rows as they arrive. Those of a task that may be retried wait for its success."""
+    """Emits rows as they arrive. Those of a task that may run again wait for its success."""
     spec = (yield from _operations.get(run)).spec
-    tried_once = {each.name for each in spec.tasks if not each.retry.count}
+    ended: set[str] = set()
+    tried_once = {each.name for each in spec.tasks if not each.retry.count and not each.repeats}
     collector = _Collector(run, task, statement)
     cursor = Cursor(run, run.token)
     emitted: Result | None = None
     while cursor.more:
         for response in (yield from cursor.next()):
             collector.add(response)
+            # A successful attempt is not enough, because the task may repeat.
+            if not response.attempt and response.status.state == "SUCCEEDED":
+                ended.add(response.task)
         if emitted and emitted not in collector.results:
             raise collector.incomplete(emitted.task, "it was restarted after rows were delivered")
         ready = [
             result
             for result in collector.results
-            if result.task in tried_once or collector.attempts[result.task].state == "SUCCEEDED"
+            if result.task in tried_once
+            or (
+                collector.attempts[result.task].state == "SUCCEEDED"
+                and (result.task in ended or not cursor.more)
+            )
         ]
         # A reader that resumed after a loss would not learn of it.
         token = None if any(each.loss for each in collector.attempts.values()) else cursor.token

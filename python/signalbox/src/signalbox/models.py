@@ -40,6 +40,12 @@ class TaskInfo:
     outputs: dict[str, str]
     reused_from: str = ""
     """In a retry: the earlier run in which the task succeeded, and that has its logs and results."""
+    awaits_approval: bool = False
+    """Whether the task is an approval that can be answered now."""
+    question: str = ""
+    """The question of an approval."""
+    optional_failure: bool = False
+    """Whether the task has failed without failing the run."""
 
 
 @dataclass(frozen=True)

@@ -138,18 +138,22 @@ def window() -> Window:
     return Window(start, _scheduled("window_end"), date)
 
 
-def set_output(name: str, value: object) -> None:
+def set_output(name: str, value: object, *, typed: bool = False) -> None:
     """Sets an output, which later tasks can read if this task succeeds.
 
     Lists and dicts are written as JSON, dates and times in ISO 8601. None, NaT and pandas' NA are
-    the empty value.
+    the empty value. With `typed`, the output keeps its JSON type, so that a list is a list in SQL.
+    That needs Signalbox 0.4.0 on the worker.
     """
-    set_outputs({name: value})
+    _append(_line(name, value, typed))
 
 
 def set_outputs(outputs: Mapping[str, object] | None = None, /, **more: object) -> None:
     """Sets several outputs. If one of them is invalid, none is set."""
-    lines = b"".join(_line(name, value) for name, value in {**(outputs or {}), **more}.items())
+    _append(b"".join(_line(name, value) for name, value in {**(outputs or {}), **more}.items()))
+
+
+def _append(lines: bytes) -> None:
     with open(_variable("SIGNALBOX_VALUES"), "ab") as file:
         file.write(lines)
 
@@ -193,7 +197,7 @@ _PARSERS: dict[object, Callable[[str], object]] = {
 }
 
 
-def _line(name: str, value: object) -> bytes:
+def _line(name: str, value: object, typed: bool = False) -> bytes:
     if name == "state":
         raise TaskError('the output name "state" is reserved for the state of the task')
     if not _OUTPUT_NAME.fullmatch(name):
@@ -202,6 +206,8 @@ def _line(name: str, value: object) -> bytes:
             "underscores, and do not start with a digit"
         )
     try:
+        if typed:
+            return f"{name}:={_json(_plain(value))}\n".encode()
         text = _format(_plain(value))
         if re.search("[\n\r\0]", text):
             raise ValueError("it has a line break or NUL; encode it, for example with json.dumps")
@@ -223,6 +229,10 @@ def _format(plain: object) -> str:
     if isinstance(plain, (float, Decimal)):
         # Without an exponent, like the outputs of SQL tasks.
         return format(Decimal(str(plain)), "f")
+    return _json(plain)
+
+
+def _json(plain: object) -> str:
     try:
         # Only a Decimal needs the default.
         return json.dumps(

@@ -38,7 +38,7 @@ final class SentChanges implements ClientInterceptor {
 
   private static boolean reads(Descriptors.MethodDescriptor rpc) {
     OperationRule rule = rpc.getOptions().getExtension(OperationProto.operation);
-    return rule.getPermission() == Permission.PERMISSION_VIEW
+    return (rule.getPermission() == Permission.PERMISSION_VIEW && !rule.getChangesState())
         || rpc.getName().startsWith("Get")
         || rule.getHttpList().stream().anyMatch(HttpRoute::hasGet);
   }

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastAttempt extends ResultFilter {
 
+  /** The attempts of a task that may run again after a success. Its rows wait for its end. */
+  static final int MAY_REPEAT = Integer.MAX_VALUE;
+
   private final Map<String, Integer> attemptsMax;
   private final Map<String, Held> held = new HashMap<>();
 
   /**
-   * @param attemptsMax how many attempts a task may have, if they are several
+   * @param attemptsMax as in {@link ResultShape}
    */
   LastAttempt(Results results, Map<String, Integer> attemptsMax) {
     super(results);
@@ -62,7 +65,8 @@ final class LastAttempt extends ResultFilter {
     if (before.attempt < response.getAttempt()) {
       before.drop();
       held.remove(response.getTask());
-    } else if (response.getStatus().getState().equals("SUCCEEDED")) {
+    } else if (response.getStatus().getState().equals("SUCCEEDED")
+        && attemptsMax(response.getTask()) != MAY_REPEAT) {
       release(response.getTask());
     }
   }
@@ -74,8 +78,18 @@ final class LastAttempt extends ResultFilter {
     results.flush();
   }
 
+  @Override
+  public void taskSucceeded(String task) {
+    release(task);
+  }
+
+  /** Nothing is known of the tasks that a loop or a nested job adds later. */
+  private int attemptsMax(String task) {
+    return attemptsMax.getOrDefault(task, attemptsMax.isEmpty() ? 1 : MAY_REPEAT);
+  }
+
   private boolean hold(Response response) {
-    int most = attemptsMax.getOrDefault(response.getTask(), 1);
+    int most = attemptsMax(response.getTask());
     if (most == 1 || response.getAttempt() >= most) {
       return false;
     }

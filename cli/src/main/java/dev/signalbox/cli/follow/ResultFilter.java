@@ -29,4 +29,9 @@ abstract class ResultFilter implements Results {
   public void flush() {
     results.flush();
   }
+
+  @Override
+  public void taskSucceeded(String task) {
+    results.taskSucceeded(task);
+  }
 }

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param limit rows of each result
  * @param typing what the names of their columns' types promise
- * @param attemptsMax how many attempts a task may have, of those that may have several and of which
- *     only the last one's results are wanted
+ * @param attemptsMax how many attempts each task may have; empty for a single program without
+ *     retries
  * @param pictures the directory to save pictures in
  */
 public record ResultShape(
@@ -53,9 +53,8 @@ public record ResultShape(
   public ResultShape of(List<TaskSpec> tasks) {
     Map<String, Integer> attempts = new HashMap<>();
     for (TaskSpec task : tasks) {
-      if (task.getRetry().getCount() > 0 && !task.getSql().getRetryStatement()) {
-        attempts.put(task.getName(), task.getRetry().getCount() + 1);
-      }
+      int retries = task.getSql().getRetryStatement() ? 0 : task.getRetry().getCount();
+      attempts.put(task.getName(), task.getRepeats() ? LastAttempt.MAY_REPEAT : retries + 1);
     }
     // Of several tasks it does not matter: their results cannot be shown for programs.
     String datasource = tasks.isEmpty() ? "" : tasks.getFirst().getSql().getDatasource();

@@ -68,6 +68,8 @@ public final class ResultView implements FollowView {
         case STATUS -> {
           if (response.getAttempt() > 0) {
             results.attempt(response);
+          } else if (response.getStatus().getState().equals("SUCCEEDED")) {
+            results.taskSucceeded(response.getTask());
           }
         }
         case ARROW_ROWS, KIND_NOT_SET -> {}

@@ -51,4 +51,7 @@ interface Results {
   static String count(long rows) {
     return rows + (rows == 1 ? " row" : " rows");
   }
+
+  /** No further attempt of the task follows. */
+  default void taskSucceeded(String task) {}
 }

@@ -108,6 +108,8 @@ public final class TextView implements FollowView {
     progress.apply(response);
     if (ofAttempt) {
       results.attempt(response);
+    } else if (state.equals("SUCCEEDED")) {
+      results.taskSucceeded(response.getTask());
     }
     boolean news = starts || (!ofAttempt && !state.equals("RUNNING") && !QUIET.contains(state));
     boolean ofRun = response.getTask().isEmpty() && !QUIET.contains(state);

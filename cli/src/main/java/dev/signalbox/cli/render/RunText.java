@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Runs as text for people. */
 public final class RunText {
@@ -63,6 +64,9 @@ public final class RunText {
       text.append('\n');
       text.append(tasks(run).text(width, style));
     }
+    run.getTasksList().stream()
+        .filter(task -> task.getApproval().getOpen())
+        .forEach(task -> text.append(approval(run, task)));
     return text.toString();
   }
 
@@ -80,11 +84,7 @@ public final class RunText {
     for (TaskTree.Line line : TaskTree.of(needs)) {
       Task task = Objects.requireNonNull(tasks.get(line.task()));
       List<String> also = wrapped(line.also());
-      table.row(
-          line.label(),
-          state(task.getState()),
-          also.getFirst(),
-          Cells.printable(task.getMessage() + outputs(task)));
+      table.row(line.label(), state(task), also.getFirst(), Cells.printable(message(task)));
       for (String more : also.subList(1, also.size())) {
         table.row("", "", more);
       }
@@ -231,7 +231,7 @@ public final class RunText {
       if (task.getAttemptsCount() == 0) {
         table.row(
             task.getName(),
-            state(task.getState()),
+            state(task),
             Cell.right(""),
             Cell.right(""),
             Cell.right(""),
@@ -245,6 +245,31 @@ public final class RunText {
     return table;
   }
 
+  private static String approval(Run run, Task task) {
+    var approval = task.getApproval();
+    List<String> lines =
+        new ArrayList<>(List.of(task.getName() + " asks: " + approval.getQuestion()));
+    if (approval.getByCount() > 0) {
+      lines.add("  approvers: " + String.join(", ", approval.getByList()));
+    }
+    for (var input : approval.getInputsList()) {
+      String form =
+          input.getChoicesCount() > 0 ? String.join("|", input.getChoicesList()) : input.getType();
+      String preset = input.hasDefault() ? "default: " + input.getDefault() : "required";
+      lines.add(
+          "  -p %s=<%s> (%s) %s"
+              .formatted(input.getName(), form, preset, input.getHelp())
+              .stripTrailing());
+    }
+    lines.add("  to answer: signalbox approve|reject " + run.getId() + " " + task.getName());
+    return lines.stream().map(Cells::printable).collect(Collectors.joining("\n", "\n", "\n"));
+  }
+
+  private static String message(Task task) {
+    String own = task.getApproval().getOpen() ? "waits for approval" : task.getMessage();
+    return own + (own.isEmpty() || task.getValuesCount() == 0 ? "" : "; ") + outputs(task);
+  }
+
   private static String outputs(Task task) {
     List<String> values = new ArrayList<>();
     task.getValuesMap().forEach((name, value) -> values.add(name + "=" + value));
@@ -253,17 +278,14 @@ public final class RunText {
 
   /** A row for each attempt; the task's own state stands in the row of its last one. */
   private List<Cell> attempt(Task task, Attempt attempt, boolean last) {
-    String message =
-        last && attempt.getMessage().isEmpty()
-            ? task.getMessage() + outputs(task)
-            : attempt.getMessage();
+    String message = last && attempt.getMessage().isEmpty() ? message(task) : attempt.getMessage();
     String exit =
         attempt.getSignal() != 0
             ? "signal " + attempt.getSignal()
             : attempt.hasExitCode() ? Integer.toString(attempt.getExitCode()) : "";
     return List.of(
         Cell.left(task.getName()),
-        state(last ? task.getState() : attempt.getState()),
+        last ? state(task) : state(attempt.getState()),
         Cell.right(Integer.toString(attempt.getNumber())),
         Cell.right(exit),
         Cell.right(
@@ -273,6 +295,10 @@ public final class RunText {
                 attempt.hasEndTime(),
                 attempt.getEndTime())),
         Cell.left(Cells.printable(message)));
+  }
+
+  private Cell state(Task task) {
+    return task.getOptionalFailure() ? Cell.left("FAILED (optional)") : state(task.getState());
   }
 
   private Cell state(String state) {

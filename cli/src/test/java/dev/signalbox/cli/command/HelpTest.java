@@ -49,6 +49,10 @@ class HelpTest {
         "backfill",
         "event",
         "queue",
+        "pool",
+        "state",
+        "approve",
+        "reject",
         "namespace",
         "secret",
         "variable",
@@ -133,7 +137,7 @@ class HelpTest {
     String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(output.lines())
         .containsExactly(
-            "status", "--follow", "bash zsh fish", "failed", "stdout stderr", "--listen");
+            "status state", "--follow", "bash zsh fish", "failed", "stdout stderr", "--listen");
   }
 
   private static Stream<CommandLine> withSubcommands(CommandLine command) {

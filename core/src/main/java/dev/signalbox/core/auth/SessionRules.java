@@ -33,6 +33,20 @@ public final class SessionRules {
         .toList();
   }
 
+  /**
+   * The entries of an approval's {@code by} that name the holder. An API token has none, because
+   * its creator chooses its name.
+   */
+  public static List<String> approverEntries(ApiToken.Holder holder) {
+    if (holder.use() != ApiToken.Use.SESSION) {
+      return List.of();
+    }
+    return Stream.concat(
+            Stream.of("user:" + holder.name().substring(NAME_PREFIX.length())),
+            holder.groups().stream().map(group -> "group:" + group))
+        .toList();
+  }
+
   /** A user's oldest active sessions, which must be revoked to make room for one more. */
   public static List<ApiToken> toRevoke(String name, AuthState state, long nowMs) {
     return sessions(name, state)

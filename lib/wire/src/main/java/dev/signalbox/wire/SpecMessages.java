@@ -6,6 +6,7 @@ import dev.signalbox.api.v1.Command;
 import dev.signalbox.api.v1.Fake;
 import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.Limits;
+import dev.signalbox.api.v1.Parameter;
 import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.Script;
 import dev.signalbox.api.v1.SqlProgram;
@@ -14,6 +15,7 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.token.SecretSeal;
 
 /** The part of a job that the typed API can express. A job document has all of it. */
@@ -33,6 +35,18 @@ public final class SpecMessages {
     return message.build();
   }
 
+  /** Without its default, which the job or the approval holds. */
+  public static Parameter.Builder parameter(dev.signalbox.core.job.Parameter declared) {
+    return Parameter.newBuilder()
+        .setName(declared.name())
+        .setType(declared.type().word())
+        .addAllChoices(declared.choices())
+        .setHelp(declared.help())
+        .setMin(declared.constraints().min())
+        .setMax(declared.constraints().max())
+        .setPattern(declared.constraints().pattern());
+  }
+
   private static TaskSpec task(dev.signalbox.core.job.TaskSpec task) {
     TaskSpec.Builder message =
         TaskSpec.newBuilder()
@@ -42,6 +56,7 @@ public final class SpecMessages {
             .setWorkdir(task.workdir())
             .setGrace(duration(task.graceMs()))
             .setInput(task.input())
+            .setRepeats(!task.get(TaskOption.REPEAT).isNone())
             .addAllRunsOn(task.runsOn());
     action(message, task.action());
     if (task.timeoutMs() > 0) {
@@ -76,6 +91,10 @@ public final class SpecMessages {
                   .setName(job.name())
                   .putAllParams(job.params())
                   .setVersion(job.version()));
+      case Action.WaitFor wait when wait.delayMs() > 0 ->
+          task.setWaitFor(WaitFor.newBuilder().setDelay(duration(wait.delayMs())));
+      case Action.WaitFor wait when !wait.isProbe() ->
+          task.setWaitFor(WaitFor.newBuilder().setTime(wait.time()).setApproval(wait.question()));
       case Action.WaitFor wait ->
           task.setWaitFor(
               WaitFor.newBuilder()

@@ -19,6 +19,7 @@ final class Authorizer {
           "job",
           "backfill",
           "queue",
+          "pool",
           "secret",
           "variable",
           "event",
@@ -28,7 +29,7 @@ final class Authorizer {
           "armada-job");
 
   private static final Set<String> KINDS_WITH_FULL_NAMES =
-      Set.of("run", "job", "queue", "secret", "variable");
+      Set.of("run", "job", "queue", "pool", "secret", "variable");
 
   private Authorizer() {}
 

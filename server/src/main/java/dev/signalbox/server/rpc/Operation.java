@@ -83,6 +83,6 @@ public record Operation(
   boolean isInterruptible() {
     return rpc == null
         || rpc.isServerStreaming()
-        || rule.getPermission() == Permission.PERMISSION_VIEW;
+        || (rule.getPermission() == Permission.PERMISSION_VIEW && !rule.getChangesState());
   }
 }

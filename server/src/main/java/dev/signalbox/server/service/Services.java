@@ -13,6 +13,7 @@ import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.service.admin.AlertService;
 import dev.signalbox.server.service.admin.ClusterService;
 import dev.signalbox.server.service.admin.LimitService;
+import dev.signalbox.server.service.admin.PoolService;
 import dev.signalbox.server.service.admin.ServerFacts;
 import dev.signalbox.server.service.admin.ValueService;
 import dev.signalbox.server.service.common.RunFinder;
@@ -23,7 +24,9 @@ import dev.signalbox.server.service.job.BackfillService;
 import dev.signalbox.server.service.job.JobDetailService;
 import dev.signalbox.server.service.job.JobService;
 import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.job.TaskStateService;
 import dev.signalbox.server.service.output.FetchService;
+import dev.signalbox.server.service.run.ApprovalService;
 import dev.signalbox.server.service.run.ChangeService;
 import dev.signalbox.server.service.run.EventService;
 import dev.signalbox.server.service.run.RunControl;
@@ -122,6 +125,9 @@ public record Services(
     new ChangeService(jobs.replica()).register(table);
     new RunDetailService(runs.runs(), runs).register(table);
     new JobDetailService(jobs).register(table);
+    new PoolService(jobs.replica(), jobs.proposals()).register(table);
+    new TaskStateService(jobs.replica(), jobs.proposals()).register(table);
+    new ApprovalService(runs.runs(), jobs.proposals()).register(table);
     ValueService.register(table, secrets, variables);
     return table;
   }

@@ -18,8 +18,11 @@ import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.jobfile.AssetSource;
@@ -126,10 +129,22 @@ public final class GraphCommand extends ClientCommand {
   private static Task task(TaskSpec task) {
     List<String> facts = new ArrayList<>();
     if (task.action() instanceof Action.SubJob job) {
-      facts.add("runs " + job.name());
+      facts.add((task.get(TaskOption.DETACHED) ? "starts " : "runs ") + job.name());
+    }
+    if (task.action() instanceof Action.WaitFor wait && !wait.isProbe()) {
+      facts.add(
+          wait.delayMs() > 0
+              ? "waits for " + Spans.text(wait.delayMs())
+              : (wait.time().isEmpty() ? "asks " : "waits until ") + wait.what());
+    }
+    if (!task.when().rules().equals(Trigger.SUCCESS.rules())) {
+      facts.add("when " + task.when().words());
     }
     if (!task.when().condition().isEmpty()) {
       facts.add("if " + task.when().condition());
+    }
+    if (task.get(TaskOption.OPTIONAL)) {
+      facts.add("(optional)");
     }
     return Task.newBuilder()
         .setName(task.name())

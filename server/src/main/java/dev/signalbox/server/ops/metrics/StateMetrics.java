@@ -1,11 +1,13 @@
 package dev.signalbox.server.ops.metrics;
 
+import dev.signalbox.api.v1.Pool;
 import dev.signalbox.core.queue.QueueCounts;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.state.State;
 import dev.signalbox.server.platform.metrics.Scrape;
+import dev.signalbox.server.service.admin.PoolService;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,12 +16,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * The gauges of the replicated state: workers, queues and jobs. Users decide how many of those
- * there are, so they share the room that the other metrics leave, and the totals cover the rest.
+ * The gauges of the replicated state: workers, queues, pools and jobs. Users decide how many of
+ * those there are, so they share the room that the other metrics leave, and the totals cover the
+ * rest.
  */
 public final class StateMetrics {
   private static final int SERIES_PER_WORKER = 2;
   private static final int SERIES_PER_QUEUE = 4;
+  private static final int SERIES_PER_POOL = 3;
 
   /** Reads the state with its lock held. */
   public interface Reader {
@@ -42,6 +46,7 @@ public final class StateMetrics {
     scrape.gauge("signalbox_feature_level", "The cluster's feature level.", state.level().number());
     workers(scrape);
     queues(scrape, state, nowMs);
+    pools(scrape);
     new JobMetrics(replica, nowMs).collect(scrape, state);
   }
 
@@ -115,6 +120,27 @@ public final class StateMetrics {
       age.add(ageMs / 1e3, "queue", queue.name());
     }
     scrape.omitted("queue", all.size() - shown.size());
+  }
+
+  private void pools(Scrape scrape) {
+    List<Pool> all = replica.read(PoolService::all);
+    var slots = scrape.gauges("signalbox_pool_slots", "Slots of a pool.");
+    var used = scrape.gauges("signalbox_pool_slots_used", "Slots in use in a pool.");
+    var waiting = scrape.gauges("signalbox_pool_waiting_tasks", "Ready tasks that need a pool.");
+    List<Pool> shown =
+        all.stream()
+            .sorted(
+                Comparator.comparingInt(Pool::getWaiting)
+                    .thenComparingInt(Pool::getUsed)
+                    .reversed())
+            .limit(scrape.room() / 4 / SERIES_PER_POOL)
+            .toList();
+    for (Pool pool : shown) {
+      slots.add(pool.getSlots(), "pool", pool.getName());
+      used.add(pool.getUsed(), "pool", pool.getName());
+      waiting.add(pool.getWaiting(), "pool", pool.getName());
+    }
+    scrape.omitted("pool", all.size() - shown.size());
   }
 
   /** Needs no lock. The runs come oldest first, so the search ends once each queue is found. */

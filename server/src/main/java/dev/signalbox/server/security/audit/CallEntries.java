@@ -35,7 +35,7 @@ record CallEntries(Function<String, Optional<String>> namespaceOfRun) {
   static final String STARTED = "started";
 
   private static final Set<String> NAMESPACED =
-      Set.of("job", "queue", "secret", "variable", "event");
+      Set.of("job", "queue", "pool", "secret", "variable", "event");
   private static final Set<String> NAMESPACES = Set.of("namespace", "weight", "armada-queue");
   private static final int NAMES_MAX = 5;
 

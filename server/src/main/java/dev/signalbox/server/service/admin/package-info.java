@@ -1,6 +1,6 @@
 /**
- * The services for operators: the cluster, queues, secrets, variables and alert channels. Must not
- * know the services for runs.
+ * The services for operators: the cluster, queues, pools, secrets, variables and alert channels.
+ * Must not know the services for runs.
  */
 @NullMarked
 package dev.signalbox.server.service.admin;

@@ -2,16 +2,20 @@ package dev.signalbox.server.service.common;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import dev.signalbox.api.v1.Approval;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.StatusChange;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
@@ -22,6 +26,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskOutcomes;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.schedule.Backfill;
 import dev.signalbox.core.text.Times;
 import dev.signalbox.core.token.SecretSeal;
@@ -33,6 +38,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -159,8 +165,12 @@ public final class RunMessages {
             .setKind(TaskGroups.kind(run.spec(), run.taskSpec(index)))
             .setBypassed(Reuse.resultOf(run, index).isPresent())
             .setState(task.state().name())
+            .setOptionalFailure(isOptionalFailure(run, index))
             .setMessage(task.message().isEmpty() ? job(run, index) : task.message())
             .addAllNeeds(run.taskSpec(index).needs());
+    if (run.taskSpec(index).isApproval()) {
+      message.setApproval(approval(run, index));
+    }
     message.putAllValues(ValueType.visible(run.values(index)));
     Reuse.successOf(run, index)
         .map(Reuse.Result::run)
@@ -171,12 +181,38 @@ public final class RunMessages {
     return message;
   }
 
+  public static boolean isOptionalFailure(Run run, int task) {
+    return run.task(task).state() == TaskState.FAILED && !run.failsRun(task);
+  }
+
+  private static Approval.Builder approval(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    ApprovalForm form = spec.get(TaskOption.APPROVAL);
+    String question =
+        run.task(task).attempts().isEmpty()
+            ? ((Action.WaitFor) spec.action()).question()
+            : Approvals.question(run, task);
+    Approval.Builder message =
+        Approval.newBuilder()
+            .setQuestion(question)
+            .addAllBy(form.by())
+            .setOpen(Approvals.isOpen(run, task));
+    for (var declared : form.inputs()) {
+      var input = SpecMessages.parameter(declared);
+      Optional.ofNullable(form.defaults().get(declared.name())).ifPresent(input::setDefault);
+      message.addInputs(input);
+    }
+    return message;
+  }
+
   /** Which other job a task runs, if it does. */
   private static String job(Run run, int index) {
     if (!(run.taskSpec(index).action() instanceof Action.SubJob job)) {
       return "";
     }
-    return "runs " + job.name() + (job.begun() ? " version " + job.version() : "");
+    return (run.taskSpec(index).get(TaskOption.DETACHED) ? "starts " : "runs ")
+        + job.name()
+        + (job.begun() ? " version " + job.version() : "");
   }
 
   private static dev.signalbox.api.v1.Attempt attempt(Attempt attempt) {

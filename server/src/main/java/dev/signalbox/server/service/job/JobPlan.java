@@ -30,6 +30,7 @@ import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.JobPools;
 import dev.signalbox.server.service.common.Roles;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -112,11 +113,20 @@ final class JobPlan {
           if (before.filter(old -> old.spec().queue().equals(job.spec().queue())).isEmpty()) {
             Roles.requireQueue(caller, use, job.spec().queue());
           }
+          List<String> approved = before.map(old -> JobPools.of(old.spec())).orElse(List.of());
+          JobPools.of(job.spec()).stream()
+              .filter(pool -> !approved.contains(pool))
+              .forEach(pool -> JobPools.requireRole(caller, use, pool));
           Roles.requireSubJobs(caller, use, job.spec(), this::subJobsAfterwards);
           for (String other : job.schedule().after().jobs()) {
             Roles.require(caller, Role.VIEWER, other, name + " comes after " + other);
           }
         });
+  }
+
+  /** The pools that the documents name. */
+  List<String> pools() {
+    return wanted.values().stream().flatMap(job -> JobPools.of(job.spec()).stream()).toList();
   }
 
   private List<String> subJobsAfterwards(String job) {

@@ -36,10 +36,12 @@ import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.JobPools;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.file.BlobPermits;
+import dev.signalbox.wire.SpecMessages;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -78,7 +81,12 @@ public record JobService(
   }
 
   public CompletionStage<ApplyJobsResponse> apply(Caller caller, ApplyJobsRequest request) {
-    return carryOut(caller, planned(caller, Role.EDITOR, request), request.getAuthor());
+    JobPlan plan = planned(caller, Role.EDITOR, request);
+    Optional<String> missing = JobPools.missing(replica.state(), plan.pools());
+    if (missing.isPresent()) {
+      throw JobPools.notFound(missing.get());
+    }
+    return carryOut(caller, plan, request.getAuthor());
   }
 
   public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
@@ -214,12 +222,7 @@ public record JobService(
   private static List<Parameter> parameters(JobSpec job, boolean scheduled) {
     Map<String, Parameter.Builder> all = new LinkedHashMap<>();
     for (var each : job.parameters()) {
-      all.put(
-          each.name(),
-          Parameter.newBuilder()
-              .setType(each.type().word())
-              .addAllChoices(each.choices())
-              .setHelp(each.help()));
+      all.put(each.name(), SpecMessages.parameter(each));
     }
     job.params()
         .forEach(

@@ -32,6 +32,7 @@ public final class TaskGraphs {
       TaskGraph.Node.Builder node =
           node(run.spec(), groups, run.taskSpec(task))
               .setState(run.task(task).state().name())
+              .setOptionalFailure(RunMessages.isOptionalFailure(run, task))
               .setUpstreamFailed(upstreamFailed.get(task));
       List<Attempt> attempts = run.task(task).attempts();
       attempts

@@ -15,6 +15,7 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
@@ -71,6 +72,10 @@ public record RunDetailService(RunFinder runs, RunService service) {
     }
     TaskOutcomes.failures(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addFailures(brief(run, i)));
     TaskOutcomes.results(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addResults(brief(run, i)));
+    IntStream.range(0, run.tasks().size())
+        .filter(task -> Approvals.isOpen(run, task))
+        .limit(SUMMARY_TASKS_MAX)
+        .forEach(task -> summary.addApprovals(brief(run, task)));
     return summary.setRun(head).build();
   }
 

@@ -192,6 +192,13 @@ final class SpecConversion {
     if (task.hasFake() && !rules.limits().fakeTasks()) {
       problem(path + ".fake", "this server's config does not accept fake tasks");
     }
+    WaitFor wait = task.getWaitFor();
+    if (task.getRepeats()
+        || wait.hasDelay()
+        || !wait.getTime().isEmpty()
+        || !wait.getApproval().isEmpty()) {
+      problem(path, "repeats, time, delay and approval are output only; submit a job document");
+    }
     if (task.getJob().getVersion() != 0) {
       problem(path + ".job.version", "must not be set; the latest registered version runs");
     }

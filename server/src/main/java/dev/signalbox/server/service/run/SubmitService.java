@@ -1,6 +1,4 @@
 package dev.signalbox.server.service.run;
-import dev.signalbox.core.run.RunFacts;
-import java.util.function.UnaryOperator;
 
 import dev.signalbox.api.v1.Error;
 import dev.signalbox.api.v1.Job;
@@ -13,6 +11,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Decision;
@@ -26,6 +25,7 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.rpc.ServiceLimits;
+import dev.signalbox.server.service.common.JobPools;
 import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunFinder;
@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Submits runs. A response is sent when the submission is durable. */
@@ -83,13 +84,23 @@ public final class SubmitService {
   }
 
   /** Each item succeeds or fails for itself; the call fails only as a whole batch. */
-  public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) { return runAll(caller, request, run -> run); }
+  public CompletionStage<RunManyResponse> runMany(Caller caller, RunManyRequest request) {
+    return runAll(caller, request, run -> run);
+  }
 
-/** The same for the runs that an event starts. */
-CompletionStage<RunManyResponse> runForEvent(Caller caller, RunManyRequest request) {
-return runAll(caller, request, run -> RunFacts.mayBeRead(run.spec(), replica.levels().latest()) ? RunFacts.startedByEvent(run) : run); }
+  /** The same for the runs that an event starts. */
+  CompletionStage<RunManyResponse> runForEvent(Caller caller, RunManyRequest request) {
+    return runAll(
+        caller,
+        request,
+        run ->
+            RunFacts.mayBeRead(run.spec(), replica.levels().latest())
+                ? RunFacts.startedByEvent(run)
+                : run);
+  }
 
-private CompletionStage<RunManyResponse> runAll(Caller caller, RunManyRequest request, UnaryOperator<Submission> label) {
+  private CompletionStage<RunManyResponse> runAll(
+      Caller caller, RunManyRequest request, UnaryOperator<Submission> label) {
     int count = request.getRequestsCount();
     if (count == 0 || count > limits.batchMax()) {
       throw ApiErrors.badRequest(
@@ -167,7 +178,8 @@ private CompletionStage<RunManyResponse> runAll(Caller caller, RunManyRequest re
   /**
    * Checks the submission after all overrides, and records its caller.
    *
-   * @param approvedQueue needs no role, because whoever chose it for the job had one
+   * @param approvedQueue needs no role, because whoever chose it for the job had one. Unless it is
+   *     empty, the same goes for the pools.
    */
   private Submission authorized(Caller caller, Submission submission, String approvedQueue) {
     JobSpec job = submission.spec();
@@ -177,7 +189,29 @@ private CompletionStage<RunManyResponse> runAll(Caller caller, RunManyRequest re
     }
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
     PolicyRules.require(replica.state().auth(), rules.pinning().engines(), job);
-    return submission.withStartedBy(Roles.author(caller, ""));
+    Submission started = submission.withStartedBy(Roles.author(caller, ""));
+    List<String> pools = JobPools.of(job);
+    if (approvedQueue.isEmpty()) {
+      pools.forEach(pool -> JobPools.requireRole(caller, Role.RUNNER, pool));
+    }
+    requirePools(started, pools);
+    return started;
+  }
+
+  /** Blocks only if a pool seems to be missing. A typed spec cannot name one. */
+  private void requirePools(Submission submission, List<String> pools) {
+    if (pools.isEmpty() || JobPools.missing(replica.state(), pools).isEmpty()) {
+      return;
+    }
+    if (!replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
+      throw ApiErrors.noLeader();
+    }
+    Optional<String> missing = JobPools.missing(replica.state(), pools);
+    // A repeated request gets its run, even if the pool was deleted since.
+    if (missing.isPresent()
+        && replica.read(state -> RequestLookup.run(state, submission)).isEmpty()) {
+      throw JobPools.notFound(missing.get());
+    }
   }
 
   private static void complete(

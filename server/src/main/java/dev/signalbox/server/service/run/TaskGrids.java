@@ -117,6 +117,7 @@ final class TaskGrids {
     String name = run.taskSpec(worst).name();
     return TaskGrid.Cell.newBuilder()
         .setState(run.task(worst).state().name())
+        .setOptionalFailure(RunMessages.isOptionalFailure(run, worst))
         .setUpstreamFailed(upstreamFailed.get(worst))
         .setAttempts(run.task(worst).attempts().size())
         .setDurationMs(durationMs(run, tasks))
@@ -126,7 +127,7 @@ final class TaskGrids {
 
   private static int severity(Run run, int task, BitSet upstreamFailed) {
     return switch (run.task(task).state()) {
-      case FAILED -> 7;
+      case FAILED -> run.failsRun(task) ? 8 : 7;
       case CANCELLED -> 6;
       case SKIPPED -> upstreamFailed.get(task) ? 5 : 0;
       case RUNNING -> 4;

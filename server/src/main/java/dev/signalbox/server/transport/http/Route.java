@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param answer the form of a successful response
  */
 record Route(Operation operation, HttpRoute rule, Message prototype, Answer answer, Work work) {
-  private static final Set<String> FULL_NAMES = Set.of("job", "queue", "secret", "variable");
+  private static final Set<String> FULL_NAMES =
+      Set.of("job", "queue", "pool", "secret", "variable");
 
   /**
    * The form of a successful response.

@@ -20,15 +20,17 @@ import dev.signalbox.api.v1.ListArtifactsRequest;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetPoolRequest;
 import dev.signalbox.api.v1.SetQueueRequest;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.VariableServiceGrpc;
+import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.SecuredServer;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +53,17 @@ final class RoleFixtures {
     this.admin = server.channel(server.admin);
     this.namespace = namespace;
     Stream.of("ns", "namespace", "armada-queue").forEach(name -> values.put(name, namespace));
-    Stream.of("job", "queue", "secret", "variable")
+    Stream.of("job", "queue", "pool", "secret", "variable")
         .forEach(kind -> values.put(kind, namespace + "/" + kind));
     values.put("task", WAITING_TASK);
     values.put("document", document("once", "\"runs-on\": [\"absent\"]").replace("\"", "\\\""));
     apply(document("held", "\"schedule\": \"0 0 1 1 *\", \"runs-on\": [\"absent\"]"));
-    for (String kind : List.of("job", "queue", "secret", "variable", "backfill", "token", "run")) {
+    apply(
+        "{namespace: %s, name: stateful, tasks: {load: {script: exit, state: {id: '0'}}}}"
+            .formatted(namespace));
+    for (String kind :
+        List.of(
+            "job", "queue", "pool", "approval", "secret", "variable", "backfill", "token", "run")) {
       restore(kind);
     }
     Job run = finished(RunRequest.newBuilder().setJob(get("job")));
@@ -137,7 +144,7 @@ final class RoleFixtures {
   }
 
   /** Undoes what a call may have done to the resource of this kind. */
-  void restore(String kind) throws IOException {
+  void restore(String kind) throws Exception {
     switch (kind) {
       case "job" -> {
         apply(document("job", "\"schedule\": \"0 0 1 1 *\""));
@@ -149,6 +156,11 @@ final class RoleFixtures {
         var request = SetQueueRequest.newBuilder().setName(get(kind)).setConcurrency(1);
         var _ = LimitServiceGrpc.newBlockingStub(admin).setQueue(request.build());
       }
+      case "pool" -> {
+        var request = SetPoolRequest.newBuilder().setName(get(kind)).setSlots(1);
+        var _ = LimitServiceGrpc.newBlockingStub(admin).setPool(request.build());
+      }
+      case "approval" -> openApproval();
       case "secret" -> {
         var _ = SecretServiceGrpc.newBlockingStub(admin).set(value(kind));
       }
@@ -189,5 +201,13 @@ final class RoleFixtures {
             .setFrom("2020-01-01")
             .setTo("2020-01-02");
     values.put("backfill", backfills.begin(request.build()).getId());
+  }
+
+  private void openApproval() throws Exception {
+    ApiUser user = new ApiUser("", admin);
+    var request = Client.document("tasks: {review: {wait-for: {approval: Publish, by: viewer}}}");
+    String run = user.run(request.toBuilder().setName(namespace + "/approval"));
+    Await.until(run + " asks", () -> user.get(run).getTasks(0).getApproval().getOpen());
+    values.put("approval", run);
   }
 }

@@ -143,7 +143,9 @@ class RoleMatrixTest {
                 "%s, %s, for %s: %.300s"
                     .formatted(protocol.getKey(), who.name(), namespace, outcome));
           }
-          if (outcome.code() == OK && row.role() != Role.VIEWER && row.namesNamespace()) {
+          if (outcome.code() == OK && row.json().contains("$approval")) {
+            fixture.restore("approval");
+          } else if (outcome.code() == OK && row.role() != Role.VIEWER && row.namesNamespace()) {
             fixture.restore(row.operation().rule().getResource().split("/", 2)[0]);
           }
         }

@@ -3,6 +3,7 @@ package dev.signalbox.e2e.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.AuditGrpc;
 import dev.signalbox.api.v1.DeleteProviderRequest;
 import dev.signalbox.api.v1.DeviceLogin;
@@ -19,6 +20,7 @@ import dev.signalbox.api.v1.SsoGrpc;
 import dev.signalbox.api.v1.StartDeviceLoginRequest;
 import dev.signalbox.api.v1.TokenInfo;
 import dev.signalbox.api.v1.WhoAmIRequest;
+import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.KeeperProcess;
@@ -404,5 +406,25 @@ final class SingleSignOnTest {
     other.cookies(page.uri()).putAll(during);
     assertThat(other.open(callback).body()).contains("invalid_grant");
     assertThat(other.cookies(page.uri())).doesNotContainKey(SESSION);
+  }
+
+  @Test
+  void aViewerAnswersTheApprovalsThatNameTheUserOrAGroup() throws Exception {
+    bind("viewer");
+    String token = deviceLogin("etl-user", "accept");
+    var user = new ApiUser(token, first.channel(token)).api();
+    ApiUser owner = new ApiUser(first.admin, first.channel(first.admin));
+    for (String by : List.of("user:etl-user", "group:etl", "user:other", "group:other")) {
+      var job = Client.document("tasks: {a: {wait-for: {approval: Go, by: '" + by + "'}}}");
+      String run = owner.run(job.toBuilder().setName("etl/release"));
+      Await.until(run + " asks", () -> owner.get(run).getTasks(0).getApproval().getOpen());
+      var answer = ApprovalAnswer.newBuilder().setRun(run).setTask("a").build();
+      if (by.endsWith("other")) {
+        assertThatThrownBy(() -> user.approve(answer)).hasMessageContaining("SB-AUTH-403");
+      } else {
+        assertThat(user.approve(answer).getTasks(0).getValuesMap())
+            .containsEntry("by", "sso:etl-user");
+      }
+    }
   }
 }

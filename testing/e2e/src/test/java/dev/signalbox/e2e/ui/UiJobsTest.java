@@ -374,4 +374,45 @@ class UiJobsTest {
     page.getByLabel("Owner").fill("bob");
     expect(page.locator("tbody .name")).hasText(new String[] {"tagged-b"});
   }
+
+  @Test
+  void aJobWithAPoolAListAnApprovalAndStateRunsFromItsForms() throws Exception {
+    Page page = ui.open("cluster/pools");
+    button(page, "New pool").click();
+    field(page, "Name").fill("db");
+    button(page, "Save").click();
+    expect(page.locator("tbody")).containsText("0 of 1");
+    ui.apply(
+        "reviewed",
+        """
+        params: {regions: {type: list, choices: [eu, us], min: 1}}
+        tasks:
+          lint: {script: exit 1, optional: true}
+          review: {wait-for: {approval: '%s', inputs: {limit: {type: integer, max: 9}}}}
+          load:
+            needs: review
+            pool: db
+            state: {id: "0"}
+            env: {ID: "${tasks.review.limit}"}
+            script: echo "id=$ID" >>"$SIGNALBOX_VALUES"
+        """
+            .formatted(MARKUP));
+    page.navigate(ui.url("jobs/reviewed?start"));
+    expect(dialog(page)).containsText("A JSON array of: eu, us. Items: at least 1.");
+    field(page, "regions").fill("[\"eu\"]");
+    button(page, "Start").click();
+    expect(page.getByText("review waits for approval")).isVisible();
+    ui.assertSound(page);
+
+    button(page, "Approve…").click();
+    expect(dialog(page)).containsText(MARKUP);
+    field(page, "limit").fill("7");
+    button(page, "Approve").click();
+    expect(page.locator(".page-header")).containsText("Succeeded");
+    link(page, "Tasks and logs").click();
+    expect(role(page, AriaRole.IMG, "Optional failure")).isVisible();
+    page.navigate(ui.url("jobs/reviewed?tab=state"));
+    expect(page.locator("tbody")).containsText("id = 7");
+    ui.assertSound(page);
+  }
 }

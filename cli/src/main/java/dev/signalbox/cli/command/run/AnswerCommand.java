@@ -1,0 +1,94 @@
+package dev.signalbox.cli.command.run;
+
+import dev.signalbox.api.v1.ApprovalAnswer;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.source.JobFiles;
+import dev.signalbox.cli.source.JobSource;
+import dev.signalbox.cli.terminal.ExitCode;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox approve} and {@code signalbox reject}. */
+public abstract class AnswerCommand extends SingleRunCommand {
+  @Parameters(index = "1", paramLabel = "TASK", description = "The name of the approval.")
+  private String task = "";
+
+  @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to record in the run.")
+  private String reason = "";
+
+  private AnswerCommand(ProcessContext context) {
+    super(context);
+  }
+
+  final int send(
+      MethodDescriptor<ApprovalAnswer, Run> method, Map<String, String> inputs, String outcome) {
+    try (Session session = open()) {
+      // With a job's name, a repeated call could answer a newer run.
+      String id = session.call(stub -> stub.get(selected())).getId();
+      var answer = ApprovalAnswer.newBuilder().setRun(id).setTask(task).putAllInputs(inputs);
+      answer.setReason(reason).setAuthor(JobFiles.author(context));
+      Run answered = session.call(method, answer.build());
+      target.printer(context).document(answered, () -> id + "/" + task + " is " + outcome + "\n");
+    }
+    return ExitCode.SUCCEEDED;
+  }
+
+  @Command(
+      name = "approve",
+      customSynopsis = "signalbox approve [OPTIONS] RUN TASK",
+      description = {
+        "Approve a task that waits for approval.",
+        "",
+        "signalbox status shows the question and its inputs. The first answer counts.",
+        ""
+      },
+      footer = {"", "Example:", "  signalbox approve r42 review -p channel=stable"})
+  public static final class Approve extends AnswerCommand {
+    @Option(
+        names = {"-p", "--param"},
+        paramLabel = "NAME=VALUE",
+        description = "Set an input of the approval. May be repeated.")
+    private List<String> params = new ArrayList<>();
+
+    public Approve(ProcessContext context) {
+      super(context);
+    }
+
+    @Override
+    public Integer call() {
+      RunRequest.Builder inputs = RunRequest.newBuilder();
+      JobSource.putParams(params, inputs);
+      return send(SignalboxGrpc.getApproveMethod(), inputs.getParamsMap(), "approved");
+    }
+  }
+
+  @Command(
+      name = "reject",
+      customSynopsis = "signalbox reject [OPTIONS] RUN TASK",
+      description = {
+        "Reject a task that waits for approval.",
+        "",
+        "The task fails, or is skipped if it is optional. The first answer counts.",
+        ""
+      },
+      footer = {"", "Example:", "  signalbox reject r42 review --reason \"the totals are wrong\""})
+  public static final class Reject extends AnswerCommand {
+    public Reject(ProcessContext context) {
+      super(context);
+    }
+
+    @Override
+    public Integer call() {
+      return send(SignalboxGrpc.getRejectMethod(), Map.of(), "rejected");
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package dev.signalbox.server.service.admin;
+
+import dev.signalbox.api.v1.DeletePoolRequest;
+import dev.signalbox.api.v1.LimitServiceGrpc;
+import dev.signalbox.api.v1.ListPoolsRequest;
+import dev.signalbox.api.v1.ListPoolsResponse;
+import dev.signalbox.api.v1.Pool;
+import dev.signalbox.api.v1.SetPoolRequest;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.queue.Claim;
+import dev.signalbox.core.queue.Pools;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.State;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.JobPools;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.OwnWrites;
+import dev.signalbox.server.service.common.Roles;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Sets, lists and deletes pools. */
+public record PoolService(ReplicatedState replica, Proposals proposals) {
+  public void register(OperationTable table) {
+    table.blocking(LimitServiceGrpc.getSetPoolMethod(), this::set);
+    table.blocking(LimitServiceGrpc.getListPoolsMethod(), this::list);
+    table.blocking(LimitServiceGrpc.getDeletePoolMethod(), this::delete);
+  }
+
+  /** All pools with their usage, by name. Needs the state's lock. */
+  public static List<Pool> all(State state) {
+    Pools pools = state.lines().pools();
+    Map<String, Integer> waiting = state.lines().waitingForPools();
+    return pools.sizes().entrySet().stream()
+        .map(
+            pool ->
+                Pool.newBuilder()
+                    .setName(pool.getKey())
+                    .setSlots(pool.getValue())
+                    .setUsed(pools.used(Claim.onPool(pool.getKey(), 1)))
+                    .setWaiting(waiting.getOrDefault(pool.getKey(), 0))
+                    .build())
+        .toList();
+  }
+
+  private Pool set(Caller caller, SetPoolRequest request) {
+    String name = editable(caller, request.getName());
+    int slots = request.getSlots();
+    if (!request.hasSlots() || slots < 0 || slots > PoolUse.SLOTS_MAX) {
+      throw ApiErrors.badRequest("a pool needs a number of slots from 0 to " + PoolUse.SLOTS_MAX);
+    }
+    change(name, slots);
+    OwnWrites.await(replica);
+    return replica.read(PoolService::all).stream()
+        .filter(pool -> pool.getName().equals(name))
+        .findFirst()
+        .orElseGet(() -> Pool.newBuilder().setName(name).setSlots(slots).build());
+  }
+
+  private ListPoolsResponse list(Caller caller, ListPoolsRequest request) {
+    int size = ListQueries.pageSize(request.getPageSize(), ListQueries.PAGE_MAX);
+    Predicate<String> listed = Roles.listed(caller, ListQueries.namespace(request.getNamespace()));
+    List<Pool> found =
+        replica.read(PoolService::all).stream()
+            .filter(pool -> pool.getName().compareTo(request.getPageToken()) > 0)
+            .filter(pool -> listed.test(pool.getName()))
+            .toList();
+    return ListPoolsResponse.newBuilder()
+        .addAllPools(found.subList(0, Math.min(size, found.size())))
+        .setNextPageToken(found.size() > size ? found.get(size - 1).getName() : "")
+        .build();
+  }
+
+  private Pool delete(Caller caller, DeletePoolRequest request) {
+    String name = editable(caller, request.getName());
+    for (RegisteredJob job : replica.jobs().all()) {
+      if (JobPools.of(job.spec()).contains(name)) {
+        throw new ServiceException(
+            ErrorCode.POOL_IN_USE,
+            "pool %s is used by %s; change or delete that job first"
+                .formatted(Quoting.quote(name), Roles.shown(caller, job.name())));
+      }
+    }
+    change(name, -1);
+    return Pool.newBuilder().setName(name).build();
+  }
+
+  private void change(String name, int slots) {
+    Decision decision =
+        proposals.propose(new Command.SetPool(name, slots)).toCompletableFuture().join();
+    if (decision instanceof Decision.Rejected rejected) {
+      throw ApiErrors.rejected(rejected);
+    }
+  }
+
+  private static String editable(Caller caller, String given) {
+    String name = FullName.in(FullName.DEFAULT, given);
+    Optional<SpecCheck.Problem> problem = SpecCheck.fullName("pool", name);
+    if (problem.isPresent()) {
+      throw ApiErrors.badRequest(problem.get().toString());
+    }
+    Roles.require(caller, Role.EDITOR, name);
+    return name;
+  }
+}
