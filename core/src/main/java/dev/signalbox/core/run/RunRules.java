@@ -3,6 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import java.util.ArrayDeque;
@@ -203,7 +204,8 @@ public final class RunRules {
           unsettled.add(task);
         }
       }
-      if (makeRoom) {
+      // An item that ends as a consequence had been admitted, so it makes room.
+      if (makeRoom || (context.level().has(Feature.POOLS) && !ended.contains(over))) {
         FanOutLimit.next(run, over, makers).stream()
             .filter(this::endsOnEntry)
             .forEach(unsettled::add);
@@ -219,7 +221,7 @@ public final class RunRules {
           end(task, standsForOthers(task) ? unsuccessful(task) : TaskState.SKIPPED, why);
       case Triggers.Verdict.Fail(String why) -> {
         if (!isLeftOut(task) || !reuses(task)) {
-          end(task, TaskState.FAILED, why);
+          failBeforeStart(task, why);
         }
       }
       case Triggers.Verdict.Wait wait -> {}
@@ -261,15 +263,30 @@ public final class RunRules {
     TaskSpec spec = run.taskSpec(task);
     if (standsForOthers(task) && hasPartLeftOut(task)) {
       end(task, TaskState.SKIPPED, "some of its tasks were not selected");
-    } else if (Upstream.isLoop(spec)
-        && spec.maySkipItself()
-        && Upstream.results(run, spec.needs()).contains(Upstream.Result.SKIPPED)) {
+    } else if (Upstream.isLoop(spec) && hasSkippedItem(spec)) {
       end(task, TaskState.SKIPPED, "an item was skipped");
     } else if (standsForOthers(task)) {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
     } else if (!FanOutLimit.waits(run, task)) {
       admit(task);
     }
+  }
+
+  /** The items are asked, because the loop's own task no longer has their action. */
+  private boolean hasSkippedItem(TaskSpec loop) {
+    return loop.needs().stream()
+            .limit(1)
+            .anyMatch(item -> run.taskSpec(run.spec().indexOf(item)).maySkipItself())
+        && Upstream.results(run, loop.needs()).contains(Upstream.Result.SKIPPED);
+  }
+
+  /** The tasks after an optional failure run, which an approval that never opened must prevent. */
+  private void failBeforeStart(int task, String why) {
+    TaskSpec spec = run.taskSpec(task);
+    end(
+        task,
+        spec.isApproval() && spec.get(TaskOption.OPTIONAL) ? TaskState.SKIPPED : TaskState.FAILED,
+        why);
   }
 
   private void admit(int task) {
@@ -302,7 +319,7 @@ public final class RunRules {
       emit(new RunEvent.TasksMade(run.id(), reuse == null ? more : reuse.applyTo(more, before)));
     }
     List<Integer> ended = new ArrayList<>(made.refused().keySet());
-    made.refused().forEach((task, why) -> end(task, TaskState.FAILED, why));
+    made.refused().forEach(this::failBeforeStart);
     for (int task : due) {
       if (!made.refused().containsKey(task) && run.taskSpec(task).needs().isEmpty()) {
         end(

@@ -67,6 +67,26 @@ class SubJobsTest {
   }
 
   @Test
+  void aMarkThatEndsAnItemOfALimitedLoopStartsTheNextItem() {
+    keep(
+        "idle",
+        Map.of(),
+        Story.task("a").withWhen(new Trigger(TriggerRule.ALL_SUCCEEDED, "1 > 2")));
+    RunId run =
+        story.submit(
+            Story.task("begin"),
+            Story.task("first"),
+            Story.task("second", "first"),
+            runs("loop", "idle", Map.of())
+                .withNeeds("second")
+                .withFanOut(FanOut.of(List.of("x", "y"), 1)));
+    succeed(run, "begin", Map.of());
+    story.accept(new Command.MarkTask(run, "second", TaskState.SUCCEEDED, ""));
+    succeed(run, "first", Map.of());
+    assertThat(story.run(run).state()).isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
   void theTasksOfAnotherJobBecomeTasksOfTheRun() {
     keepLoad();
     RunId run =
