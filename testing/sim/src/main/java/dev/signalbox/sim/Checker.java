@@ -47,6 +47,8 @@ final class Checker implements SimLog.Witness {
   private final TickRules ticks = new TickRules();
   private final LimitRules limits = new LimitRules();
   private final RunInvariants rules;
+  private final FlowRules flow = new FlowRules(this::truth);
+  private final boolean checksFlow;
   private final State reference = new State(FeatureLevel.L2);
   private final Map<RunId, Run> ended = new LinkedHashMap<>();
   private final Map<RunId, Submission> acknowledged = new LinkedHashMap<>();
@@ -61,9 +63,19 @@ final class Checker implements SimLog.Witness {
 
   private long index;
 
-  Checker(World world) {
+  Checker(World world, boolean checksFlow) {
+    this.checksFlow = checksFlow;
     this.world = world;
     rules = new RunInvariants(world, places);
+  }
+
+  FlowRules flow() {
+    return flow;
+  }
+
+  /** The state after all durable entries. */
+  State reference() {
+    return reference;
   }
 
   Places places() {
@@ -131,6 +143,9 @@ final class Checker implements SimLog.Witness {
         }
       } else {
         world.trace("  refused", new Told(command));
+      }
+      if (checksFlow) {
+        flow.applied(command, decision);
       }
     }
     if (hashes != null) {
@@ -342,6 +357,7 @@ final class Checker implements SimLog.Witness {
           found.equals(Optional.of(run)), "I1", run.id(), " ended, and history has ", found);
       outputs.check(node.output(), run);
     }
+    flow.atEnd();
     long count = node.archive().count();
     Violation.unless(
         count == ended.size(), "I10", "history has ", count, " runs of ", ended.size());

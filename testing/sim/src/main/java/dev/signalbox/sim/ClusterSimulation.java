@@ -62,7 +62,11 @@ final class ClusterSimulation implements Living {
     checker.compareStates();
     members.forEach(SimMember::start);
     group.begin();
-    clients.begin();
+    if (settings.flow()) {
+      new FlowClients(world, checker, () -> members.get(asked)).begin();
+    } else {
+      clients.begin();
+    }
     changeServer();
     trouble();
     while (world.happened() < settings.steps() * STEPS_EACH) {

@@ -21,6 +21,7 @@ import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -190,7 +191,9 @@ final class JobKeepers {
   private JobSpec ruled(JobSpec spec) {
     List<TaskSpec> tasks = new ArrayList<>();
     for (TaskSpec task : spec.tasks()) {
-      TriggerRule rule = world.pick(List.of(TriggerRule.values()));
+      // More rules here would change what existing seeds do. FlowJobs has all of them.
+      TriggerRule rule =
+          world.pick(List.copyOf(EnumSet.range(TriggerRule.ALL_SUCCEEDED, TriggerRule.ALWAYS)));
       if (task.action() instanceof Action.SubJob) {
         tasks.add(task);
         continue;

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
-/** {@code ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster] [--trace]}. */
+/**
+ * {@code ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster] [--flow]
+ * [--trace]}.
+ */
 public final class Main {
   private static final long SEEDS_DEFAULT = 500;
   private static final int LINES_MAX = 60;
@@ -22,6 +25,7 @@ public final class Main {
   private Bug bug = Bug.NONE;
   private boolean verbose;
   private boolean cluster;
+  private boolean flow;
 
   private Main() {}
 
@@ -42,12 +46,10 @@ public final class Main {
     try {
       for (int i = 0; i < args.length; i++) {
         String option = args[i];
-        if (option.equals("--trace")) {
-          verbose = true;
-          continue;
-        }
-        if (option.equals("--cluster")) {
-          cluster = true;
+        if (List.of("--trace", "--cluster", "--flow").contains(option)) {
+          verbose |= option.equals("--trace");
+          cluster |= option.equals("--cluster");
+          flow |= option.equals("--flow");
           continue;
         }
         if (i + 1 == args.length) {
@@ -90,7 +92,7 @@ public final class Main {
     return problem
         + "\n"
         + "usage: ./dev sim [--seed N] [--seeds COUNT] [--steps N] [--bug NAME] [--cluster]"
-        + " [--trace]\n"
+        + " [--flow] [--trace]\n"
         + "bugs: "
         + bugs;
   }
@@ -123,7 +125,7 @@ public final class Main {
   }
 
   private Simulation.Settings settings(long of, boolean tells) {
-    return new Simulation.Settings(of, steps, bug, tells, cluster || bug.ofCluster());
+    return new Simulation.Settings(of, steps, bug, tells, cluster || bug.ofCluster(), flow);
   }
 
   private void report(Simulation.Result result) throws IOException {

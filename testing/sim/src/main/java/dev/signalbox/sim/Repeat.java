@@ -19,6 +19,7 @@ final class Repeat {
         + settings.seed()
         + steps
         + bug
-        + cluster;
+        + cluster
+        + (settings.flow() ? " --flow" : "");
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.sim;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.Attempt;
@@ -130,8 +131,11 @@ final class RunInvariants {
   private void task(Run before, Run run, int index, boolean workerLost) {
     Task task = run.task(index);
     List<Attempt> attempts = task.attempts();
+    TaskSpec spec = run.taskSpec(index);
+    boolean waits = spec.action() instanceof Action.WaitFor;
     Violation.unless(
-        attempts.size() <= run.taskSpec(index).attemptsMax(),
+        attempts.stream().filter(each -> !waits || each.state() != AttemptState.LOST).count()
+            <= (long) spec.attemptsMax() * Math.max(1, spec.get(TaskOption.REPEAT).atMost()),
         "I6",
         run.id(),
         " has ",
@@ -147,14 +151,14 @@ final class RunInvariants {
       Violation.unless(
           last || attempt.state().terminal(), "I3", key, " is live beside a later one");
       boolean endsNow = attempt.state().terminal() && liveBefore(before, index, i);
-      if (endsNow) {
+      if (endsNow && !waits && !spec.startsRun()) {
         ended(key, attempt, workerLost);
       }
       if (attempt.stop() == StopCause.TIMEOUT && stopBefore(before, index, i) == StopCause.NONE) {
-        timedOut(key, run.taskSpec(index).timeoutMs());
+        timedOut(waits ? run.key(index, attempts.getFirst()) : key, spec.attemptMs());
       }
     }
-    if (!attempts.isEmpty()) {
+    if (!attempts.isEmpty() && !spec.when().rule().startsEarly()) {
       needsMet(run, index);
     }
     if (runsJob(run, index)) {
@@ -180,7 +184,9 @@ final class RunInvariants {
       Violation.unless(
           !task.state().terminal() || state.terminal(), "I6", run.id(), " ended before ", need);
       Violation.unless(
-          task.state() != TaskState.SUCCEEDED || state != TaskState.FAILED,
+          task.state() != TaskState.SUCCEEDED
+              || state != TaskState.FAILED
+              || run.taskSpec(part).get(TaskOption.OPTIONAL),
           "I6",
           run.id(),
           " has succeeded without ",
@@ -197,7 +203,9 @@ final class RunInvariants {
   }
 
   private static Optional<Attempt> attemptBefore(Run before, int task, int attempt) {
-    return before == null || before.task(task).attempts().size() <= attempt
+    return before == null
+            || task >= before.tasks().size()
+            || before.task(task).attempts().size() <= attempt
         ? Optional.empty()
         : Optional.of(before.task(task).attempts().get(attempt));
   }
@@ -252,8 +260,11 @@ final class RunInvariants {
     boolean success = run.taskSpec(index).when().rule() == TriggerRule.ALL_SUCCEEDED;
     for (String need : run.taskSpec(index).needs()) {
       TaskState needed = run.task(run.spec().indexOf(need)).state();
+      boolean tolerated =
+          needed == TaskState.FAILED
+              && run.taskSpec(run.spec().indexOf(need)).get(TaskOption.OPTIONAL);
       Violation.unless(
-          success ? needed == TaskState.SUCCEEDED : needed.terminal(),
+          success && !tolerated ? needed == TaskState.SUCCEEDED : needed.terminal(),
           "I6",
           run.id(),
           "/",

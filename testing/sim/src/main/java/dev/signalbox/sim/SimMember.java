@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
@@ -78,7 +79,8 @@ final class SimMember implements Served {
     SimClock clock = machine.clock();
     Worker worker =
         new Worker(context, new ToNode(), new LeaseDeadline(clock::nanos))
-            .with(List.of("fake"), this::engine);
+            .with(List.of("fake"), this::engine)
+            .with(List.of(Action.WaitFor.KIND), listener -> new SimWaits(world, life, listener));
     NodeClock clocks =
         new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos, clock::nanos);
     StateApplier.Ports ports =

@@ -1,5 +1,6 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.WorkerId;
@@ -88,7 +89,8 @@ final class SimNode implements Served {
                   Engine engine = lasting.place().open(listener, life::run);
                   engines.add(engine);
                   return engine;
-                });
+                })
+            .with(List.of(Action.WaitFor.KIND), listener -> new SimWaits(world, life, listener));
     NodeClock clock =
         new NodeClock(new LeaderClock(world.wall(), world::nanos), world::nanos, world::nanos);
     StateApplier.Ports ports =

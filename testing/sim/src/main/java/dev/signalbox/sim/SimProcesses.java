@@ -39,6 +39,7 @@ final class SimProcesses {
   private final SimClock clock;
   private final Map<AttemptKey, Path> files = new LinkedHashMap<>();
   private final Map<AttemptKey, Outcome> outcomes = new HashMap<>();
+  private final Map<AttemptKey, Map<String, String>> values = new HashMap<>();
 
   /** Orders that came when the lease was over: the keeper stays with its no. */
   private final Set<AttemptKey> refused = new HashSet<>();
@@ -203,6 +204,7 @@ final class SimProcesses {
         return;
       }
       starting(order.key(), order.output());
+      values.putIfAbsent(order.key(), FlowJobs.outputs(order.task()));
       executor.start(order);
     }
 
@@ -304,7 +306,8 @@ final class SimProcesses {
       if (outcome.state() == AttemptState.SUCCEEDED) {
         succeeded.add(key);
       }
-      tell(key, () -> listener.ended(key, outcome, outputBytes, endedMs));
+      Outcome reported = outcome.with(values.getOrDefault(key, Map.of()));
+      tell(key, () -> listener.ended(key, reported, outputBytes, endedMs));
       if (bug == Bug.FORGET_EARLY) {
         world.after(
             0,

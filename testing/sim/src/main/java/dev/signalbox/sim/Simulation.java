@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One world from its beginning to its end: faults for so many steps, then peace, in which
@@ -39,16 +40,17 @@ final class Simulation implements Living {
    * @param steps how many things happen before the faults end
    * @param tells whether the result has a line for all that happened
    * @param cluster whether there are several members
+   * @param flow whether the clients run {@link FlowJobs}
    */
-  record Settings(long seed, long steps, Bug bug, boolean tells, boolean cluster) {
+  record Settings(long seed, long steps, Bug bug, boolean tells, boolean cluster, boolean flow) {
     static final long STEPS_DEFAULT = 800;
 
     Settings(long seed, long steps, Bug bug, boolean tells) {
-      this(seed, steps, bug, tells, bug.ofCluster());
+      this(seed, steps, bug, tells, bug.ofCluster(), false);
     }
 
     static Settings ofCluster(long seed, Bug bug) {
-      return new Settings(seed, STEPS_DEFAULT, bug, false, true);
+      return new Settings(seed, STEPS_DEFAULT, bug, false, true, false);
     }
 
     static Settings of(long seed, Bug bug) {
@@ -62,6 +64,7 @@ final class Simulation implements Living {
    * @param traceHash the same for the same settings, always
    * @param runs how many runs have ended
    * @param subJobs how many jobs have run within them
+   * @param cases see {@link FlowRules#cases}
    * @param violation what does not hold; empty if all is well
    * @param lines what happened, if it was asked to tell
    */
@@ -70,6 +73,7 @@ final class Simulation implements Living {
       long traceHash,
       int runs,
       int subJobs,
+      Set<String> cases,
       Optional<String> violation,
       List<String> lines) {
     boolean passed() {
@@ -95,7 +99,7 @@ final class Simulation implements Living {
   static Result run(Settings settings) throws IOException {
     Path dir = SimDisk.newRoot();
     World world = new World(settings.seed(), settings.tells());
-    Checker checker = new Checker(world);
+    Checker checker = new Checker(world, settings.flow());
     Living living =
         settings.cluster()
             ? new ClusterSimulation(settings, world, checker, dir)
@@ -119,6 +123,7 @@ final class Simulation implements Living {
         world.traceHash(),
         checker.endedRuns(),
         checker.endedSubJobs(),
+        checker.flow().cases(),
         violation,
         world.lines());
   }
@@ -131,8 +136,12 @@ final class Simulation implements Living {
   @Override
   public void live() {
     node.start();
-    clients.begin();
-    if (settings.seed() % 4 == 3) {
+    if (settings.flow()) {
+      new FlowClients(world, checker, () -> node).begin();
+    } else {
+      clients.begin();
+    }
+    if (!settings.flow() && settings.seed() % 4 == 3) {
       // Not by chance: all other worlds stay as they are without them.
       keepers.begin();
     }

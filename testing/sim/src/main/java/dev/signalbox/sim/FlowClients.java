@@ -1,0 +1,143 @@
+package dev.signalbox.sim;
+
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.JobChange;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.StateKey;
+import dev.signalbox.core.run.StopCause;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.state.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Submits {@link FlowJobs}, answers approvals, resizes pools, sets task state, marks and cancels.
+ * In the quiet phase it only answers, and makes the pools large enough for every task.
+ */
+final class FlowClients {
+  private static final String JOB = "flow";
+  private static final int LIVE_RUNS_MAX = 10;
+
+  private final World world;
+  private final Checker checker;
+  private final Supplier<? extends Served> server;
+  private final FlowJobs jobs;
+  private int answers;
+
+  FlowClients(World world, Checker checker, Supplier<? extends Served> server) {
+    this.world = world;
+    this.checker = checker;
+    this.server = server;
+    jobs = new FlowJobs(world);
+  }
+
+  void begin() {
+    world.after(
+        1 + world.below(100),
+        () -> {
+          if (server.get().ready()) {
+            act(checker.reference());
+          }
+          begin();
+        });
+  }
+
+  private void act(State state) {
+    List<Run> live = List.copyOf(state.runs().values());
+    String pool = world.pick(FlowJobs.POOLS);
+    if (!world.faultsOn()) {
+      if (!live.isEmpty()) {
+        answerOpen(world.pick(live));
+        if (state.lines().pools().sizes().getOrDefault(pool, 0) < FlowJobs.WEIGHT_MAX) {
+          propose(new Command.SetPool(pool, FlowJobs.WEIGHT_MAX));
+        }
+      }
+    } else if (!state.level().has(Feature.POOLS)) {
+      propose(new Command.RaiseLevel(FeatureLevel.CURRENT));
+    } else if (state.jobs().all().isEmpty()) {
+      register();
+    } else if (live.isEmpty() || (live.size() < LIVE_RUNS_MAX && world.chance(0.4))) {
+      propose(
+          new Command.SubmitRun(
+              Submission.of(jobs.job(JOB, 2 + world.below(5), FlowJobs.REGISTERED))));
+    } else {
+      intervene(world.pick(live), pool);
+    }
+  }
+
+  private void register() {
+    FlowJobs.POOLS.forEach(pool -> propose(new Command.SetPool(pool, FlowJobs.WEIGHT_MAX)));
+    List<JobChange> changes = new ArrayList<>();
+    for (String name : FlowJobs.REGISTERED) {
+      JobSpec job =
+          jobs.job(name, 1 + world.below(2), FlowJobs.REGISTERED.subList(0, changes.size() / 2));
+      changes.add(new JobChange(name, 0, new JobDefinition(job, 0, name, "")));
+    }
+    propose(new Command.ChangeJobs(changes, "user"));
+  }
+
+  private void intervene(Run run, String pool) {
+    String task = world.pick(run.spec().tasks()).name();
+    switch (world.below(20)) {
+      case 0 -> propose(new Command.CancelRun(run.id(), StopCause.CANCEL, "cancelled"));
+      case 1, 2 -> propose(new Command.SetPool(pool, world.below(6)));
+      case 3, 4 ->
+          propose(
+              new Command.SetTaskState(
+                  new StateKey(JOB, task),
+                  Map.of("n", Integer.toString(world.below(1_000))),
+                  "user"));
+      case 5, 6, 7, 8, 9, 10 ->
+          propose(
+              new Command.MarkTask(
+                  run.id(),
+                  task,
+                  world.chance(0.3) ? TaskState.SKIPPED : TaskState.SUCCEEDED,
+                  "marked"));
+      case 11, 12 -> answer(run, task);
+      default -> answerOpen(run);
+    }
+  }
+
+  private void answerOpen(Run run) {
+    for (int task = 0; task < run.tasks().size(); task++) {
+      if (run.taskSpec(task).isApproval() && run.task(task).live().isPresent()) {
+        answer(run, run.taskSpec(task).name());
+      }
+    }
+  }
+
+  private void answer(Run run, String task) {
+    // Some approvals stay open through all faults.
+    if (world.faultsOn() && run.id().value() % 4 == 0) {
+      return;
+    }
+    var answer =
+        new Command.AnswerApproval(
+            run.id(), task, world.chance(0.7), Map.of(), "user" + answers++, "");
+    var _ =
+        server
+            .get()
+            .node()
+            .commands()
+            .propose(answer)
+            .thenAccept(
+                decision -> {
+                  if (decision instanceof Decision.Accepted) {
+                    checker.flow().acknowledged(answer);
+                  }
+                });
+  }
+
+  private void propose(Command command) {
+    var _ = server.get().node().commands().propose(command);
+  }
+}

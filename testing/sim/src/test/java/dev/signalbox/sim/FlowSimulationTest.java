@@ -1,0 +1,52 @@
+package dev.signalbox.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.TriggerRule;
+import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(400)
+class FlowSimulationTest {
+  @BeforeAll
+  static void silence() {
+    Quiet.logs();
+  }
+
+  /** Every fourth seed has a cluster. */
+  private static Simulation.Result run(long seed) throws IOException {
+    var settings =
+        new Simulation.Settings(
+            seed, Simulation.Settings.STEPS_DEFAULT, Bug.NONE, false, seed % 4 == 0, true);
+    Simulation.Result result = Simulation.run(settings);
+    assertThat(result.violation()).as(Repeat.line(settings, "HEAD")).isEmpty();
+    return result;
+  }
+
+  @Test
+  void invariantsHoldAndASeedRepeats() throws IOException {
+    run(0);
+    assertThat(run(1).traceHash()).isEqualTo(run(1).traceHash());
+  }
+
+  @Test
+  @Tag("long")
+  void invariantsHoldInEveryCase() throws IOException {
+    Set<String> cases = new TreeSet<>();
+    for (long seed = 0; seed < 60; seed++) {
+      cases.addAll(run(seed).cases());
+    }
+    assertThat(cases)
+        .containsAll(Stream.of(TriggerRule.values()).map(TriggerRule::word).toList())
+        .contains("full pool", "pool shrunk below its use", "full job", "full loop of jobs")
+        .contains("approved", "rejected", "mark refused", "started after an approval")
+        .contains("answered after a lost worker", "state updated", "lost with state", "started job")
+        .contains("skip code", "no-retry code", "optional failure", "repeat", "delay", "teardown");
+  }
+}
