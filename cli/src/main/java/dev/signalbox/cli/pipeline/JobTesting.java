@@ -8,6 +8,8 @@ import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
 import dev.signalbox.core.run.TaskFiles;
@@ -48,7 +50,9 @@ public final class JobTesting {
 
   private JobTesting(List<JobDefinition> jobs, JobTest test, Coverage coverage) {
     this.coverage = coverage;
-    this.jobs = jobs;
+    Stubs stubs = new Stubs(test.given());
+    this.jobs =
+        Stubs.withStartedJobs(test.real() ? jobs : jobs.stream().map(stubs::adapt).toList());
     this.test = test;
   }
 
@@ -201,6 +205,10 @@ public final class JobTesting {
             .toList();
     long nowMs = test.tick() < 0 ? SOME_TIME_MS : test.tick();
     TestCluster cluster = new TestCluster(unscheduled, nowMs, test.given(), variables(), coverage);
+    test.taskState()
+        .forEach(
+            (task, values) ->
+                cluster.setState(new StateKey(submission.spec().name(), task), values));
     Run run = cluster.run(submission);
     Set<String> groups = new TaskGroups(run.spec()).names();
     test.given().keySet().stream()
@@ -211,7 +219,38 @@ public final class JobTesting {
       return;
     }
     check(ObservedRun.of(run, cluster.tasks()));
+    taskState(cluster.taskState(run));
+    runs(cluster);
     test.expected().alerts().forEach((channel, events) -> alerts(cluster, channel, events));
+  }
+
+  private void runs(TestCluster cluster) {
+    test.expected()
+        .runs()
+        .forEach(
+            (name, count) -> {
+              if (job(name).isPresent()) {
+                compare("runs of " + name, count, Integer.toString(cluster.runs(fullName(name))));
+              }
+            });
+  }
+
+  private void taskState(Map<String, Map<String, String>> byTask) {
+    Map<String, String> was = flatten(byTask);
+    flatten(test.taskState())
+        .keySet()
+        .forEach(name -> require("the run has no task state ", name, was.keySet()));
+    flatten(test.expected().taskState())
+        .forEach(
+            (name, value) ->
+                compare("task state " + name, value, was.getOrDefault(name, "not set")));
+  }
+
+  private static Map<String, String> flatten(Map<String, Map<String, String>> byTask) {
+    Map<String, String> all = new TreeMap<>();
+    byTask.forEach(
+        (task, values) -> values.forEach((name, value) -> all.put(task + "." + name, value)));
+    return all;
   }
 
   private void check(ObservedRun run) {
@@ -289,7 +328,14 @@ public final class JobTesting {
       params.putAll(tick.params());
     }
     params.putAll(test.params());
-    return new Submission(job.spec(), params, 0, 0, Cause.MANUAL, "", Origin.ofVersion(1));
+    Cause cause =
+        switch (test.kind()) {
+          case "scheduled" -> Cause.SCHEDULE;
+          case "backfill" -> Cause.BACKFILL;
+          default -> Cause.MANUAL;
+        };
+    Submission run = new Submission(job.spec(), params, 0, 0, cause, "", Origin.ofVersion(1));
+    return test.kind().equals("event") ? RunFacts.startedByEvent(run) : run;
   }
 
   /** Whether the first are among the others in this order. */
@@ -322,16 +368,7 @@ public final class JobTesting {
     test.given().keySet().forEach(task -> require("no job has a task ", task, tasks));
     Expected expected = test.expected();
     expected.alerts().forEach((channel, events) -> alerts(cluster, channel, events));
-    expected
-        .runs()
-        .forEach(
-            (name, count) ->
-                job(name)
-                    .ifPresent(
-                        job -> {
-                          int was = cluster.ticks(fullName(name)).size();
-                          compare("runs of " + name, count, Integer.toString(was));
-                        }));
+    runs(cluster);
     expected
         .times()
         .forEach(

@@ -3,7 +3,9 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
-import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.registry.AlertEvent;
@@ -16,6 +18,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.WorkerId;
@@ -33,12 +36,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +50,13 @@ final class TestCluster {
   /** As the server is called that has the default database. */
   private static final WorkerId WORKER = new WorkerId("n1");
 
+  private static final RunId FIRST_RUN = new RunId(1);
   private static final int PLENTY = 1_000_000;
   private static final int PLANS_MAX = 1_000;
   private static final int TICKS_AHEAD = 8;
 
   /** The end of an attempt that is to come. */
-  private record Ending(long atMs, long order, AttemptKey key, Outcome outcome)
+  private record Ending(long atMs, long order, AttemptKey key, Command report)
       implements Comparable<Ending> {
     @Override
     public int compareTo(Ending other) {
@@ -64,7 +66,7 @@ final class TestCluster {
   }
 
   private final State state = new State();
-  private final Map<String, List<End>> given;
+  private final Stubs stubs;
   private final PriorityQueue<Ending> endings = new PriorityQueue<>();
 
   /** Attempts that take time, of which the state must know that they run: so they can time out. */
@@ -76,6 +78,8 @@ final class TestCluster {
   /** Not the runs themselves: a year has half a million minutes. */
   private final Map<String, List<String>> ticks = new HashMap<>();
 
+  private final Map<String, Integer> runs = new HashMap<>();
+  private boolean oneRun;
   private @Nullable Run lastEnded;
   private final List<String> tasks = new ArrayList<>();
   private final long startMs;
@@ -89,13 +93,15 @@ final class TestCluster {
       Map<String, String> variables,
       Coverage coverage) {
     this.coverage = coverage;
-    this.given = given;
+    stubs = new Stubs(given);
     this.startMs = startMs;
     nowMs = startMs;
     Set<String> labels = new LinkedHashSet<>(List.of(Labels.SERVER));
     for (JobDefinition job : jobs) {
       apply(new Command.ConfigureQueue(job.spec().queue(), PLENTY));
       job.spec().tasks().stream().map(TaskSpec::runsOn).forEach(labels::addAll);
+      TestNode.pools(job.spec())
+          .forEach(pool -> apply(new Command.SetPool(pool, PoolUse.SLOTS_MAX)));
     }
     variables.forEach(
         (name, value) ->
@@ -119,14 +125,37 @@ final class TestCluster {
     }
   }
 
-  /** Runs it, as the only one, to its end, however long that takes. */
+  /** Runs it until it ends, or until nothing more can happen. */
   Run run(Submission submission) {
+    oneRun = true;
     require(new Command.SubmitRun(submission));
     settle();
     while (lastEnded == null && next() < Long.MAX_VALUE) {
       step(next());
     }
-    return lastEnded != null ? lastEnded : state.run(new RunId(1)).orElseThrow();
+    return lastEnded != null ? lastEnded : state.run(FIRST_RUN).orElseThrow();
+  }
+
+  void setState(StateKey key, Map<String, String> values) {
+    require(new Command.SetTaskState(key, values, "test"));
+  }
+
+  /** The state of each of the run's tasks that has any, including initial values. */
+  Map<String, Map<String, String>> taskState(Run run) {
+    Map<String, Map<String, String>> all = new TreeMap<>();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      Map<String, String> values = new TreeMap<>(run.taskSpec(task).get(TaskOption.STATE));
+      if (!values.isEmpty() && !run.taskSpec(task).standsForOthers()) {
+        StateKey key = StateKey.of(run, task);
+        values.replaceAll(state.taskStates().values(key)::getOrDefault);
+        all.put(key.task(), values);
+      }
+    }
+    return all;
+  }
+
+  int runs(String job) {
+    return runs.getOrDefault(job, 0);
   }
 
   /** Lets schedules run until then. */
@@ -174,7 +203,12 @@ final class TestCluster {
     nowMs = Math.max(nowMs, timeMs);
     while (!endings.isEmpty() && endings.peek().atMs() <= nowMs) {
       Ending ending = endings.remove();
-      apply(new Command.ReportEnded(ending.key(), ending.outcome(), 0, 0));
+      if (apply(ending.report()) instanceof Decision.Rejected rejected
+          && ending.report() instanceof Command.AnswerApproval answer
+          && isTested(answer.run())) {
+        throw new IllegalArgumentException(
+            "\"given\" has no valid answer for task " + answer.task() + ": " + rejected.detail());
+      }
     }
     settle();
   }
@@ -208,17 +242,27 @@ final class TestCluster {
   private Decision apply(Command command) {
     Decision decision = state.apply(++index, nowMs, command);
     if (decision instanceof Decision.Accepted accepted) {
-      accepted.events().forEach(this::happened);
+      accepted.events().forEach(event -> happened(event, accepted.ended()));
       accepted.effects().forEach(this::carryOut);
       for (Run run : accepted.ended()) {
-        lastEnded = run;
+        lastEnded = isTested(run.id()) ? run : lastEnded;
         coverage.add(run.spec().name(), ObservedRun.of(run, List.of()));
       }
     }
     return decision;
   }
 
-  private void happened(Event event) {
+  private void happened(Event event, List<Run> ended) {
+    if (event instanceof Event.OfRun(RunEvent.AttemptAssigned assigned)
+        && isTested(assigned.run())) {
+      state
+          .run(assigned.run())
+          .or(() -> ended.stream().filter(run -> run.id().equals(assigned.run())).findFirst())
+          .ifPresent(run -> tasks.add(run.taskSpec(assigned.task()).name()));
+    }
+    if (event instanceof Event.OfRun(RunEvent.RunSubmitted(Run run))) {
+      runs.merge(run.spec().name(), 1, Integer::sum);
+    }
     if (event instanceof Event.OfRun(RunEvent.RunSubmitted(Run run))
         && run.submission().cause() == Cause.SCHEDULE) {
       ticks
@@ -229,52 +273,52 @@ final class TestCluster {
 
   private void carryOut(Effect effect) {
     switch (effect) {
-      case Effect.StartAttempt start -> {
-        String task = start.key().task();
-        tasks.add(task);
-        List<End> ends = ends(start);
-        End end = ends.get(Math.min(start.key().number(), ends.size()) - 1);
-        end(start.key(), outcome(end.state()).with(end.values()), end.afterMs());
-        if (end.afterMs() > 0) {
-          starting.add(start.key());
-        }
-      }
+      case Effect.StartAttempt start -> start(start.key(), start.task());
       case Effect.StopAttempt stop -> {
         endings.removeIf(ending -> ending.key().equals(stop.key()));
-        end(stop.key(), outcome(stopped(stop)), 0);
+        end(
+            stop.key(),
+            new Command.ReportEnded(stop.key(), new Outcome(stopped(stop), -1, 15, ""), 0, 0),
+            0);
       }
       case Effect.ForgetAttempt forget -> endings.removeIf(e -> e.key().equals(forget.key()));
     }
   }
 
-  /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
-  private List<End> ends(Effect.StartAttempt start) {
-    Stream<String> names =
-        state.run(start.key().run()).stream()
-            .flatMap(
-                run -> new TaskGroups(run.spec()).lineage(run.taskSpec(start.task())).stream());
-    return (given.isEmpty() ? Stream.<String>empty() : names)
-        .map(given::get)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(List.of(new End(AttemptState.SUCCEEDED, 0, Map.of())));
+  private void start(AttemptKey key, int task) {
+    Run run = state.run(key.run()).orElseThrow();
+    End end = (isTested(run.id()) ? stubs : Stubs.NONE).end(run, task, key.number(), nowMs);
+    if (end.afterMs() > 0) {
+      starting.add(key);
+    }
+    if (end.equals(End.NEVER)) {
+      return;
+    }
+    AttemptState result = end.outcome().state();
+    Command report =
+        run.taskSpec(task).isApproval() && result != AttemptState.LOST
+            ? new Command.AnswerApproval(
+                run.id(),
+                key.task(),
+                result == AttemptState.SUCCEEDED,
+                ValueType.visible(end.values()),
+                "test",
+                "")
+            : new Command.ReportEnded(key, end.outcome(), 0, 0);
+    end(key, report, end.afterMs());
+  }
+
+  /** A test of one run is not about the runs that it starts. */
+  private boolean isTested(RunId run) {
+    return !oneRun || run.equals(FIRST_RUN);
   }
 
   private static AttemptState stopped(Effect.StopAttempt stop) {
     return stop.cause() == StopCause.TIMEOUT ? AttemptState.TIMED_OUT : AttemptState.CANCELLED;
   }
 
-  private void end(AttemptKey key, Outcome outcome, long afterMs) {
-    endings.add(new Ending(nowMs + afterMs, index, key, outcome));
-  }
-
-  private static Outcome outcome(AttemptState end) {
-    return switch (end) {
-      case SUCCEEDED -> Outcome.exited(0);
-      case FAILED -> Outcome.exited(1);
-      case LOST -> Outcome.lost("simulated by the test");
-      default -> new Outcome(end, -1, 15, "");
-    };
+  private void end(AttemptKey key, Command report, long afterMs) {
+    endings.add(new Ending(nowMs + afterMs, index, key, report));
   }
 
   /** What was due before a test begins counts as done, also where all is caught up. */

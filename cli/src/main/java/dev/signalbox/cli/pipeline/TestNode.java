@@ -1,6 +1,8 @@
 package dev.signalbox.cli.pipeline;
 
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.TaskOption;
 import java.util.List;
 import java.util.Map;
 
@@ -9,6 +11,16 @@ import java.util.Map;
  * for people.
  */
 public interface TestNode extends AutoCloseable {
+  /** The pools that a test must create for the job. */
+  static List<String> pools(JobSpec job) {
+    return job.tasks().stream()
+        .map(task -> task.get(TaskOption.POOL))
+        .filter(pool -> !pool.isNone())
+        .map(PoolUse::name)
+        .distinct()
+        .toList();
+  }
+
   /** Keeps jobs, without schedules or alerts, and variables by their full names. */
   void keep(List<JobSpec> jobs, Map<String, String> variables);
 

@@ -1,6 +1,6 @@
 package dev.signalbox.jobfile.testing;
 
-import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
 import java.util.List;
 import java.util.Map;
 
@@ -17,6 +17,8 @@ import java.util.Map;
  * @param vars the values of variables, by their names
  * @param real whether tasks really run
  * @param seed SQL that runs before real tasks; may be empty
+ * @param kind the value of {@code run.kind}; empty for a manual run
+ * @param taskState the state before the run, by task
  */
 public record JobTest(
     String name,
@@ -29,10 +31,21 @@ public record JobTest(
     Map<String, String> vars,
     boolean real,
     String seed,
+    String kind,
+    Map<String, Map<String, String>> taskState,
     Expected expected) {
 
-  /** How an attempt ends, after what time, and what it hands on. */
-  public record End(AttemptState state, long afterMs, Map<String, String> values) {}
+  /**
+   * How an attempt ends, and when. For an approval, success approves with the outputs as inputs.
+   */
+  public record End(Outcome outcome, long afterMs) {
+    /** The attempt lasts until it is stopped. */
+    public static final End NEVER = new End(Outcome.exited(1), Long.MAX_VALUE);
+
+    public Map<String, String> values() {
+      return outcome.values();
+    }
+  }
 
   /**
    * What is expected; what is empty is not looked at.
@@ -46,6 +59,7 @@ public record JobTest(
    * @param values what tasks hand on, by task
    * @param alerts how often each event is told, by channel
    * @param sql the results of queries after the run, as CSV
+   * @param taskState the state after the run, by task
    */
   public record Expected(
       String state,
@@ -56,9 +70,11 @@ public record JobTest(
       Map<String, String> assets,
       Map<String, Map<String, String>> values,
       Map<String, Map<String, String>> alerts,
-      Map<String, String> sql) {
+      Map<String, String> sql,
+      Map<String, Map<String, String>> taskState) {
     static final Expected NOTHING =
         new Expected(
-            "", Map.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+            "", Map.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(),
+            Map.of());
   }
 }

@@ -1,8 +1,10 @@
 package dev.signalbox.jobfile.testing;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.text.Spans;
@@ -12,6 +14,7 @@ import dev.signalbox.jobfile.testing.JobTest.Expected;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problem;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlJson;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import dev.signalbox.jobfile.yaml.YamlReader;
 import java.time.ZoneOffset;
@@ -31,11 +34,36 @@ import java.util.regex.Pattern;
 public final class TestFile {
   private static final int ITEMS_MAX = 10_000;
   private static final List<String> KEYS =
-      List.of("run", "params", "tick", "from", "to", "given", "vars", "real", "seed", "expect");
+      List.of(
+          "run",
+          "params",
+          "tick",
+          "from",
+          "to",
+          "given",
+          "vars",
+          "real",
+          "seed",
+          "kind",
+          "task-state",
+          "expect");
   private static final List<String> EXPECT_KEYS =
-      List.of("state", "tasks", "order", "runs", "times", "assets", "values", "alerts", "sql");
+      List.of(
+          "state",
+          "tasks",
+          "order",
+          "runs",
+          "times",
+          "assets",
+          "values",
+          "alerts",
+          "sql",
+          "task-state");
+  private static final List<String> KINDS = List.of("manual", "scheduled", "event", "backfill");
   private static final String REAL = "\"real: true\"";
-  private static final Pattern END = Pattern.compile("(succeed|fail|lost)(?: after (\\S+))?");
+  private static final Pattern END =
+      Pattern.compile(
+          "(succeed|fail|lost|approve|reject|exit (?:1?\\d?\\d|2[0-4]\\d|25[0-5]))(?: after (\\S+))?");
   private static final String TIME =
       "a date such as 2026-01-31, or a time such as 2026-01-31T12:00:00Z";
 
@@ -137,7 +165,7 @@ public final class TestFile {
     return new JobTest(
         name,
         fields.fullName("run").orElse(""),
-        fields.variables("params", Bounds.PARAMS_MAX),
+        params(fields),
         time(fields, "tick", false),
         from,
         to,
@@ -145,18 +173,34 @@ public final class TestFile {
         fields.variables("vars", ITEMS_MAX),
         real,
         fields.node("seed").map(seed -> text("seed", seed)).orElse(""),
+        fields.checked("kind", KINDS::contains, "one of " + String.join(", ", KINDS)).orElse(""),
+        mapAt(fields, "task-state", this::valuesByName),
         fields
             .node("expect")
             .map(expect -> expected(expect, between, real))
             .orElse(Expected.NOTHING));
   }
 
+  private static Map<String, String> params(Fields fields) {
+    return fields
+        .node("params")
+        .map(node -> fields.variables("params", YamlJson.flattenValues(node), Bounds.PARAMS_MAX))
+        .orElse(Map.of());
+  }
+
+  private Map<String, String> valuesByName(String task, YamlNode node) {
+    return textsByName(task, YamlJson.flattenValues(node));
+  }
+
   private boolean real(Fields fields, boolean between) {
     boolean real = fields.flag("real").orElse(false);
     if (between) {
-      refuse(fields, List.of("real"), "\"run\"");
+      refuse(fields, List.of("real", "kind", "task-state"), "\"run\"");
     }
-    refuse(fields, List.of(real ? "given" : "seed"), real ? "no " + REAL : REAL);
+    refuse(
+        fields,
+        real ? List.of("given", "kind", "task-state") : List.of("seed"),
+        real ? "no " + REAL : REAL);
     return real;
   }
 
@@ -194,10 +238,14 @@ public final class TestFile {
     List<YamlNode> items = node instanceof YamlNode.Sequence list ? list.items() : List.of(node);
     for (YamlNode item : items) {
       if (item instanceof YamlNode.Mapping values) {
-        ends.add(new End(AttemptState.SUCCEEDED, 0, values(task, values)));
+        ends.add(new End(Outcome.exited(0).with(values(task, values)), 0));
         continue;
       }
       String text = first(item);
+      if (text.equals("no-answer")) {
+        ends.add(End.NEVER);
+        continue;
+      }
       Matcher end = END.matcher(text);
       OptionalLong after =
           end.matches() && end.group(2) != null ? Spans.parse(end.group(2)) : OptionalLong.of(0);
@@ -205,12 +253,13 @@ public final class TestFile {
         problems.add(
             node.place(),
             ErrorCode.JOB_INVALID_VALUE,
-            ("an attempt of %s must end with succeed, fail or lost, as in [fail after 5m,"
+            ("an attempt of %s must end with succeed, fail, lost, exit CODE, approve, reject or"
+                    + " no-answer, as in [fail after 5m,"
                     + " succeed], or set task outputs, as in {rows: 12}")
                 .formatted(Problems.quote(task)));
         return ends;
       }
-      ends.add(new End(state(end.group(1)), after.getAsLong(), Map.of()));
+      ends.add(new End(outcome(end.group(1)), after.getAsLong()));
     }
     return ends;
   }
@@ -218,24 +267,28 @@ public final class TestFile {
   private Map<String, String> values(String task, YamlNode.Mapping values) {
     Map<String, String> handedOn = new LinkedHashMap<>();
     for (YamlNode.Entry entry : values.entries()) {
-      if (Bounds.isVariable(entry.key().text()) && entry.value() instanceof YamlNode.Scalar text) {
-        handedOn.put(entry.key().text(), text.text());
+      if (Bounds.isVariable(entry.key().text())) {
+        ValueType type =
+            entry.value() instanceof YamlNode.Scalar ? ValueType.UNKNOWN : ValueType.JSON;
+        new TypedValue(first(YamlJson.flatten(entry.value())), type)
+            .putInto(handedOn, entry.key().text());
       } else {
         problems.add(
             entry.key().place(),
             ErrorCode.JOB_INVALID_VALUE,
-            "the outputs of %s must be a map of names to strings, as in {rows: 12}"
+            "the outputs of %s must be a map of names to values, as in {rows: 12}"
                 .formatted(Problems.quote(task)));
       }
     }
     return handedOn;
   }
 
-  private static AttemptState state(String word) {
+  private static Outcome outcome(String word) {
     return switch (word) {
-      case "succeed" -> AttemptState.SUCCEEDED;
-      case "fail" -> AttemptState.FAILED;
-      default -> AttemptState.LOST;
+      case "succeed", "approve" -> Outcome.exited(0);
+      case "fail", "reject" -> Outcome.exited(1);
+      case "lost" -> Outcome.lost("simulated by the test");
+      default -> Outcome.exited(Integer.parseInt(word.substring("exit ".length())));
     };
   }
 
@@ -252,11 +305,15 @@ public final class TestFile {
 
   private Expected expected(YamlNode node, boolean between, boolean real) {
     Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
-    refuse(fields, List.of(real ? "alerts" : "sql"), real ? "no " + REAL : REAL);
+    refuse(
+        fields,
+        real ? List.of("alerts", "runs", "task-state") : List.of("sql"),
+        real ? "no " + REAL : REAL);
     if (between) {
-      refuse(fields, List.of("state", "tasks", "order", "assets", "values"), "\"run\"");
+      refuse(
+          fields, List.of("state", "tasks", "order", "assets", "values", "task-state"), "\"run\"");
     } else {
-      refuse(fields, List.of("runs", "times"), "\"from\" and \"to\"");
+      refuse(fields, List.of("times"), "\"from\" and \"to\"");
     }
     return new Expected(
         fields.node("state").map(state -> word(state, RunState.values())).orElse(""),
@@ -267,9 +324,10 @@ public final class TestFile {
         mapAt(fields, "runs", this::text),
         mapAt(fields, "times", (job, times) -> texts(times)),
         mapAt(fields, "assets", this::text),
-        mapAt(fields, "values", this::textsByName),
+        mapAt(fields, "values", this::valuesByName),
         mapAt(fields, "alerts", this::textsByName),
-        mapAt(fields, "sql", this::text));
+        mapAt(fields, "sql", this::text),
+        mapAt(fields, "task-state", this::valuesByName));
   }
 
   private String word(YamlNode node, Enum<?>[] states) {

@@ -1,0 +1,128 @@
+package dev.signalbox.cli.pipeline;
+
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.testing.JobTest.End;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The results of simulated tasks: those that a test gives, and defaults for the others. */
+record Stubs(Map<String, List<End>> given) {
+  static final Stubs NONE = new Stubs(Map.of());
+
+  /** The output that ends a wait for a query. */
+  private static final String READY = "ready";
+
+  private static final Pattern OWN_OUTPUT = Pattern.compile("\\bself\\.(\\w+)");
+
+  /** Adds a job that does nothing for each one that is only started, and was not loaded. */
+  static List<JobDefinition> withStartedJobs(List<JobDefinition> jobs) {
+    Map<String, Map<String, String>> missing = new TreeMap<>();
+    for (JobDefinition job : jobs) {
+      for (TaskSpec task : job.spec().tasks()) {
+        if (task.startsRun() && task.action() instanceof Action.SubJob call) {
+          Map<String, String> params = missing.computeIfAbsent(call.name(), _ -> new TreeMap<>());
+          call.params().keySet().forEach(name -> params.put(name, ""));
+        }
+      }
+    }
+    jobs.forEach(job -> missing.remove(job.spec().name()));
+    List<JobDefinition> all = new ArrayList<>(jobs);
+    List<TaskSpec> nothing = List.of(TaskSpec.of("stub", new Action.Script("true")));
+    missing.forEach(
+        (name, params) ->
+            all.add(
+                new JobDefinition(
+                    new JobSpec(name, params, JobSpec.QUEUE_DEFAULT, 0, nothing), 0, name, "")));
+    return all;
+  }
+
+  /** Makes a task run once if it repeats until outputs of which the test gives none. */
+  JobDefinition adapt(JobDefinition job) {
+    JobSpec spec = job.spec().withTasks(job.spec().tasks().stream().map(this::adapt).toList());
+    return new JobDefinition(
+        spec,
+        job.priority(),
+        job.schedule(),
+        job.alerts(),
+        job.text(),
+        job.directory(),
+        job.worker(),
+        job.metadata());
+  }
+
+  private TaskSpec adapt(TaskSpec task) {
+    List<String> awaited = awaitedOutputs(task);
+    return awaited.isEmpty()
+            || given.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(end -> awaited.stream().anyMatch(end.values()::containsKey))
+            || waitsForQuery(task)
+        ? task
+        : task.with(TaskOption.REPEAT, new Repeat("1 == 1", 0, 1, 0));
+  }
+
+  private static List<String> awaitedOutputs(TaskSpec task) {
+    return OWN_OUTPUT
+        .matcher(task.get(TaskOption.REPEAT).until())
+        .results()
+        .map(match -> match.group(1))
+        .toList();
+  }
+
+  private static boolean waitsForQuery(TaskSpec task) {
+    return task.action() instanceof Action.Sql && awaitedOutputs(task).contains(READY);
+  }
+
+  /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
+  End end(Run run, int task, int attempt, long nowMs) {
+    TaskSpec spec = run.taskSpec(task);
+    Stream<String> names =
+        given.isEmpty() ? Stream.empty() : new TaskGroups(run.spec()).lineage(spec).stream();
+    End end =
+        names
+            .map(name -> given.getOrDefault(name, List.of()))
+            .filter(ends -> !ends.isEmpty())
+            .findFirst()
+            .map(ends -> ends.get(Math.min(attempt, ends.size()) - 1))
+            .orElseGet(() -> byDefault(run, task, nowMs));
+    return waitsForQuery(spec) && end.outcome().equals(Outcome.exited(0))
+        ? new End(end.outcome().with(Map.of(READY, "true")), end.afterMs())
+        : end;
+  }
+
+  private static End byDefault(Run run, int task, long nowMs) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!(spec.action() instanceof Action.WaitFor wait) || wait.isProbe() || spec.isApproval()) {
+      return new End(Outcome.exited(0), 0);
+    }
+    if (wait.delayMs() > 0) {
+      // The state machine ends a delay.
+      return End.NEVER;
+    }
+    try {
+      String time = ((Action.WaitFor) Parameters.resolve(spec, run.inputs(task)).action()).time();
+      OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
+      return dueMs.isPresent()
+          ? new End(Outcome.exited(0), Math.max(0, dueMs.getAsLong() - nowMs))
+          : new End(Outcome.failed(time + " is not a time"), 0);
+    } catch (Parameters.UnknownParameterException e) {
+      return new End(Outcome.failed(e.explanation()), 0);
+    }
+  }
+}

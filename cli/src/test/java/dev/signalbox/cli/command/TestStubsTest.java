@@ -1,0 +1,152 @@
+package dev.signalbox.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.cli.Sessions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TestStubsTest {
+  private static final String APPROVAL =
+      """
+      tasks:
+        review: {wait-for: {approval: Go, inputs: {to: {choices: [a, b], default: a}}}, timeout: 1d}
+        publish: {needs: review, script: x}
+      """;
+  private static final String STATE =
+      """
+      tasks:
+        load: {state: {id: "0"}, retries: 1, exit-codes: {skip: 99, no-retry: 2}, script: x}
+      """;
+
+  @TempDir Path directory;
+
+  /** Each line has the keys of one test, except {@code run}. */
+  private String test(String job, String lines) throws IOException {
+    StringBuilder file = new StringBuilder("tests:\n");
+    List<String> tests = lines.lines().toList();
+    for (int i = 0; i < tests.size(); i++) {
+      file.append("  line %s: {run: j, %s}\n".formatted(i + 1, tests.get(i)));
+    }
+    Files.writeString(directory.resolve("j.yaml"), job);
+    Files.writeString(directory.resolve("j.test.yaml"), file);
+    var ended = new Sessions(directory).run("test", ".");
+    return ended.out() + ended.err();
+  }
+
+  private void passes(String job, String lines) throws IOException {
+    assertThat(test(job, lines)).contains(lines.lines().count() + " passed, 0 failed");
+  }
+
+  @Test
+  void approvalsAreAnsweredAsGiven() throws IOException {
+    passes(
+        APPROVAL,
+        """
+        expect: {state: succeeded, values: {review: {to: a, by: test}}}
+        given: {review: {to: b}}, expect: {values: {review: {to: b}}}
+        given: {review: [lost, approve after 1h]}, expect: {state: succeeded}
+        given: {review: approve after 2d}, expect: {state: failed}
+        given: {review: reject}, expect: {tasks: {review: failed, publish: skipped}}
+        given: {review: no-answer}, expect: {state: failed}
+        """);
+    passes(
+        APPROVAL.replace(", timeout: 1d", ""),
+        "given: {review: no-answer}, expect: {state: running, tasks: {publish: waiting}}");
+  }
+
+  @Test
+  void aRejectedItemOfAnOptionalApprovalSkipsLaterTasks() throws IOException {
+    passes(
+        APPROVAL.replace("timeout: 1d", "optional: true, for-each: [x, y], at-most: 1"),
+        "given: {review.y: reject}, expect: {state: succeeded, tasks: {publish: skipped}}");
+  }
+
+  @Test
+  void anOptionalApprovalThatCannotOpenSkipsLaterTasks() throws IOException {
+    for (String key : List.of("if: tasks.a.missing", "for-each: '${tasks.a.missing}'")) {
+      passes(
+          APPROVAL.replace("timeout: 1d", "optional: true, needs: a, " + key) + "  a: {script: x}",
+          "expect: {tasks: {publish: skipped}}");
+    }
+  }
+
+  @Test
+  void exitCodesAndTaskState() throws IOException {
+    passes(
+        STATE,
+        """
+        given: {load: exit 99}, expect: {tasks: {load: skipped}, task-state: {load: {id: 0}}}
+        given: {load: [exit 2 after 1m, succeed]}, expect: {state: failed}
+        given: {load: [exit 3, {id: 9}]}, expect: {task-state: {load: {id: 9}}}
+        task-state: {load: {id: 4}}, given: {load: fail}, expect: {task-state: {load: {id: 4}}}
+        """);
+  }
+
+  @Test
+  void mistakesAreReported() throws IOException {
+    assertThat(test(APPROVAL, "given: {review: {to: c}}, expect: {}"))
+        .contains("no valid answer for task review", "the input \"to\" must be");
+    assertThat(test(STATE, "task-state: {lod: {id: 4}}, expect: {task-state: {load: {id: 4}}}"))
+        .contains("no task state \"lod.id\"", "task state load.id: expected 4, was 0");
+    assertThat(test(STATE, "kind: other, given: {load: exit 256}, expect: {}"))
+        .contains("exit CODE", "one of manual");
+  }
+
+  @Test
+  void waitsPoolsAndRepetitionsNeedNoSetUp() throws IOException {
+    passes(
+        """
+        tasks:
+          query: {wait-for: {sql: select 1, every: 1m}, timeout: 1h}
+          pages: {repeat: {until: self.page >= 2}, pool: {name: db, weight: 3}, script: x}
+          nine: {wait-for: {time: "09:00"}}
+          pause: {wait-for: {delay: 2h}}
+          a: {needs: nine, script: x}
+          b: {needs: pause, script: x}
+        """,
+        """
+        expect: {state: succeeded, order: [b, a]}
+        tick: "2026-01-01T08:00:00Z", expect: {order: [a, b]}
+        given: {pages: [{page: 1}, {page: 2}]}, expect: {state: succeeded, order: [pages, pages]}
+        given: {query: [{ready: 0}, succeed]}, expect: {state: succeeded, order: [query, query]}
+        given: {query: {ready: false}}, expect: {tasks: {query: failed}}
+        """);
+  }
+
+  @Test
+  void listsKeepTheirType() throws IOException {
+    passes(
+        """
+        params: {all: {type: list, default: []}}
+        tasks:
+          a: {if: "${params.all | length} == 2", script: x}
+          b: {needs: a, for-each: "${tasks.a.out.names}", script: x}
+        """,
+        """
+        params: {all: [1, 2]}, given: {a: {out: {names: [x, y]}}}, \
+        expect: {order: [b.x, b.y], values: {a: {out: {names: [x, y]}}}}
+        """);
+  }
+
+  @Test
+  void anEventRunStartsAJobThatIsNotLoaded() throws IOException {
+    passes(
+        """
+        tasks:
+          start: {job: other, params: {day: "${run.date}"}, wait: false, if: run.kind == "event"}
+          last: {if: run.kind != "backfill" && run.kind != "scheduled", script: x}
+        """,
+        """
+        expect: {runs: {other: 0}}
+        kind: event, given: {last: fail after 1h}, expect: {state: failed, runs: {other: 1}}
+        kind: event, expect: {state: succeeded, order: [start]}
+        kind: backfill, expect: {tasks: {last: skipped}}
+        kind: scheduled, expect: {tasks: {last: skipped}}
+        """);
+  }
+}
