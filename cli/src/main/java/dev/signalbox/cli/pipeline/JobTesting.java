@@ -3,8 +3,10 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -155,6 +157,9 @@ public final class JobTesting {
     }
     Submission submission = submission(job.get());
     SubmissionCheck.check(submission).forEach(problem -> differences.add(problem.toString()));
+    if (test.real()) {
+      test.given().forEach(this::requireAnswer);
+    }
     if (!differences.isEmpty()) {
       return;
     }
@@ -167,14 +172,47 @@ public final class JobTesting {
     }
   }
 
+  /** Checked before anything runs, because a task that seems to be stubbed would really run. */
+  private void requireAnswer(String task, List<JobTest.End> ends) {
+    boolean immediate =
+        ends.size() == 1
+            && ends.getFirst().outcome().state() != AttemptState.LOST
+            && (ends.getFirst().afterMs() == 0 || ends.contains(JobTest.End.NEVER));
+    if (!immediate || !isApproval(fullName(test.job()), task)) {
+      differences.add(
+          "task "
+              + task
+              + ": with real tasks, \"given\" takes only approvals, each with one answer and no duration");
+    }
+  }
+
+  private boolean isApproval(String job, String name) {
+    for (TaskSpec task :
+        job(job).<List<TaskSpec>>map(each -> each.spec().tasks()).orElse(List.of())) {
+      boolean within = name.startsWith(task.name() + ".");
+      if (task.isApproval() && (within || (task.name() + ".").startsWith(name + "."))) {
+        return true;
+      }
+      if (within && task.action() instanceof Action.SubJob nested) {
+        String rest = name.substring(task.name().length() + 1);
+        return isApproval(
+            nested.name(), task.fanOut().isDue() ? rest.substring(rest.indexOf('.') + 1) : rest);
+      }
+    }
+    return false;
+  }
+
   private void real(TestNode node, Submission submission) {
     node.keep(jobs.stream().map(JobDefinition::spec).toList(), variables());
     if (!test.seed().isBlank()) {
       node.sql(test.seed());
     }
-    ObservedRun run = node.run(fullName(test.job()), submission.params());
-    coverage.add(fullName(test.job()), run);
+    String job = fullName(test.job());
+    test.taskState().forEach((task, values) -> node.setState(job, task, values));
+    ObservedRun run = node.run(job, submission.params(), new Stubs(test.given())::answer);
+    coverage.add(job, run);
     check(run);
+    taskState(node.taskState(job));
     test.expected()
         .sql()
         .forEach(

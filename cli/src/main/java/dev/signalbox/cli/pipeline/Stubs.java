@@ -106,6 +106,17 @@ record Stubs(Map<String, List<End>> given) {
         : end;
   }
 
+  /** The answer to a real approval, which may be given for its loop or its nested job. */
+  End answer(String task) {
+    List<End> ends = given.getOrDefault(task, List.of());
+    if (!ends.isEmpty()) {
+      return ends.getFirst();
+    }
+    return task.contains(".")
+        ? answer(task.substring(0, task.lastIndexOf('.')))
+        : new End(Outcome.exited(0), 0);
+  }
+
   private static End byDefault(Run run, int task, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
     if (!(spec.action() instanceof Action.WaitFor wait) || wait.isProbe() || spec.isApproval()) {

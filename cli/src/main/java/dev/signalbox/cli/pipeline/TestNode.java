@@ -3,8 +3,10 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.jobfile.testing.JobTest.End;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Where the tasks of one test really run. What it refuses is an {@link IllegalArgumentException}
@@ -27,8 +29,13 @@ public interface TestNode extends AutoCloseable {
   /** Runs a program on the default database, and gives its results as CSV. */
   String sql(String program);
 
-  /** Runs a job to its end. */
-  ObservedRun run(String job, Map<String, String> params);
+  /** Runs a job to its end, and answers each approval as the function says for its task. */
+  ObservedRun run(String job, Map<String, String> params, Function<String, End> answers);
+
+  void setState(String job, String task, Map<String, String> values);
+
+  /** By task, including initial values. */
+  Map<String, Map<String, String>> taskState(String job);
 
   /** What the run has printed if it did not succeed. */
   String failureLog();

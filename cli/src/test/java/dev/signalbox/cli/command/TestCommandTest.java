@@ -222,14 +222,14 @@ class TestCommandTest {
               a:
                 run: nightly
                 given: {load: explode}
-                expect: {state: done, runs: {nightly: 3}}
+                expect: {state: done, times: {nightly: 3}}
               b: {expect: {}}
             """);
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err())
         .contains("./nightly.test.yaml:4:19: SB-JOB-403: an attempt of \"load\" must end with")
         .contains("\"done\" is not a valid state; expected one of queued, running, succeeded")
-        .contains("\"runs\" is only valid in tests with \"from\" and \"to\"")
+        .contains("\"times\" is only valid in tests with \"from\" and \"to\"")
         .contains("test \"b\" needs either \"run\"");
   }
 

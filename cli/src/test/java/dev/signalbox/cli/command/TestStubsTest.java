@@ -93,6 +93,8 @@ class TestStubsTest {
         .contains("no valid answer for task review", "the input \"to\" must be");
     assertThat(test(STATE, "task-state: {lod: {id: 4}}, expect: {task-state: {load: {id: 4}}}"))
         .contains("no task state \"lod.id\"", "task state load.id: expected 4, was 0");
+    assertThat(test(APPROVAL, "real: true, given: {publish: fail}, expect: {}"))
+        .contains("takes only approvals");
     assertThat(test(STATE, "kind: other, given: {load: exit 256}, expect: {}"))
         .contains("exit CODE", "one of manual");
   }

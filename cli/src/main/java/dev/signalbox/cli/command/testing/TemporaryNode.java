@@ -3,10 +3,16 @@ package dev.signalbox.cli.command.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
+import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.LimitServiceGrpc;
+import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.SetPoolRequest;
+import dev.signalbox.api.v1.SetTaskStateRequest;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.Task;
+import dev.signalbox.api.v1.TaskStateServiceGrpc;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.cli.command.run.RunFiles;
 import dev.signalbox.cli.local.LocalNode;
@@ -21,9 +27,15 @@ import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.jobfile.testing.JobTest.End;
 import dev.signalbox.jobfile.yaml.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,6 +49,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.Stream;
 
@@ -45,12 +58,15 @@ import java.util.stream.Stream;
  * either.
  */
 final class TemporaryNode implements TestNode {
+  private static final long POLL_MS = 100;
+
   private final ToIntBiFunction<ProcessContext, List<String>> cli;
   private final ProcessContext outer;
   private final Path testDirectory;
   private final Path directory;
   private final TargetOptions target = new TargetOptions();
   private String failureLog = "";
+  private boolean hasApprovals;
 
   private record Ended(int code, String out, String err) {}
 
@@ -87,6 +103,11 @@ final class TemporaryNode implements TestNode {
             session.of(VariableServiceGrpc::newBlockingStub, stub -> stub.set(set));
           });
       for (JobSpec job : jobs) {
+        hasApprovals |= job.tasks().stream().anyMatch(TaskSpec::isApproval);
+        for (String pool : TestNode.pools(job)) {
+          var set = SetPoolRequest.newBuilder().setName(pool).setSlots(PoolUse.SLOTS_MAX).build();
+          session.of(LimitServiceGrpc::newBlockingStub, stub -> stub.setPool(set));
+        }
         JobSpec inDefaultQueue = job.as(job.name(), JobSpec.QUEUE_DEFAULT, job.timeoutMs());
         apply.addDocumentsBuilder().setText(JsonWriter.of(JobWriter.document(inDefaultQueue, 0)));
       }
@@ -106,16 +127,89 @@ final class TemporaryNode implements TestNode {
   }
 
   @Override
-  public ObservedRun run(String job, Map<String, String> params) {
-    List<String> line = new ArrayList<>(List.of("run", "--quiet", job));
+  public void setState(String job, String task, Map<String, String> values) {
+    var set =
+        SetTaskStateRequest.newBuilder().setJob(job).setTask(task).putAllValues(values).build();
+    try (Session session = Session.open(outer, target)) {
+      session.of(TaskStateServiceGrpc::newBlockingStub, stub -> stub.set(set));
+    } catch (CliException e) {
+      throw e.exitCode() == ExitCode.USAGE ? new IllegalArgumentException(e.line(), e) : e;
+    }
+  }
+
+  @Override
+  public Map<String, Map<String, String>> taskState(String job) {
+    Map<String, Map<String, String>> all = new HashMap<>();
+    var list = ListTaskStatesRequest.newBuilder().setJob(job);
+    try (Session session = Session.open(outer, target)) {
+      do {
+        var page =
+            session.of(TaskStateServiceGrpc::newBlockingStub, stub -> stub.list(list.build()));
+        page.getStatesList().forEach(each -> all.put(each.getTask(), each.getValuesMap()));
+        list.setPageToken(page.getNextPageToken());
+      } while (!list.getPageToken().isEmpty());
+    }
+    return all;
+  }
+
+  @Override
+  public ObservedRun run(String job, Map<String, String> params, Function<String, End> answers) {
+    List<String> line =
+        new ArrayList<>(hasApprovals ? List.of("submit", job) : List.of("run", "--quiet", job));
     params.forEach((name, value) -> line.add("--param=" + name + "=" + value));
     Ended ended = command(directory, line);
     if (ended.code() == ExitCode.USAGE) {
       throw new IllegalArgumentException("the run was rejected:\n" + ended.err());
     }
+    if (hasApprovals) {
+      boolean succeeded = answerUntilEnd(job, answers).getState().equals("SUCCEEDED");
+      ended = succeeded ? new Ended(0, "", "") : command(directory, List.of("logs", job));
+    }
     failureLog = ended.out() + ended.err();
     try (Session session = Session.open(outer, target)) {
       return observed(session.call(stub -> stub.get(GetRequest.newBuilder().setRun(job).build())));
+    }
+  }
+
+  private Run answerUntilEnd(String job, Function<String, End> answers) {
+    try (Session session = Session.open(outer, target)) {
+      while (true) {
+        Run run = session.call(stub -> stub.get(GetRequest.newBuilder().setRun(job).build()));
+        if (RunState.valueOf(run.getState()).terminal()) {
+          return run;
+        }
+        run.getTasksList().stream()
+            .filter(task -> task.getApproval().getOpen())
+            .forEach(task -> answer(run.getId(), task.getName(), answers.apply(task.getName())));
+        Thread.sleep(POLL_MS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CliException(ExitCode.INTERRUPTED, "the test was interrupted", e);
+    }
+  }
+
+  private void answer(String run, String task, End end) {
+    if (end.equals(End.NEVER)) {
+      return;
+    }
+    var answer =
+        ApprovalAnswer.newBuilder()
+            .setRun(run)
+            .setTask(task)
+            .setAuthor("test")
+            .putAllInputs(ValueType.visible(end.values()))
+            .build();
+    try (Session session = Session.open(outer, target)) {
+      session.call(
+          stub ->
+              end.outcome().state() == AttemptState.SUCCEEDED
+                  ? stub.approve(answer)
+                  : stub.reject(answer));
+    } catch (CliException e) {
+      throw e.exitCode() == ExitCode.USAGE
+          ? new IllegalArgumentException("task " + task + ": " + e.line(), e)
+          : e;
     }
   }
 

@@ -197,10 +197,7 @@ public final class TestFile {
     if (between) {
       refuse(fields, List.of("real", "kind", "task-state"), "\"run\"");
     }
-    refuse(
-        fields,
-        real ? List.of("given", "kind", "task-state") : List.of("seed"),
-        real ? "no " + REAL : REAL);
+    refuse(fields, List.of(real ? "kind" : "seed"), real ? "no " + REAL : REAL);
     return real;
   }
 
@@ -305,10 +302,7 @@ public final class TestFile {
 
   private Expected expected(YamlNode node, boolean between, boolean real) {
     Fields fields = Fields.of(problems, "\"expect\"", node, EXPECT_KEYS);
-    refuse(
-        fields,
-        real ? List.of("alerts", "runs", "task-state") : List.of("sql"),
-        real ? "no " + REAL : REAL);
+    refuse(fields, real ? List.of("alerts", "runs") : List.of("sql"), real ? "no " + REAL : REAL);
     if (between) {
       refuse(
           fields, List.of("state", "tasks", "order", "assets", "values", "task-state"), "\"run\"");

@@ -119,6 +119,41 @@ class ScheduleTest {
             "ok      only", "line 2: expected \"ann,13\", was \"ann,12\"", "1 passed, 1 failed");
   }
 
+  @Test
+  void aTestWithRealTasksHasPoolsApprovalsAndState() throws Exception {
+    Files.writeString(
+        temp.resolve("j.yaml"),
+        """
+        tasks:
+          review: {wait-for: {approval: Go, inputs: {step: {type: integer, default: 1}}}}
+          load:
+            needs: review
+            pool: db
+            state: {id: "0"}
+            env: {ID: "${state.id}", STEP: "${tasks.review.step}"}
+            script: echo "id=$((ID + STEP))" >>"$SIGNALBOX_VALUES"
+          next: {needs: load, job: other, wait: false}
+        """);
+    Files.writeString(
+        temp.resolve("j.test.yaml"),
+        """
+        tests:
+          approved:
+            run: j
+            real: true
+            task-state: {load: {id: 40}}
+            given: {review: {step: 2}}
+            expect: {state: succeeded, task-state: {load: {id: 42}}}
+          rejected:
+            run: j
+            real: true
+            given: {review: reject}
+            expect: {state: failed, task-state: {load: {id: 0}}}
+        """);
+    Launcher.Result result = Launcher.run("test", temp.toString());
+    assertThat(result.out() + result.err()).contains("2 passed, 0 failed");
+  }
+
   private static String block(String text, String firstLine) {
     int start = text.indexOf(firstLine);
     return text.substring(start, text.indexOf("```", start));
