@@ -74,11 +74,12 @@ function RetryForm({ run, task }) {
 
   const version = html`<${Notice} tone="busy">This run used version ${run.jobVersion}, and the job now has version ${newer}.<//>
     <${Checkbox} checked=${latest} onValue=${setLatest}>Use version ${newer}<//>`;
+  const nested = html`<${Checkbox} checked=${latest} onValue=${setLatest}>Use the new version of ${run.changedJobs?.join(', ')}<//>`;
   return html`<${DialogForm} title="Retry ${name} ${id}" action="Retry" disabled=${!changed.length && (!plan.data || plan.outdated)}
     onSubmit=${submit}>
     <${Field} label="Tasks to run" value=${scope} options=${scopes} onValue=${setScope}
       help="The retry is a new run. It reuses the outputs and artifacts of the other tasks." />
-    ${newer && version}
+    ${newer ? version : declared && run.changedJobs && nested}
     <${Problem} error=${plan.error} />${plan.data && !plan.error && drawPlan(plan.data)}
     ${editable.map((key) => {
       const parameter = fields.find((each) => each.name === key);

@@ -1,5 +1,7 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskFiles;
 import dev.signalbox.jobfile.template.RunAssets;
@@ -28,6 +30,20 @@ public record ObservedRun(
       String name = run.taskSpec(task).name();
       tasks.put(name, run.task(task).state().name());
       run.task(task).last().ifPresent(attempt -> values.put(name, attempt.values()));
+    }
+    // A loop over a plain list has no task of its own, so it gets the worst state of its items.
+    TaskGroups groups = new TaskGroups(run.spec());
+    List<String> worstLast =
+        List.of("SUCCEEDED", "SKIPPED", "CANCELLED", "FAILED", "WAITING", "READY", "RUNNING");
+    for (TaskSpec item : run.spec().tasks()) {
+      groups.lineage(item).stream()
+          .filter(name -> run.spec().indexOf(name) < 0)
+          .forEach(
+              loop ->
+                  tasks.merge(
+                      loop,
+                      tasks.getOrDefault(item.name(), ""),
+                      (a, b) -> worstLast.indexOf(a) > worstLast.indexOf(b) ? a : b));
     }
     return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run));
   }

@@ -15,6 +15,12 @@ public final class RetryText {
     return "the job now has version " + version + "; to use it, retry with --latest";
   }
 
+  public static String changedJobs(List<String> jobs) {
+    return "nested jobs have changed: "
+        + String.join(", ", jobs)
+        + "; to use them, retry with --latest";
+  }
+
   public static String plan(String run, RetryPlan plan) {
     StringBuilder text = new StringBuilder("retry of ").append(run);
     text.append(plan.getVersion() == 0 ? "" : " with version " + plan.getVersion());

@@ -171,6 +171,9 @@ public final class RunText {
         ? "\n"
             + style.dim("see: signalbox logs " + target + "; to retry: signalbox retry " + target)
             + "\n"
+            + (run.getChangedJobsCount() == 0
+                ? ""
+                : style.dim(RetryText.changedJobs(run.getChangedJobsList())) + "\n")
             + (run.getNewerVersion() == 0
                 ? ""
                 : style.dim(RetryText.newerVersion(run.getNewerVersion())) + "\n")

@@ -151,4 +151,11 @@ class TestStubsTest {
         kind: scheduled, expect: {tasks: {last: skipped}}
         """);
   }
+
+  @Test
+  void aPlainLoopHasTheStateOfItsItems() throws IOException {
+    passes(
+        "tasks: {items: {for-each: [a, b], script: x}}",
+        "given: {items.a: fail}, expect: {tasks: {items: failed}}");
+  }
 }

@@ -202,7 +202,7 @@ public enum ErrorCode {
   POLICY_NOT_FOUND("SB-POLICY-404", Status.NOT_FOUND, Retry.NO, "the namespace has no [policy](../operations/policies.md)", "set one with `signalbox namespace policy set`"),
   POLICY_OS_USER_FAILED("SB-POLICY-500", Status.NONE, Retry.NO, "the worker cannot run the task as the policy's OS user, or that user cannot access the task's files", "[prepare the machine](../operations/policies.md#preparing-servers-and-workers) as the message says"),
   POOL_NOT_FOUND("SB-POOL-404", Status.NOT_FOUND, Retry.NO, "the [pool](../guides/limits.md#pools) does not exist", "create it with `signalbox pool set`"),
-  POOL_IN_USE("SB-POOL-409", Status.CONFLICT, Retry.NO, "a pool cannot be deleted, because unfinished tasks use it", "wait for their runs, or cancel them"),
+  POOL_IN_USE("SB-POOL-409", Status.CONFLICT, Retry.NO, "a pool cannot be deleted, because registered jobs or unfinished tasks use it", "change those jobs, and wait for their runs"),
   TOO_MANY_POOLS("SB-POOL-429", Status.EXHAUSTED, Retry.NO, "the cluster has 10,000 pools", "delete unused pools"),
   PYTHON_RUN_FAILED("SB-PYTHON-001", Status.NONE, Retry.NO, "the [Python client](../guides/python.md#errors) waited for a run that failed", "read the reason in the message, and the run's logs"),
   PYTHON_RUN_CANCELLED("SB-PYTHON-002", Status.NONE, Retry.NO, "the Python client waited for a run that was cancelled", "read the reason in the message"),

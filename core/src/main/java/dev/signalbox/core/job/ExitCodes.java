@@ -2,7 +2,10 @@ package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -10,13 +13,16 @@ import java.util.stream.IntStream;
  *
  * @param skip the task is skipped
  * @param noRetry the task fails without further attempts
+ * @param retryAfterMs by code, a delay that replaces that of the retry policy
  */
-public record ExitCodes(List<Integer> skip, List<Integer> noRetry) {
-  public static final ExitCodes NONE = new ExitCodes(List.of(), List.of());
+public record ExitCodes(
+    List<Integer> skip, List<Integer> noRetry, Map<Integer, Long> retryAfterMs) {
+  public static final ExitCodes NONE = new ExitCodes(List.of(), List.of(), Map.of());
 
   public ExitCodes {
     skip = List.copyOf(skip);
     noRetry = List.copyOf(noRetry);
+    retryAfterMs = Collections.unmodifiableMap(new TreeMap<>(retryAfterMs));
   }
 
   void write(ByteWriter out) {
@@ -24,10 +30,17 @@ public record ExitCodes(List<Integer> skip, List<Integer> noRetry) {
       out.varint(codes.size());
       codes.forEach(out::u8);
     }
+    retryAfterMs.forEach((code, ms) -> out.u8(code).varint(ms));
   }
 
   static ExitCodes read(ByteReader in) {
-    return new ExitCodes(readCodes(in), readCodes(in));
+    List<Integer> skip = readCodes(in);
+    List<Integer> noRetry = readCodes(in);
+    Map<Integer, Long> delays = new TreeMap<>();
+    while (in.remaining() > 0) {
+      delays.put(in.u8(), in.varint());
+    }
+    return new ExitCodes(skip, noRetry, delays);
   }
 
   private static List<Integer> readCodes(ByteReader in) {

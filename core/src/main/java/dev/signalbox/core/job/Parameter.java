@@ -10,6 +10,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -85,7 +86,7 @@ public record Parameter(
     List<String> items =
         type == Type.LIST ? JsonArray.items(value).orElse(List.of()) : List.of(value);
     String each = type == Type.LIST ? "a list whose items are each " : "";
-    if (!choices.isEmpty() && !choices.containsAll(items)) {
+    if (!choices.isEmpty() && !items.stream().allMatch(this::isChoice)) {
       return Optional.of(each + "one of " + String.join(", ", choices));
     }
     if (!type.fits(value)) {
@@ -94,6 +95,14 @@ public record Parameter(
     return items.stream().allMatch(constraints::matches)
         ? constraints.rangeProblem(type, value)
         : Optional.of(each + "a match for " + constraints.pattern());
+  }
+
+  /** Objects are equal whatever the order and spacing of their fields is. */
+  private boolean isChoice(String value) {
+    Optional<Map<String, String>> fields =
+        type.isJson() ? JsonArray.fields(value) : Optional.empty();
+    return choices.contains(value)
+        || (fields.isPresent() && choices.stream().map(JsonArray::fields).anyMatch(fields::equals));
   }
 
   void write(ByteWriter out) {

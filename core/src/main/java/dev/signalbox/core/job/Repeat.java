@@ -10,10 +10,16 @@ import dev.signalbox.core.codec.ByteWriter;
  * @param everyMs the delay before each repetition
  * @param atMost the maximum number of successful attempts
  * @param timeoutMs from the first attempt to the last; 0 is none
+ * @param inRounds the task is a nested job, which has a round instead of an attempt for each
+ *     repetition
  */
-public record Repeat(String until, long everyMs, int atMost, long timeoutMs) {
+public record Repeat(String until, long everyMs, int atMost, long timeoutMs, boolean inRounds) {
   public static final int COUNT_MAX = 1_000;
   public static final Repeat NONE = new Repeat("", 0, 0, 0);
+
+  public Repeat(String until, long everyMs, int atMost, long timeoutMs) {
+    this(until, everyMs, atMost, timeoutMs, false);
+  }
 
   public boolean isNone() {
     return until.isEmpty();
@@ -31,10 +37,10 @@ public record Repeat(String until, long everyMs, int atMost, long timeoutMs) {
   }
 
   void write(ByteWriter out) {
-    out.string(until).varint(everyMs).varint(atMost).varint(timeoutMs);
+    out.string(until).varint(everyMs).varint(atMost).varint(timeoutMs).bool(inRounds);
   }
 
   static Repeat read(ByteReader in) {
-    return new Repeat(in.string(), in.varint(), in.count(COUNT_MAX), in.varint());
+    return new Repeat(in.string(), in.varint(), in.count(COUNT_MAX), in.varint(), in.bool());
   }
 }

@@ -38,6 +38,7 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
       Map<String, Integer> places,
       List<List<Integer>> dependents,
       Map<String, List<Integer>> readers,
+      boolean hasTeardowns,
       boolean hasArtifacts) {}
 
   public static TaskGraph of(List<TaskSpec> tasks) {
@@ -102,6 +103,10 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
     return found;
   }
 
+  public boolean hasTeardowns() {
+    return tasks.size() > 1 && lookup().hasTeardowns();
+  }
+
   /** Whether any task declares or has inherited artifacts. */
   public boolean hasArtifacts() {
     return tasks.size() == 1 ? hasArtifacts(tasks.getFirst()) : lookup().hasArtifacts();
@@ -140,6 +145,10 @@ public final class TaskGraph extends AbstractList<TaskSpec> implements RandomAcc
       }
     }
     return new Lookup(
-        places, dependents, readers, tasks.stream().anyMatch(TaskGraph::hasArtifacts));
+        places,
+        dependents,
+        readers,
+        tasks.stream().anyMatch(task -> !task.get(TaskOption.TEARS_DOWN).isEmpty()),
+        tasks.stream().anyMatch(TaskGraph::hasArtifacts));
   }
 }

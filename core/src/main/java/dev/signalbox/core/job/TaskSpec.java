@@ -303,4 +303,12 @@ public record TaskSpec(
   public long attemptMs() {
     return action instanceof Action.WaitFor wait && wait.delayMs() > 0 ? wait.delayMs() : timeoutMs;
   }
+
+  /**
+   * Whether it is a nested job that repeats, or one round of it. The rounds are the items of a
+   * loop.
+   */
+  public boolean isRound() {
+    return get(TaskOption.REPEAT).inRounds();
+  }
 }

@@ -62,7 +62,8 @@ public final class Approvals {
   }
 
   static Outcome byDefault(TaskSpec task) {
-    return approved(task, Map.of(), "", "no answer within " + Spans.text(task.timeoutMs()));
+    return approved(
+        task, Map.of(), "", "by default, after no answer within " + Spans.text(task.timeoutMs()));
   }
 
   private static String message(String verb, String by, String reason) {
@@ -85,7 +86,7 @@ public final class Approvals {
                 .anyMatch(inner -> isOrContains(inner, jobs, seen)));
   }
 
-  /** The unanswered approval that a mark of the task would skip, or let later tasks overtake. */
+  /** The missing approval that a mark of the task would skip, or let later tasks overtake. */
   public static Optional<String> bypassedByMark(
       Run run, int task, TaskState mark, JobRegistry jobs) {
     BitSet affected = run.spec().tasks().upstream(task);
@@ -94,10 +95,23 @@ public final class Approvals {
       affected.or(run.spec().tasks().downstream(task));
     }
     return affected.stream()
-        .filter(each -> !run.task(each).state().terminal())
+        .filter(
+            each ->
+                !run.task(each).state().terminal()
+                    || (mark == TaskState.SUCCEEDED && isWithheld(run, each)))
         .mapToObj(run::taskSpec)
         .filter(each -> isOrContains(each, jobs))
         .map(TaskSpec::name)
         .findFirst();
+  }
+
+  /** Whether an approval has ended without success, and not by its own condition. */
+  private static boolean isWithheld(Run run, int task) {
+    Task ended = run.task(task);
+    return ended.state().failure()
+        || (ended.state() == TaskState.SKIPPED
+            && (!ended.attempts().isEmpty()
+                || Reuse.resultOf(run, task).isPresent()
+                || !(Triggers.byRule(run, task) instanceof Triggers.Verdict.Start)));
   }
 }

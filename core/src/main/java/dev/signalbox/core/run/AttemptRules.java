@@ -11,6 +11,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.Spans;
 import java.util.List;
+import java.util.Optional;
 
 /** Decides what follows an attempt: the end of its task, or another attempt. */
 record AttemptRules(Run run, int task, long nowMs, RunContext context) {
@@ -102,7 +103,8 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
         || (outcome.state() == AttemptState.LOST
             && spec.action() instanceof Action.WaitFor
             && hasRoom())) {
-      return new Next.Again(spec.retry().delayMs(tries, random));
+      return new Next.Again(
+          codes.retryAfterMs().getOrDefault(exitCode, spec.retry().delayMs(tries, random)));
     }
     // The tasks after an optional failure run, which a refused approval must prevent.
     boolean skips =
@@ -116,36 +118,55 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   }
 
   private Next repeat(Repeat repeat) {
-    try {
-      if (Condition.parse(repeat.until(), run.taskSpec(task))
-          .holds(Triggers.names(run, task, context))) {
-        return new Next.End(TaskState.SUCCEEDED, "");
-      }
-    } catch (Condition.ConditionException e) {
-      return new Next.End(
-          TaskState.FAILED,
-          ErrorCode.TASK_CONDITION_FAILED.message(
-              "its until condition cannot be evaluated: " + e.getMessage()));
-    }
-    if (run.stopped(task)) {
-      return new Next.End(TaskState.CANCELLED, "");
-    }
     List<Attempt> attempts = run.task(task).attempts();
     long count = attempts.stream().filter(each -> each.state() == AttemptState.SUCCEEDED).count();
     long elapsedMs = nowMs - attempts.getFirst().assignedMs();
-    boolean late = repeat.timeoutMs() > 0 && elapsedMs >= repeat.timeoutMs();
-    if (!late && count < repeat.atMost() && hasRoom()) {
-      return new Next.Again(repeat.delayMs(elapsedMs));
+    Optional<Next.End> end = endByCondition(repeat);
+    if (end.isPresent()) {
+      return end.get();
     }
+    if (repeat.timeoutMs() > 0 && elapsedMs >= repeat.timeoutMs()) {
+      return exhausted("timed out after " + Spans.text(repeat.timeoutMs()));
+    }
+    return count < repeat.atMost() && hasRoom()
+        ? new Next.Again(repeat.delayMs(elapsedMs))
+        : exhausted("the condition is still false after " + count + " attempts");
+  }
+
+  /** The end of a repeating nested job, whose rounds have all ended without a failure. */
+  Next.End afterRounds() {
+    Repeat repeat = run.taskSpec(task).get(TaskOption.REPEAT);
+    return endByCondition(repeat)
+        .orElseGet(
+            () -> exhausted("the condition is still false after " + repeat.atMost() + " rounds"));
+  }
+
+  private Optional<Next.End> endByCondition(Repeat repeat) {
+    try {
+      if (Condition.parse(repeat.until(), run.taskSpec(task))
+          .holds(Triggers.names(run, task, context))) {
+        return Optional.of(new Next.End(TaskState.SUCCEEDED, ""));
+      }
+    } catch (Condition.ConditionException e) {
+      return Optional.of(
+          new Next.End(
+              TaskState.FAILED,
+              ErrorCode.TASK_CONDITION_FAILED.message(
+                  "its until condition cannot be evaluated: " + e.getMessage())));
+    }
+    return run.stopped(task)
+        ? Optional.of(new Next.End(TaskState.CANCELLED, ""))
+        : Optional.empty();
+  }
+
+  private Next.End exhausted(String why) {
     return new Next.End(
         switch (run.taskSpec(task).get(TaskOption.ON_TIMEOUT)) {
           case FAIL -> TaskState.FAILED;
           case SKIP -> TaskState.SKIPPED;
           case SUCCEED -> TaskState.SUCCEEDED;
         },
-        late
-            ? "timed out after " + Spans.text(repeat.timeoutMs())
-            : "the condition is still false after " + count + " attempts");
+        why);
   }
 
   private String describe(Outcome outcome) {

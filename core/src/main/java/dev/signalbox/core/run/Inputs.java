@@ -42,6 +42,11 @@ final class Inputs {
       copy(reader.get(TaskOption.STATE), "state.", all);
       copy(run.task(task).stored(), "state.", all);
       run.task(task).attempts().forEach(attempt -> copy(attempt.values(), "self.", all));
+      if (reader.isRound() && reader.fanOut().isOfItem()) {
+        run.spec().tasks().needs(task).stream()
+            .filter(need -> run.taskSpec(need).fanOut().of().equals(reader.fanOut().of()))
+            .forEach(round -> copy(values(run, round), "self.", all));
+      }
       reader.get(TaskOption.READS).forEach(source -> read(run, reader, source, all));
     }
     return all;
@@ -155,7 +160,7 @@ final class Inputs {
       // What its unfinished attempts have written is only for its next attempt.
       return Map.of();
     }
-    if (!(spec.action() instanceof Action.SubJob)
+    if (!(spec.action() instanceof Action.SubJob || spec.isRound())
         || spec.startsRun()
         || Reuse.resultOf(run, task).isPresent()) {
       return run.values(task);

@@ -145,6 +145,20 @@ final class MadeTasks {
         made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
       }
     }
+    for (int i = 0; one.isRound() && i < made.size(); i++) {
+      // A failed round ends the repetition, even if that is optional as a whole.
+      TaskSpec round = made.get(i).with(TaskOption.OPTIONAL, false);
+      made.set(
+          i,
+          i == 0
+              ? round
+              : round
+                  .withNeeds(made.get(i - 1).name())
+                  .withWhen(
+                      new Trigger(
+                          TriggerRule.ALL_SUCCEEDED,
+                          "!(" + one.get(TaskOption.REPEAT).until() + ")")));
+    }
     tasks.addAll(made);
     // What it would do, and the values it would take for that, are theirs now.
     return plain

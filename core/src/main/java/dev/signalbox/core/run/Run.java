@@ -174,14 +174,18 @@ public record Run(
    */
   public boolean failsRun(int task) {
     TaskState end = task(task).state();
-    for (int at = task;
-        at >= 0 && end == TaskState.FAILED && !stopped(task);
-        at = spec.indexOf(taskSpec(at).parent())) {
+    for (int at = task; at >= 0 && end == TaskState.FAILED && !stopped(task); at = enclosing(at)) {
       if (taskSpec(at).get(TaskOption.OPTIONAL)) {
         return false;
       }
     }
     return end.failure();
+  }
+
+  /** The loop or the nested job that a task is part of, or -1. */
+  private int enclosing(int task) {
+    int loop = spec.indexOf(taskSpec(task).fanOut().of());
+    return loop >= 0 && loop != task ? loop : spec.indexOf(taskSpec(task).parent());
   }
 
   /** Whether it was found to be late: else a run that goes on by itself has nothing to say. */

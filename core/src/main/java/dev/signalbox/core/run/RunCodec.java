@@ -67,6 +67,8 @@ public final class RunCodec {
   /** Of tasks. */
   private static final Extensions.Field STORED = new Extensions.Field(1, Feature.TASK_STATE);
 
+  private static final Extensions.Field ABSORBS = new Extensions.Field(2, Feature.CONTROL_FLOW);
+
   private RunCodec() {}
 
   public static byte[] encode(Run run) {
@@ -281,6 +283,9 @@ public final class RunCodec {
   private static void writeTask(Task task, ByteWriter out) {
     if (!task.stored().isEmpty()) {
       new Extensions().put(STORED, value -> value.map(task.stored())).write(out);
+    } else if (task.absorbsFailures()) {
+      // It never had an attempt, so it has read no state.
+      new Extensions().put(ABSORBS, _ -> {}).write(out);
     }
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
@@ -296,8 +301,8 @@ public final class RunCodec {
   }
 
   private static Task readTask(ByteReader in) {
-    Map<String, String> stored =
-        Extensions.read(in, List.of(STORED)).get(STORED).map(ByteReader::map).orElse(Map.of());
+    Extensions fields = Extensions.read(in, List.of(STORED, ABSORBS));
+    Map<String, String> stored = fields.get(STORED).map(ByteReader::map).orElse(Map.of());
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();
     long notBeforeMs = in.varint();
@@ -313,7 +318,7 @@ public final class RunCodec {
     for (int i = 0; i < count; i++) {
       attempts.add(readAttempt(in));
     }
-    return new Task(state, message, notBeforeMs, attempts, stored);
+    return new Task(state, message, notBeforeMs, attempts, stored, fields.get(ABSORBS).isPresent());
   }
 
   private static Attempt readAttempt(ByteReader in) {

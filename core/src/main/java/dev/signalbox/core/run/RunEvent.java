@@ -31,8 +31,14 @@ public sealed interface RunEvent {
   /** The delay before another attempt is over. */
   record TaskDue(RunId run, int task) implements RunEvent {}
 
-  record TaskEnded(RunId run, int task, TaskState state, String message, long timeMs)
-      implements RunEvent {}
+  /** See {@link Task} for {@code absorbsFailures}. */
+  record TaskEnded(
+      RunId run, int task, TaskState state, String message, long timeMs, boolean absorbsFailures)
+      implements RunEvent {
+    public TaskEnded(RunId run, int task, TaskState state, String message, long timeMs) {
+      this(run, task, state, message, timeMs, false);
+    }
+  }
 
   /** The next attempt of the task gets this state from earlier runs. */
   record StateRead(RunId run, int task, Map<String, String> values) implements RunEvent {}

@@ -48,7 +48,7 @@ public final class RunEvolution {
       case RunEvent.TaskEnded e ->
           run.with(
               e.task(),
-              run.task(e.task()).ended(e.state(), e.message()),
+              run.task(e.task()).ended(e.state(), e.message()).absorbing(e.absorbsFailures()),
               Change.of(e.task(), e.state(), e.timeMs()));
       case RunEvent.StateRead e -> run.with(e.task(), run.task(e.task()).withStored(e.values()));
       case RunEvent.AttemptAssigned e -> assigned(run, e);

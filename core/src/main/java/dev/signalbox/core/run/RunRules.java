@@ -217,8 +217,15 @@ public final class RunRules {
   private boolean endsBefore(int task) {
     switch (Triggers.of(run, task, context)) {
       case Triggers.Verdict.Start start -> start(task);
-      case Triggers.Verdict.Skip(String why) ->
-          end(task, standsForOthers(task) ? unsuccessful(task) : TaskState.SKIPPED, why);
+      case Triggers.Verdict.Skip(String why, boolean absorbs) ->
+          emit(
+              new RunEvent.TaskEnded(
+                  run.id(),
+                  task,
+                  standsForOthers(task) ? unsuccessful(task) : TaskState.SKIPPED,
+                  why,
+                  nowMs,
+                  absorbs));
       case Triggers.Verdict.Fail(String why) -> {
         if (!isLeftOut(task) || !reuses(task)) {
           failBeforeStart(task, why);
@@ -265,6 +272,9 @@ public final class RunRules {
       end(task, TaskState.SKIPPED, "some of its tasks were not selected");
     } else if (Upstream.isLoop(spec) && hasSkippedItem(spec)) {
       end(task, TaskState.SKIPPED, "an item was skipped");
+    } else if (spec.isRound() && spec.fanOut().standsForOthers(spec.name())) {
+      AttemptRules.Next.End last = new AttemptRules(run, task, nowMs, context).afterRounds();
+      end(task, last.state(), last.message());
     } else if (standsForOthers(task)) {
       end(task, run.stopped(task) ? TaskState.CANCELLED : TaskState.SUCCEEDED, "");
     } else if (!FanOutLimit.waits(run, task)) {
@@ -330,7 +340,7 @@ public final class RunRules {
       }
     }
     for (int task = before; task < run.tasks().size(); task++) {
-      if (run.taskSpec(task).fanOut().isOfItem()) {
+      if (run.taskSpec(task).fanOut().isOfItem() && !run.taskSpec(task).isRound()) {
         // All that it needs was looked at for the one that it is made of.
         start(task);
         if (run.task(task).state().terminal()) {
@@ -367,8 +377,9 @@ public final class RunRules {
   private String failure() {
     for (int task = 0; task < run.tasks().size(); task++) {
       if (run.task(task).state() == TaskState.FAILED
-          && !standsForOthers(task)
-          && run.failsRun(task)) {
+          && run.failsRun(task)
+          && (!standsForOthers(task)
+              || (run.taskSpec(task).isRound() && Upstream.failure(run, task).isEmpty()))) {
         return "task " + run.taskSpec(task).name() + ": " + run.task(task).message();
       }
     }

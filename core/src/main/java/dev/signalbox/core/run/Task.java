@@ -14,13 +14,16 @@ import java.util.Optional;
  * @param notBeforeMs a READY task waits until then before it is tried again; 0 is at once
  * @param attempts in order of their numbers; only the last may be live
  * @param stored its state from earlier runs, as read for its last attempt
+ * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
+ *     failures do not count for later tasks
  */
 public record Task(
     TaskState state,
     String message,
     long notBeforeMs,
     List<Attempt> attempts,
-    Map<String, String> stored) {
+    Map<String, String> stored,
+    boolean absorbsFailures) {
   /** Shared by all tasks that wait, of which there may be millions. */
   public static final Task WAITING = new Task(TaskState.WAITING, "", 0, List.of());
 
@@ -34,6 +37,19 @@ public record Task(
 
   public Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
     this(state, message, notBeforeMs, attempts, Map.of());
+  }
+
+  Task(
+      TaskState state,
+      String message,
+      long notBeforeMs,
+      List<Attempt> attempts,
+      Map<String, String> stored) {
+    this(state, message, notBeforeMs, attempts, stored, false);
+  }
+
+  Task absorbing(boolean absorbs) {
+    return absorbs ? new Task(state, message, notBeforeMs, attempts, stored, true) : this;
   }
 
   Task withStored(Map<String, String> values) {

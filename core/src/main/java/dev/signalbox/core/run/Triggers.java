@@ -32,7 +32,11 @@ final class Triggers {
     record Start() implements Verdict {}
 
     /** It will never start. */
-    record Skip(String why) implements Verdict {}
+    record Skip(String why, boolean absorbsFailures) implements Verdict {
+      Skip(String why) {
+        this(why, false);
+      }
+    }
 
     /** Nobody can say whether it may start. */
     record Fail(String why) implements Verdict {}
@@ -41,6 +45,7 @@ final class Triggers {
   /** Of a condition in a message. */
   private static final int CONDITION_CHARS_MAX = 200;
 
+  private static final String NOTHING_TO_TEAR_DOWN = "there is nothing to tear down";
   private static final Verdict WAIT = new Verdict.Wait();
   private static final Verdict START = new Verdict.Start();
 
@@ -62,7 +67,9 @@ final class Triggers {
             .forEach(concerned::add);
       }
     }
-    addIndirectTeardowns(run, ended, concerned);
+    if (run.spec().tasks().hasTeardowns()) {
+      addIndirectTeardowns(run, ended, concerned);
+    }
     return concerned;
   }
 
@@ -121,7 +128,9 @@ final class Triggers {
       String isFalse = level.wording("condition is false: ", "it is not so that ");
       return Condition.parse(condition, run.taskSpec(task)).holds(names(run, task, context))
           ? START
-          : new Verdict.Skip(isFalse + Bounds.cut(condition, CONDITION_CHARS_MAX));
+          : new Verdict.Skip(
+              isFalse + Bounds.cut(condition, CONDITION_CHARS_MAX),
+              !run.taskSpec(task).when().isBasic());
     } catch (Condition.ConditionException e) {
       String verb = level.wording("evaluated", "decided");
       return new Verdict.Fail(
@@ -187,21 +196,21 @@ final class Triggers {
     if (waits) {
       return WAIT;
     }
-    String notMet = Upstream.RULE_NOT_MET + spec.when().words();
+    String notMet = "its trigger rule is not met: " + spec.when().words();
     List<TriggerRule> rules = spec.when().rules();
     boolean skipDecides =
-        results.contains(Upstream.Result.SKIPPED)
-            && rules.contains(TriggerRule.NONE_SKIPPED)
-            && !rules.contains(TriggerRule.NONE_FAILED);
-    return skipDecides ? new Verdict.Skip(notMet) : skip(run, task, notMet);
+        rules.contains(TriggerRule.NONE_SKIPPED) && results.contains(Upstream.Result.SKIPPED);
+    boolean lacksSuccess =
+        (rules.contains(TriggerRule.ANY_SUCCEEDED) || rules.contains(TriggerRule.FIRST_SUCCEEDED))
+            && !results.contains(Upstream.Result.SUCCEEDED);
+    return rules.contains(TriggerRule.NONE_FAILED) || (lacksSuccess && !skipDecides)
+        ? skip(run, task, notMet)
+        : new Verdict.Skip(notMet, true);
   }
 
   private static Verdict skip(Run run, int task, String unlessFailed) {
     return new Verdict.Skip(
-        Upstream.failure(run, task)
-            .filter(_ -> Upstream.passesFailures(run, task))
-            .map(need -> FrozenText.NEEDS + need)
-            .orElse(unlessFailed));
+        Upstream.failure(run, task).map(need -> FrozenText.NEEDS + need).orElse(unlessFailed));
   }
 
   private static Verdict ended(Run run, int task, TriggerRule rule) {
@@ -228,8 +237,8 @@ final class Triggers {
       return groupHasEnded(run, setups, task) ? START : WAIT;
     }
     return Upstream.satisfies(TriggerRule.ALL_SKIPPED, results)
-        ? new Verdict.Skip(Upstream.NOTHING_TO_TEAR_DOWN)
-        : skip(run, task, Upstream.NOTHING_TO_TEAR_DOWN);
+        ? new Verdict.Skip(NOTHING_TO_TEAR_DOWN, true)
+        : skip(run, task, NOTHING_TO_TEAR_DOWN);
   }
 
   /**

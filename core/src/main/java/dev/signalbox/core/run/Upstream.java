@@ -26,10 +26,6 @@ final class Upstream {
     SKIPPED
   }
 
-  // These messages record that no failure caused a skip, so they must not be reworded.
-  static final String RULE_NOT_MET = "its trigger rule is not met: ";
-  static final String NOTHING_TO_TEAR_DOWN = "there is nothing to tear down";
-
   private Upstream() {}
 
   /** The results that occur among the named tasks. A loop counts as its items. */
@@ -65,7 +61,7 @@ final class Upstream {
 
   /** Whether the task stands for the items of a loop. */
   static boolean isLoop(TaskSpec task) {
-    return task.fanOut().standsForOthers(task.name());
+    return task.fanOut().standsForOthers(task.name()) && !task.isRound();
   }
 
   static boolean isTolerated(Run run, int task) {
@@ -101,19 +97,7 @@ final class Upstream {
         && (run.task(task).last().isPresent() || Reuse.resultOf(run, task).isPresent())) {
       return false;
     }
-    String why = run.task(task).message();
-    if ((!spec.when().isBasic() && why.startsWith(RULE_NOT_MET))
-        || (!spec.get(TaskOption.TEARS_DOWN).isEmpty() && why.equals(NOTHING_TO_TEAR_DOWN))) {
-      return false;
-    }
-    List<TriggerRule> rules = spec.when().rules();
-    if (spec.when().isBasic() || rules.contains(TriggerRule.NONE_FAILED)) {
-      return true;
-    }
-    return (rules.contains(TriggerRule.ANY_SUCCEEDED)
-            || rules.contains(TriggerRule.FIRST_SUCCEEDED))
-        && withItems(run, spec.needs())
-            .noneMatch(need -> run.task(need).state() == TaskState.SUCCEEDED);
+    return !run.task(task).absorbsFailures();
   }
 
   /**

@@ -169,7 +169,9 @@ public final class Reasons {
       addRoutine(
           name,
           needs.isEmpty()
-              ? "waits for other items: at most " + atMost + " run at a time"
+              ? (atMost == 0
+                  ? "waits for the tasks of its group"
+                  : "waits for other items: at most " + atMost + " run at a time")
               : "waits for " + needs);
     } else if (task.notBeforeMs() > 0 && Adoption.tries(task) == 0) {
       reasons.add(

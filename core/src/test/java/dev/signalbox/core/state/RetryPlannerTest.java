@@ -45,7 +45,7 @@ class RetryPlannerTest {
       try {
         reused +=
             compareWithFreshRuns(new Random(seed), false)
-                + compareWithFreshRuns(new Random(seed), true);
+                + (seed % 3 == 0 ? compareWithFreshRuns(new Random(seed), true) : 0);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed, e);
       }

@@ -306,4 +306,52 @@ class ControlFlowTest {
     jobs.succeed("a");
     assertThat(jobs.plan(only("c"), Map.of()).problems().toString()).contains("artifacts of b");
   }
+
+  @Test
+  void aNestedJobRepeatsInRoundsAndARetryContinuesThem() throws Exception {
+    jobs.register(
+        "name: inner\ntasks: {a: {command: [x, '${params.n}']}, b: {needs: a, script: x}}");
+    String text =
+        """
+    tasks:
+      j: {job: inner, params: {n: "${self.n:-0}"}, repeat: {until: self.n >= 3, at-most: %d}}
+      end: {needs: j, command: [x, "${tasks.j.n}"]}
+    """;
+    jobs.submit(text.formatted(1));
+    jobs.succeed("j.1.a");
+    jobs.output("j.1.b", "n", "1");
+    assertThat(jobs.run().message()).contains("still false after 1");
+    jobs.submit(text.formatted(5));
+    jobs.succeed("j.1.a");
+    jobs.output("j.1.b", "n", "1");
+    assertThat(jobs.arguments("j.2.a")).containsExactly("1");
+    jobs.succeed("j.2.a");
+    jobs.exit("j.2.b", 1);
+    jobs.retry(Selection.UNFINISHED);
+    jobs.output("j.2.b", "n", "2");
+    jobs.succeed("j.3.a");
+    jobs.output("j.3.b", "n", "3");
+    assertThat(jobs.running()).containsExactly("end");
+    assertThat(jobs.arguments("end")).containsExactly("3");
+  }
+
+  @Test
+  void anExitCodeChoosesItsDelay() {
+    jobs.submit("{script: x, retries: 2, exit-codes: {retry-after: {75: 5m}}}");
+    jobs.exit("job", 1);
+    jobs.exit("job", 75);
+    assertThat(jobs.task("job").notBeforeMs()).isEqualTo(jobs.state.clockMs() + 300_000);
+  }
+
+  @Test
+  void aMarkDoesNotGetPastARejection() {
+    jobs.submit(
+        APPROVAL.formatted("") + "  slow: {script: x}\n  join: {needs: [stage, slow], script: x}");
+    jobs.succeed("build");
+    answer(false, Map.of());
+    assertThat(
+            jobs.apply(new Command.MarkTask(jobs.current, "join", TaskState.SUCCEEDED, ""))
+                .toString())
+        .contains("SB-APPROVAL-412");
+  }
 }

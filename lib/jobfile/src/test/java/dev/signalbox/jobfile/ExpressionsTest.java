@@ -142,6 +142,7 @@ class ExpressionsTest {
     type: list, choices: [a, b]; ["b"]; ["a", "c"]
     type: list; []; a,b
     type: object; {}; {},{}
+          type: object, choices: [{a: 1, b: x}]; {"b": "x", "a": 1}; {"a": 1}
     """)
   void parametersAreChecked(String declaration, String valid, String invalid) {
     JobSpec job = JobDriver.parse("script: x\nparams: {p: {" + declaration + "}}");
@@ -178,7 +179,8 @@ class ExpressionsTest {
         "script: x, when: [any-failed, none-failed]",
         "script: x, pool: {name: p, weight: 2}, priority: -3",
         "script: x, state: {a: b}",
-        "script: x, exit-codes: {skip: [3, 4]}",
+        "script: x, exit-codes: {skip: [3, 4], retry-after: {75: 5m}}",
+        "job: j, repeat: {until: self.a, at-most: 3}",
         "script: x, tears-down: a",
         "script: x, repeat: {until: self.a, at-most: 3}",
         "script: x, if: run.latest",

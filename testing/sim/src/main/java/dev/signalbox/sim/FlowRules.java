@@ -109,7 +109,13 @@ final class FlowRules {
     } else if (command instanceof Command.MarkTask mark) {
       Ref ref = new Ref(mark.run(), mark.task());
       Violation.unless(
-          !spec(ref).isApproval() && guards(ref).allMatch(ended::containsKey),
+          !spec(ref).isApproval()
+              && guards(ref)
+                  .allMatch(
+                      guard ->
+                          ended.containsKey(guard)
+                              && (mark.state() == TaskState.SKIPPED
+                                  || !hasEnded(guard, TaskState.FAILED))),
           "approval",
           mark,
           " bypasses one");

@@ -1,7 +1,12 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.run.FilePlan;
+import dev.signalbox.core.run.ReusedFiles;
 import dev.signalbox.files.BlobPort;
+import dev.signalbox.files.FileProblem;
+import dev.signalbox.files.FileSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -45,21 +50,35 @@ record ReceivedFiles(Path directory, Path record, FilePlan plan, BlobPort blobs)
   }
 
   /** Fails if the directory has newer files where a retry expects those of a reused task. */
-void checkReused() throws IOException {
-Set<String> restored = plan.shared().reused().isEmpty() ? Set.of() : fates().keySet();
-for (ReusedFiles reused : plan.shared().reused()) {
-  PathPattern pattern = PathPattern.of(reused.path());
-  FileSet matches = new FileSet();
-  if (reused.declared() || isFile(pattern.toString())) { matches.addMatches(directory, pattern); }
-  for (String name : matches.names()) {
-    long writtenMs = directory.resolve(name).toFile().lastModified();
-    if (isFile(name) && !restored.contains(name) && writtenMs > reused.fromMs() && writtenMs <= reused.toMs()) {
-      throw new FileProblem(ErrorCode.FILE_CHANGED, "%s in %s was written after the run from which task %s is reused. %s with --task %s --downstream".formatted(name, directory, reused.task(), reused.declared() ? "Move the file away, or retry" : "Retry", reused.task()));
+  void checkReused() throws IOException {
+    Set<String> restored = plan.shared().reused().isEmpty() ? Set.of() : fates().keySet();
+    for (ReusedFiles reused : plan.shared().reused()) {
+      PathPattern pattern = PathPattern.of(reused.path());
+      FileSet matches = new FileSet();
+      if (reused.declared() || isFile(pattern.toString())) {
+        matches.addMatches(directory, pattern);
+      }
+      for (String name : matches.names()) {
+        long writtenMs = directory.resolve(name).toFile().lastModified();
+        if (isFile(name)
+            && !restored.contains(name)
+            && writtenMs > reused.fromMs()
+            && writtenMs <= reused.toMs()) {
+          throw new FileProblem(
+              ErrorCode.FILE_CHANGED,
+              "%s in %s was written after the run from which task %s is reused. %s with --task %s --downstream"
+                  .formatted(
+                      name,
+                      directory,
+                      reused.task(),
+                      reused.declared() ? "Move the file away, or retry" : "Retry",
+                      reused.task()));
+        }
+      }
     }
   }
-}}
 
-/** Each line has a task and one of its files, or a task alone if it is needed in any case. */
+  /** Each line has a task and one of its files, or a task alone if it is needed in any case. */
   private Path sources() {
     return record.resolveSibling(record.getFileName() + "-from");
   }

@@ -18,7 +18,10 @@ public record Transfer(
 
   /** Whether nothing needs to be moved. */
   public boolean isNone() {
-    return !usesWorkdir() && largeAssets.isEmpty() && plan.shared().assetsIn().isEmpty() && plan.shared().reused().isEmpty();
+    return !usesWorkdir()
+        && largeAssets.isEmpty()
+        && plan.shared().assetsIn().isEmpty()
+        && plan.shared().reused().isEmpty();
   }
 
   /** Whether files go into the task's working directory, or may come out of it. */

@@ -173,8 +173,10 @@ public final class Workspace {
       Files.createDirectories(home);
       received().unpack(inPlace);
     }
-    if (!isCopied() && !workdir().startsWith(home)) { received().checkReused(); }
-AttemptOrder staged = order.withTask(order.task().withWorkdir(workdirAsSeen()));
+    if (!isCopied() && !workdir().startsWith(home)) {
+      received().checkReused();
+    }
+    AttemptOrder staged = order.withTask(order.task().withWorkdir(workdirAsSeen()));
     return transfer.largeAssets().isEmpty()
         ? staged
         : staged.withAssetsAlreadyIn(homeAsSeen() + "/" + assets);

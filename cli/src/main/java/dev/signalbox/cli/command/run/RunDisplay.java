@@ -73,6 +73,8 @@ final class RunDisplay {
       WindowNotice.of(request, started).ifPresent(view::notice);
       if (accepted.getNewerVersion() > 0) {
         view.notice(RetryText.newerVersion(accepted.getNewerVersion()));
+      } else if (started.getChangedJobsCount() > 0) {
+        view.notice(RetryText.changedJobs(started.getChangedJobsList()));
       }
     }
     RunFollowing following = new RunFollowing(context, session, accepted, view);

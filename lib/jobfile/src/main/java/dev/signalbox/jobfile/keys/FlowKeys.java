@@ -1,16 +1,21 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The values of {@code when}, {@code exit-codes}, {@code repeat} and {@code pool}. */
@@ -37,6 +42,24 @@ final class FlowKeys {
       CODES_TABLE
           .key("no-retry", CODES, "With these, the task fails without further attempts.")
           .from(ExitCodes::noRetry);
+  private static final Key<ExitCodes, Map<Integer, Long>> RETRY_AFTER =
+      CODES_TABLE
+          .key(
+              "retry-after",
+              Type.DURATION
+                  .map()
+                  .as(
+                      Map.of(),
+                      FlowKeys::delays,
+                      delays ->
+                          new TreeMap<>(
+                              delays.entrySet().stream()
+                                  .collect(
+                                      Collectors.toMap(
+                                          each -> each.getKey().toString(),
+                                          each -> Spans.text(each.getValue()))))),
+              "By exit code, the delay before the next of the task's `retries`: `{75: 5m}`.")
+          .from(ExitCodes::retryAfterMs);
   static final Type<ExitCodes> EXIT_CODES =
       CODES_TABLE.type().as(ExitCodes.NONE, FlowKeys::exitCodes, CODES_TABLE::write);
 
@@ -107,21 +130,40 @@ final class FlowKeys {
 
   private static Optional<List<Integer>> codes(Fields map, String key) {
     return Optional.of(
-        map
-            .items(
-                key,
-                item ->
-                    item.text().matches("[1-9][0-9]{0,2}") && Integer.parseInt(item.text()) <= 255,
-                "exit codes from 1 to 255")
-            .stream()
+        map.items(key, FlowKeys::isCode, "exit codes from 1 to 255").stream()
             .map(Integer::valueOf)
             .distinct()
             .toList());
   }
 
+  private static boolean isCode(YamlNode node) {
+    return node.text().matches("[1-9][0-9]{0,2}") && Integer.parseInt(node.text()) <= 255;
+  }
+
+  private static Optional<Map<Integer, Long>> delays(Fields codes, String key) {
+    if (!(codes.node(key).orElseThrow() instanceof YamlNode.Mapping node)
+        || !node.entries().stream().allMatch(entry -> isCode(entry.key()))) {
+      codes.report(
+          key,
+          ErrorCode.JOB_INVALID_VALUE,
+          "must map exit codes from 1 to 255 to durations, as in {75: 5m}");
+      return Optional.empty();
+    }
+    List<String> names = node.entries().stream().map(entry -> entry.key().text()).toList();
+    Fields map = codes.nested(key, names);
+    Map<Integer, Long> delays = new TreeMap<>();
+    names.forEach(
+        code ->
+            Type.DURATION
+                .parser()
+                .apply(map, code)
+                .ifPresent(ms -> delays.put(Integer.valueOf(code), ms)));
+    return Optional.of(delays);
+  }
+
   private static Optional<ExitCodes> exitCodes(Fields task, String key) {
     Fields map = task.nested(key, CODES_TABLE.names());
-    ExitCodes codes = new ExitCodes(SKIP.get(map), NO_RETRY.get(map));
+    ExitCodes codes = new ExitCodes(SKIP.get(map), NO_RETRY.get(map), RETRY_AFTER.get(map));
     if (!Collections.disjoint(codes.skip(), codes.noRetry())) {
       NO_RETRY.reject(map, "has a code that is also in " + SKIP);
     }

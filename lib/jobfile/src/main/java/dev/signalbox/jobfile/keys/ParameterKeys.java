@@ -1,13 +1,13 @@
 package dev.signalbox.jobfile.keys;
-import dev.signalbox.jobfile.yaml.YamlJson;
-import dev.signalbox.core.job.Constraints;
-import dev.signalbox.core.text.BoundedRegex;
 
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Constraints;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.text.BoundedRegex;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlJson;
 import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,13 +44,31 @@ public final class ParameterKeys {
       TABLE
           .key(
               "choices",
-              Type.texts(Type.SCALAR, Parameter.CHOICES_MAX, Bounds.VALUE_BYTES_MAX, "[a, b]"),
+              Type.texts(Type.VALUE, Parameter.CHOICES_MAX, Bounds.VALUE_BYTES_MAX, "[a, b]"),
               "The allowed values, or items of a list.")
           .from(declared -> declared.parameter().choices());
-  private static final Key<Declared, Object> MIN = TABLE.key("min", Type.SCALAR, "The least number or date; the fewest characters of a text, or items of a list.").from(declared -> declared.parameter().constraints().min());
-private static final Key<Declared, Object> MAX = TABLE.key("max", Type.SCALAR, "The same for the upper end.").from(declared -> declared.parameter().constraints().max());
-private static final Key<Declared, String> PATTERN = TABLE.key("pattern", Type.text("text", BoundedRegex::isValid, "a regular expression of at most 256 characters, without flags, look-around or back-references"), "A regular expression that the whole value, or each item of a list, must match.").from(declared -> declared.parameter().constraints().pattern());
-private static final Key<Declared, String> HELP =
+  private static final Key<Declared, Object> MIN =
+      TABLE
+          .key(
+              "min",
+              Type.SCALAR,
+              "The least number or date; the fewest characters of a text, or items of a list.")
+          .from(declared -> declared.parameter().constraints().min());
+  private static final Key<Declared, Object> MAX =
+      TABLE
+          .key("max", Type.SCALAR, "The same for the upper end.")
+          .from(declared -> declared.parameter().constraints().max());
+  private static final Key<Declared, String> PATTERN =
+      TABLE
+          .key(
+              "pattern",
+              Type.text(
+                  "text",
+                  BoundedRegex::isValid,
+                  "a regular expression of at most 256 characters, without flags, look-around or back-references"),
+              "A regular expression that the whole value, or each item of a list, must match.")
+          .from(declared -> declared.parameter().constraints().pattern());
+  private static final Key<Declared, String> HELP =
       TABLE
           .key("help", Type.text(Parameter.HELP_BYTES_MAX), "A description of the parameter.")
           .from(declared -> declared.parameter().help());
@@ -84,9 +102,11 @@ private static final Key<Declared, String> HELP =
     return declared;
   }
 
-  static @Nullable Object write(JobSpec job) { return write(job.parameters(), job.params()); }
+  static @Nullable Object write(JobSpec job) {
+    return write(job.parameters(), job.params());
+  }
 
-static @Nullable Object write(List<Parameter> declared, Map<String, String> defaults) {
+  static @Nullable Object write(List<Parameter> declared, Map<String, String> defaults) {
     Map<String, Object> params = new LinkedHashMap<>();
     for (Parameter each : declared) {
       params.put(each.name(), TABLE.write(new Declared(each, defaults.get(each.name()))));
@@ -97,10 +117,24 @@ static @Nullable Object write(List<Parameter> declared, Map<String, String> defa
 
   private static Parameter declare(String name, Fields map, Map<String, String> defaults) {
     Parameter.Type type = TYPE.get(map);
-    List<String> choices = CHOICES.get(map).stream().map(text -> canonical(type, text)).toList();
-    Parameter parameter = new Parameter(name, type, choices, HELP.get(map), new Constraints(limit(MIN, type, map), limit(MAX, type, map), PATTERN.get(map)));
+    List<String> choices = choices(type, map).stream().map(text -> canonical(type, text)).toList();
+    Parameter parameter =
+        new Parameter(
+            name,
+            type,
+            choices,
+            HELP.get(map),
+            new Constraints(limit(MIN, type, map), limit(MAX, type, map), PATTERN.get(map)));
     if (!REQUIRED.find(map).orElse(!DEFAULT.isIn(map))) {
-      String value = type.isJson() ? DEFAULT.node(map).flatMap(node -> map.value(DEFAULT.name(), YamlJson.flatten(node), Bounds.VALUE_BYTES_MAX)).orElse(type == Parameter.Type.LIST ? "[]" : "{}") : canonical(type, map.value(DEFAULT.name(), Bounds.VALUE_BYTES_MAX));
+      String value =
+          type.isJson()
+              ? DEFAULT
+                  .node(map)
+                  .flatMap(
+                      node ->
+                          map.value(DEFAULT.name(), YamlJson.flatten(node), Bounds.VALUE_BYTES_MAX))
+                  .orElse(type == Parameter.Type.LIST ? "[]" : "{}")
+              : canonical(type, map.value(DEFAULT.name(), Bounds.VALUE_BYTES_MAX));
       defaults.put(name, value);
       Optional<String> form = DEFAULT.isIn(map) ? parameter.problem(value) : Optional.empty();
       form.ifPresent(
@@ -111,11 +145,28 @@ static @Nullable Object write(List<Parameter> declared, Map<String, String> defa
     return parameter;
   }
 
-  private static String limit(Key<?, ?> key, Parameter.Type type, Fields map) {
-Parameter form = new Parameter("limit", type == Parameter.Type.TEXT || type.isJson() ? Parameter.Type.INTEGER : type, List.of(), "");
-return key.isIn(map) ? map.checked(key.name(), text -> form.problem(text).isEmpty(), form.problem("").orElse("")).orElse("") : ""; }
+  private static List<String> choices(Parameter.Type type, Fields map) {
+    return type.isJson()
+            && CHOICES.node(map).orElse(null) instanceof YamlNode.Sequence list
+            && list.items().size() <= Parameter.CHOICES_MAX
+        ? list.items().stream().map(item -> YamlJson.flatten(item).text()).toList()
+        : CHOICES.get(map);
+  }
 
-/** Tasks always see a boolean as {@code true} or {@code false}. */
+  private static String limit(Key<?, ?> key, Parameter.Type type, Fields map) {
+    Parameter form =
+        new Parameter(
+            "limit",
+            type == Parameter.Type.TEXT || type.isJson() ? Parameter.Type.INTEGER : type,
+            List.of(),
+            "");
+    return key.isIn(map)
+        ? map.checked(key.name(), text -> form.problem(text).isEmpty(), form.problem("").orElse(""))
+            .orElse("")
+        : "";
+  }
+
+  /** Tasks always see a boolean as {@code true} or {@code false}. */
   private static String canonical(Parameter.Type type, String value) {
     return type == Parameter.Type.BOOLEAN
         ? Fields.parseBoolean(value).map(String::valueOf).orElse(value)

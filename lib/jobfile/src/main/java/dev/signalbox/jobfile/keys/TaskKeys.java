@@ -1,15 +1,4 @@
 package dev.signalbox.jobfile.keys;
-import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.jobfile.yaml.YamlJson;
-import dev.signalbox.jobfile.yaml.YamlNode;
-import dev.signalbox.core.job.Trigger;
-import java.util.Optional;
-import dev.signalbox.jobfile.yaml.Fields;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.PoolUse;
-import dev.signalbox.core.job.Repeat;
-import dev.signalbox.core.job.ExitCodes;
-import dev.signalbox.core.job.OnTimeout;
 
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
@@ -21,18 +10,29 @@ import static dev.signalbox.jobfile.keys.Type.oneOf;
 import static dev.signalbox.jobfile.keys.Type.oneOrMore;
 import static dev.signalbox.jobfile.keys.Type.text;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.YamlJson;
+import dev.signalbox.jobfile.yaml.YamlNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -70,9 +70,20 @@ public final class TaskKeys {
               "when",
               FlowKeys.RULES,
               "The [trigger rule](../guides/graphs.md#trigger-rules): how the tasks in `needs` must end.")
-          .byDefault(Trigger.SUCCESS.rules()).from(task -> task.get(TaskOption.TEARS_DOWN).isEmpty() ? task.when().rules() : null);
-public static final Key<TaskSpec, List<String>> TEARS_DOWN = option("tears-down", oneOrMore(name -> !name.isNull() && Bounds.isName(name.text()), "task names"), TaskOption.TEARS_DOWN, "The [set-up tasks](../guides/outcomes.md#set-up-and-teardown) that this task cleans up after.");
-public static final Key<TaskSpec, Boolean> OPTIONAL = option("optional", BOOLEAN, TaskOption.OPTIONAL, "If `true`, the task's [failure does not fail the run](../guides/outcomes.md#optional-tasks).");
+          .byDefault(Trigger.SUCCESS.rules())
+          .from(task -> task.get(TaskOption.TEARS_DOWN).isEmpty() ? task.when().rules() : null);
+  public static final Key<TaskSpec, List<String>> TEARS_DOWN =
+      option(
+          "tears-down",
+          oneOrMore(name -> !name.isNull() && Bounds.isName(name.text()), "task names"),
+          TaskOption.TEARS_DOWN,
+          "The [set-up tasks](../guides/outcomes.md#set-up-and-teardown) that this task cleans up after.");
+  public static final Key<TaskSpec, Boolean> OPTIONAL =
+      option(
+          "optional",
+          BOOLEAN,
+          TaskOption.OPTIONAL,
+          "If `true`, the task's [failure does not fail the run](../guides/outcomes.md#optional-tasks).");
   public static final Key<TaskSpec, String> IF =
       TABLE
           .key(
@@ -89,7 +100,7 @@ public static final Key<TaskSpec, Boolean> OPTIONAL = option("optional", BOOLEAN
                   RANGE.type(),
                   STRING.with("pattern", ITEMS_REFERENCE)),
               "Creates [one task for each item](../guides/graphs.md#loops) of a list, a range such as `{from: 1, to: 12}`, or a reference such as `${params.NAME}`. `${each}` is the item.")
-          .from(task -> task.fanOut().isDue() ? items(task.fanOut()) : null);
+          .from(task -> task.fanOut().isDue() && !task.isRound() ? items(task.fanOut()) : null);
   public static final Key<TaskSpec, Integer> AT_MOST =
       TABLE
           .key(
@@ -174,16 +185,28 @@ public static final Key<TaskSpec, Boolean> OPTIONAL = option("optional", BOOLEAN
           .from(action(Action.SubJob.class, Action.SubJob::name));
   public static final Key<TaskSpec, Map<String, String>> PARAMS =
       TABLE
-          .key("params", Type.VALUE.map().as(Map.of(), TaskKeys::nestedParams), "The parameters for `job`.")
+          .key(
+              "params",
+              Type.VALUE.map().as(Map.of(), TaskKeys::nestedParams),
+              "The parameters for `job`.")
           .from(action(Action.SubJob.class, Action.SubJob::params));
-  public static final Key<TaskSpec, Boolean> WAIT = TABLE.key("wait", BOOLEAN, "If `false`, `job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends at once.").byDefault(true).maps(task -> !task.startsRun(), (task, wait) -> task.with(TaskOption.DETACHED, !wait));
-public static final Key<TaskSpec, Object> WAIT_FOR =
+  public static final Key<TaskSpec, Boolean> WAIT =
+      TABLE
+          .key(
+              "wait",
+              BOOLEAN,
+              "If `false`, `job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends at once.")
+          .byDefault(true)
+          .maps(task -> !task.startsRun(), (task, wait) -> task.with(TaskOption.DETACHED, !wait));
+  public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key(
               Action.WaitFor.KIND,
               WaitForKeys.TABLE.type(),
               "A [file, URL, time or query](../guides/waiting.md) to wait for, or an [approval](../guides/approvals.md). The task uses no worker slot.")
-          .from(task -> task.action() instanceof Action.WaitFor ? WaitForKeys.TABLE.write(task) : null);
+          .from(
+              task ->
+                  task.action() instanceof Action.WaitFor ? WaitForKeys.TABLE.write(task) : null);
 
   public static final Key<TaskSpec, Map<String, String>> ENV =
       TABLE
@@ -238,13 +261,44 @@ public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key("timeout", DURATION, "The timeout of each attempt.")
           .maps(TaskSpec::timeoutMs, TaskSpec::withTimeoutMs);
-  public static final Key<TaskSpec, OnTimeout> ON_TIMEOUT = option("on-timeout", oneOf(List.of(OnTimeout.values())), TaskOption.ON_TIMEOUT, "How the task ends when it times out, or runs out of repetitions. `succeed` requires `wait-for` or `repeat`.").byDefault(OnTimeout.FAIL);
-static final Key<TaskSpec, ExitCodes> EXIT_CODES = option("exit-codes", FlowKeys.EXIT_CODES, TaskOption.EXIT_CODES, "[Exit codes](#exit-codes) that skip the task, or prevent retries.");
-public static final Key<TaskSpec, Repeat> REPEAT = option("repeat", FlowKeys.REPEAT, TaskOption.REPEAT, "[Repeats](#repetition) the task until a condition holds.");
-static final Key<TaskSpec, Map<String, String>> STATE = option("state", Type.variables(Bounds.PARAMS_MAX), TaskOption.STATE, "The outputs to [keep for later runs](../guides/state.md), with their initial values.");
-static final Key<TaskSpec, PoolUse> POOL = option("pool", FlowKeys.POOL, TaskOption.POOL, "The [pool](../guides/limits.md#pools) in which each attempt takes a slot, or a [map](#pool).");
-static final Key<TaskSpec, Integer> PRIORITY = option("priority", integer(-Bounds.PRIORITY_MAX, Bounds.PRIORITY_MAX), TaskOption.PRIORITY, "Added to the run's priority when the task waits for a slot.");
-static final Key<TaskSpec, Long> GRACE =
+  public static final Key<TaskSpec, OnTimeout> ON_TIMEOUT =
+      option(
+              "on-timeout",
+              oneOf(List.of(OnTimeout.values())),
+              TaskOption.ON_TIMEOUT,
+              "How the task ends when it times out, or runs out of repetitions. `succeed` requires `wait-for` or `repeat`.")
+          .byDefault(OnTimeout.FAIL);
+  static final Key<TaskSpec, ExitCodes> EXIT_CODES =
+      option(
+          "exit-codes",
+          FlowKeys.EXIT_CODES,
+          TaskOption.EXIT_CODES,
+          "[Exit codes](#exit-codes) that skip the task, or change its retries.");
+  public static final Key<TaskSpec, Repeat> REPEAT =
+      option(
+          "repeat",
+          FlowKeys.REPEAT,
+          TaskOption.REPEAT,
+          "[Repeats](#repetition) the task until a condition holds.");
+  static final Key<TaskSpec, Map<String, String>> STATE =
+      option(
+          "state",
+          Type.variables(Bounds.PARAMS_MAX),
+          TaskOption.STATE,
+          "The outputs to [keep for later runs](../guides/state.md), with their initial values.");
+  static final Key<TaskSpec, PoolUse> POOL =
+      option(
+          "pool",
+          FlowKeys.POOL,
+          TaskOption.POOL,
+          "The [pool](../guides/limits.md#pools) in which each attempt takes a slot, or a [map](#pool).");
+  static final Key<TaskSpec, Integer> PRIORITY =
+      option(
+          "priority",
+          integer(-Bounds.PRIORITY_MAX, Bounds.PRIORITY_MAX),
+          TaskOption.PRIORITY,
+          "Added to the run's priority when the task waits for a slot.");
+  static final Key<TaskSpec, Long> GRACE =
       TABLE
           .key("grace", DURATION, "The time between SIGTERM and SIGKILL when the task is stopped.")
           .byDefault(TaskSpec.GRACE_MS_DEFAULT)
@@ -282,19 +336,27 @@ static final Key<TaskSpec, Long> GRACE =
 
   /** The place of a hook in the graph is fixed. */
   public static final KeyTable<TaskSpec> HOOK =
-      TABLE.subset("hook", key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST).contains(key));
+      TABLE.subset(
+          "hook", key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST).contains(key));
 
   /** The settings of a task that starts a program. */
   public static final KeyTable<TaskSpec> SETTINGS =
-      HOOK.subset("settings", key -> !ACTIONS.contains(key) && !List.of(IF, OPTIONAL, PARAMS, WAIT).contains(key));
+      HOOK.subset(
+          "settings",
+          key -> !ACTIONS.contains(key) && !List.of(IF, OPTIONAL, PARAMS, WAIT).contains(key));
 
   public static final KeyTable<TaskSpec> DEFAULTS =
-      SETTINGS.subset("defaults", key -> !List.of(ARTIFACTS, ON_TIMEOUT, REPEAT, STATE).contains(key));
+      SETTINGS.subset(
+          "defaults", key -> !List.of(ARTIFACTS, ON_TIMEOUT, REPEAT, STATE).contains(key));
 
   private TaskKeys() {}
 
-private static <T> Key<TaskSpec, T> option(String name, Type<T> type, TaskOption<T> option, String description) {
-return TABLE.key(name, type, description).maps(task -> task.get(option), (task, value) -> task.with(option, value)); }
+  private static <T> Key<TaskSpec, T> option(
+      String name, Type<T> type, TaskOption<T> option, String description) {
+    return TABLE
+        .key(name, type, description)
+        .maps(task -> task.get(option), (task, value) -> task.with(option, value));
+  }
 
   /** A getter for a key that belongs to one kind of action. */
   private static <A, T> Function<TaskSpec, @Nullable T> action(Class<A> kind, Function<A, T> get) {
@@ -302,13 +364,23 @@ return TABLE.key(name, type, description).maps(task -> task.get(option), (task, 
   }
 
   private static Optional<Map<String, String>> nestedParams(Fields task, String key) {
-YamlNode node = task.node(key).orElseThrow();
-if (node instanceof YamlNode.Mapping map && map.entries().stream().map(YamlNode.Entry::value).anyMatch(value -> !(value instanceof YamlNode.Scalar) && YamlJson.flatten(value).text().contains("${"))) {
-  task.report(key, ErrorCode.JOB_INVALID_VALUE, "has a reference inside a list or a map; write it as JSON text, as in '[${params.a | json}]'");
-}
-return Optional.of(task.variables(key, YamlJson.flattenValues(node), Bounds.PARAMS_MAX)); }
+    YamlNode node = task.node(key).orElseThrow();
+    if (node instanceof YamlNode.Mapping map
+        && map.entries().stream()
+            .map(YamlNode.Entry::value)
+            .anyMatch(
+                value ->
+                    !(value instanceof YamlNode.Scalar)
+                        && YamlJson.flatten(value).text().contains("${"))) {
+      task.report(
+          key,
+          ErrorCode.JOB_INVALID_VALUE,
+          "has a reference inside a list or a map; write it as JSON text, as in '[${params.a | json}]'");
+    }
+    return Optional.of(task.variables(key, YamlJson.flattenValues(node), Bounds.PARAMS_MAX));
+  }
 
-private static Object items(FanOut each) {
+  private static Object items(FanOut each) {
     return each.over().isEmpty() ? each.items() : "${" + each.over() + "}";
   }
 

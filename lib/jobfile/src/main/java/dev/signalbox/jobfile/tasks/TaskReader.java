@@ -1,8 +1,4 @@
 package dev.signalbox.jobfile.tasks;
-import dev.signalbox.core.job.PoolUse;
-import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.job.OnTimeout;
-import dev.signalbox.core.job.TaskOption;
 
 import static dev.signalbox.jobfile.keys.TaskKeys.ACTIONS;
 import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
@@ -25,9 +21,14 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.PathPattern;
+import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.Repeat;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
+import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.keys.ContainerKeys;
 import dev.signalbox.jobfile.keys.JobKeys;
@@ -46,12 +47,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one task at a time, and checks the rules between its keys. */
 final class TaskReader {
   /** Stands for an action that could not be read. The reported problems say why. */
   private static final Action INVALID = new Action.Script("");
+
+  private static final List<Key<TaskSpec, ?>> ROUND_KEYS =
+      List.of(TaskKeys.REPEAT, TaskKeys.ON_TIMEOUT);
+  private static final int ROUNDS_MAX = 100;
 
   private final String directory;
   private final String namespace;
@@ -98,31 +104,80 @@ final class TaskReader {
     } else if (!(task.action() instanceof Action.SubJob)) {
       task = program(task, fields);
     }
-    if (WAIT_FOR.isIn(fields)) { task = WaitForKeys.readInto(task, fields, directory); }
-Engines.problem(task).ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
-return outcomes(task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut), fields);
-}
+    if (WAIT_FOR.isIn(fields)) {
+      task = WaitForKeys.readInto(task, fields, directory);
+    }
+    Engines.problem(task)
+        .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
+    return outcomes(
+        task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut),
+        fields);
+  }
 
-/** Reads the keys that any kind of task may have. A teardown needs its set-up tasks. */
-private TaskSpec outcomes(TaskSpec plain, Fields fields) {
-TaskSpec task = settings(plain, fields, List.of(TaskKeys.OPTIONAL, TaskKeys.WAIT, TaskKeys.TEARS_DOWN));
-boolean repeats = !task.get(TaskOption.REPEAT).isNone();
-if (!JOB.isIn(fields)) { rejectAny(fields, List.of(TaskKeys.WAIT), "requires \"job\""); }
-if (task.timeoutMs() == 0 && !repeats) { rejectAny(fields, List.of(TaskKeys.ON_TIMEOUT), "requires a timeout in the same task, under \"tasks\""); }
-else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && !repeats && !WAIT_FOR.isIn(fields)) { TaskKeys.ON_TIMEOUT.reject(fields, "can be \"succeed\" only with wait-for or repeat"); }
-if (task.get(TaskOption.TEARS_DOWN).isEmpty()) { return task; }
-rejectAny(fields, List.of(WHEN, JOB), "cannot be used with " + TaskKeys.TEARS_DOWN);
-List<String> needs = new ArrayList<>(task.needs());
-for (YamlNode item : TaskKeys.TEARS_DOWN.node(fields).orElseThrow().items()) {
-  if (item instanceof YamlNode.Scalar setUp && graph.addNeed(task.name(), setUp)) { needs.add(setUp.text()); }
-}
-return task.withNeeds(needs.toArray(String[]::new)).withWhen(TriggerRule.ALWAYS);
-}
+  /** Reads the keys that any kind of task may have. A teardown needs its set-up tasks. */
+  private TaskSpec outcomes(TaskSpec plain, Fields fields) {
+    TaskSpec task =
+        settings(plain, fields, List.of(TaskKeys.OPTIONAL, TaskKeys.WAIT, TaskKeys.TEARS_DOWN));
+    task =
+        JOB.isIn(fields) && TaskKeys.REPEAT.isIn(fields)
+            ? rounds(settings(task, fields, ROUND_KEYS), fields)
+            : task;
+    boolean repeats = !task.get(TaskOption.REPEAT).isNone();
+    if (!JOB.isIn(fields)) {
+      rejectAny(fields, List.of(TaskKeys.WAIT), "requires \"job\"");
+    }
+    if (task.timeoutMs() == 0 && !repeats) {
+      rejectAny(
+          fields,
+          List.of(TaskKeys.ON_TIMEOUT),
+          "requires a timeout in the same task, under \"tasks\"");
+    } else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED
+        && !repeats
+        && !WAIT_FOR.isIn(fields)) {
+      TaskKeys.ON_TIMEOUT.reject(fields, "can be \"succeed\" only with wait-for or repeat");
+    }
+    if (task.get(TaskOption.TEARS_DOWN).isEmpty()) {
+      return task;
+    }
+    rejectAny(fields, List.of(WHEN, JOB), "cannot be used with " + TaskKeys.TEARS_DOWN);
+    List<String> needs = new ArrayList<>(task.needs());
+    for (YamlNode item : TaskKeys.TEARS_DOWN.node(fields).orElseThrow().items()) {
+      if (item instanceof YamlNode.Scalar setUp && graph.addNeed(task.name(), setUp)) {
+        needs.add(setUp.text());
+      }
+    }
+    return task.withNeeds(needs.toArray(String[]::new)).withWhen(TriggerRule.ALWAYS);
+  }
 
-private static boolean isSql(Fields fields) { return SQL.isIn(fields) || WaitForKeys.isQuery(fields); }
+  /** A nested job repeats as a loop, whose items the run chains. */
+  private static TaskSpec rounds(TaskSpec task, Fields fields) {
+    Repeat repeat = task.get(TaskOption.REPEAT);
+    rejectAny(
+        fields,
+        List.of(TaskKeys.FOR_EACH, TaskKeys.WAIT),
+        "cannot be used with a job that repeats");
+    if (repeat.atMost() > ROUNDS_MAX || repeat.everyMs() > 0 || repeat.timeoutMs() > 0) {
+      TaskKeys.REPEAT.reject(
+          fields,
+          "needs at-most, up to "
+              + ROUNDS_MAX
+              + ", and takes neither every nor timeout for a nested job");
+    }
+    return task.with(TaskOption.REPEAT, new Repeat(repeat.until(), 0, repeat.atMost(), 0, true))
+        .withFanOut(
+            FanOut.of(
+                IntStream.rangeClosed(1, repeat.atMost()).mapToObj(Integer::toString).toList(), 0));
+  }
+
+  private static boolean isSql(Fields fields) {
+    return SQL.isIn(fields) || WaitForKeys.isQuery(fields);
+  }
 
   private static boolean inherits(Key<TaskSpec, ?> key, Fields fields) {
-    if (JOB.isIn(fields) || WaitForKeys.isDelay(fields)) { return false; } if (WAIT_FOR.isIn(fields) && !isSql(fields)) {
+    if (JOB.isIn(fields) || WaitForKeys.isDelay(fields)) {
+      return false;
+    }
+    if (WAIT_FOR.isIn(fields) && !isSql(fields)) {
       return TaskKeys.WAIT_SETTINGS.contains(key);
     }
     return key.equals(CONTAINER)
@@ -163,7 +218,8 @@ private static boolean isSql(Fields fields) { return SQL.isIn(fields) || WaitFor
       WHEN.reject(fields, "requires \"needs\"; list the tasks that the rule applies to");
     }
     String condition = IF.get(fields);
-    Optional<String> problem = Condition.problem(condition).flatMap(_ -> Condition.problem(condition, true));
+    Optional<String> problem =
+        Condition.problem(condition).flatMap(_ -> Condition.problem(condition, true));
     problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
   }
@@ -220,8 +276,11 @@ private static boolean isSql(Fields fields) { return SQL.isIn(fields) || WaitFor
 
   private Action nestedJob(Fields fields) {
     String conflict = "cannot be used with \"job\"";
-    rejectAny(fields, TaskKeys.SETTINGS.keys(), conflict + "; set it in the tasks of that job");
-    
+    rejectAny(
+        fields,
+        TaskKeys.SETTINGS.keys().stream().filter(key -> !ROUND_KEYS.contains(key)).toList(),
+        conflict + "; set it in the tasks of that job");
+
     if (WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
       WHEN.reject(
           fields,
@@ -231,9 +290,14 @@ private static boolean isSql(Fields fields) { return SQL.isIn(fields) || WaitFor
   }
 
   /** The target is read after the task's settings. */
-private static Action waitFor(Fields fields) {
-if (isSql(fields)) { rejectAny(fields, List.of(TaskKeys.REPEAT), "cannot be used with \"wait-for\""); return sql(fields); }
-if (WaitForKeys.isDelay(fields)) { rejectAny(fields, List.of(TaskKeys.TIMEOUT), "cannot be used with a delay"); }
+  private static Action waitFor(Fields fields) {
+    if (isSql(fields)) {
+      rejectAny(fields, List.of(TaskKeys.REPEAT), "cannot be used with \"wait-for\"");
+      return sql(fields);
+    }
+    if (WaitForKeys.isDelay(fields)) {
+      rejectAny(fields, List.of(TaskKeys.TIMEOUT), "cannot be used with a delay");
+    }
     List<Key<TaskSpec, ?>> others = new ArrayList<>(TaskKeys.SETTINGS.keys());
     others.removeAll(TaskKeys.WAIT_SETTINGS);
     rejectAny(fields, others, "cannot be used with \"wait-for\", which starts no program");
@@ -251,8 +315,12 @@ if (WaitForKeys.isDelay(fields)) { rejectAny(fields, List.of(TaskKeys.TIMEOUT), 
     String workdir = workdir(fields);
     boolean absolute = workdir.startsWith("/");
     TaskSpec set = settings(task, fields, TaskKeys.SETTINGS.keys());
-PoolUse pool = set.get(TaskOption.POOL);
-return set.with(TaskOption.POOL, pool.isNone() ? PoolUse.NONE : new PoolUse(FullName.in(namespace, pool.name()), pool.weight()))
+    PoolUse pool = set.get(TaskOption.POOL);
+    return set.with(
+            TaskOption.POOL,
+            pool.isNone()
+                ? PoolUse.NONE
+                : new PoolUse(FullName.in(namespace, pool.name()), pool.weight()))
         .withEnv(env)
         .withContainer(container)
         .withWorkdir(absolute ? workdir : "")

@@ -171,7 +171,10 @@ public final class LaterRuns {
         if (later == null) {
           continue;
         }
-        boolean isRetry = retries.contains(later.retried()) && (later.tickMs() == work.tickMs() || work.impliedWindow() || work.tickMs() < 0) && retries.add(id);
+        boolean isRetry =
+            retries.contains(later.retried())
+                && (later.tickMs() == work.tickMs() || work.impliedWindow() || work.tickMs() < 0)
+                && retries.add(id);
         if (!later.partial() && (isRetry || later.repeats(work))) {
           if (later.state() == RunState.SUCCEEDED) {
             return run.clearSupersededBy().setRepairedBy(id.toString()).build();

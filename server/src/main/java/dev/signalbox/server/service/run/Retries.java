@@ -1,5 +1,4 @@
 package dev.signalbox.server.service.run;
-import dev.signalbox.core.run.RunFacts;
 
 import static dev.signalbox.server.service.run.TaskSelections.rejected;
 
@@ -24,6 +23,7 @@ import dev.signalbox.core.run.Rerun;
 import dev.signalbox.core.run.RetryPlanner.Plan;
 import dev.signalbox.core.run.RetryPlanner.Selection;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -92,9 +92,14 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(withFacts(build(rules).submission())); }
+    return TaskSelections.checkSize(withFacts(build(rules).submission()));
+  }
 
-private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry.spec(), runs.replica().levels().latest()) ? RunFacts.repeating(before, retry) : retry; }
+  private Submission withFacts(Submission retry) {
+    return RunFacts.mayBeRead(retry.spec(), runs.replica().levels().latest())
+        ? RunFacts.repeating(before, retry)
+        : retry;
+  }
 
   RetryPlan plan(SubmissionRules rules) {
     Retry retry = build(rules);
@@ -153,7 +158,8 @@ private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry
     }
     var selection =
         new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
-    Plan plan = selections.plan(withFacts(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
+    Plan plan =
+        selections.plan(withFacts(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
     if (plan.tasks().isEmpty()
         && options.getDoneCount() == 0
         && before.state() == RunState.SUCCEEDED) {
@@ -212,16 +218,25 @@ private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry
     return options.getLatest()
         || (runs.replica().levels().latest().has(Feature.REUSED_RESULTS)
             && before.submission().origin().hasWholeJob()
-            && (!request.getUnfinished()
-                || before.spec().tasks().stream().noneMatch(this::isOutdatedJob)));
+            && (!request.getUnfinished() || changedJobs(before, jobs).isEmpty()));
   }
 
-  private boolean isOutdatedJob(TaskSpec task) {
-    return task.action() instanceof Action.SubJob nested
-        && nested.begun()
-        && jobs.get(nested.name())
-            .filter(job -> job.latest().number() == nested.version())
-            .isEmpty();
+  /** The nested jobs of the run that have another version now, or were deleted. */
+  static List<String> changedJobs(Run run, JobRegistry jobs) {
+    return run.spec().tasks().stream()
+        .flatMap(
+            task ->
+                task.action() instanceof Action.SubJob nested && nested.begun()
+                    ? Stream.of(nested)
+                    : Stream.empty())
+        .filter(
+            nested ->
+                jobs.get(nested.name())
+                    .filter(job -> job.latest().number() == nested.version())
+                    .isEmpty())
+        .map(Action.SubJob::name)
+        .distinct()
+        .toList();
   }
 
   /** The run, and those that it retried back to one that has the whole job. */
@@ -254,8 +269,16 @@ private Submission withFacts(Submission retry) { return RunFacts.mayBeRead(retry
         new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
     if (options.getLatest()) {
       // The reused results were computed with the old defaults.
-before.spec().params().forEach((name, value) -> { if (!isWhole() && !value.equals(job.params().getOrDefault(name, value))) { params.putIfAbsent(name, value); } });
-params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
+      before
+          .spec()
+          .params()
+          .forEach(
+              (name, value) -> {
+                if (!isWhole() && !value.equals(job.params().getOrDefault(name, value))) {
+                  params.putIfAbsent(name, value);
+                }
+              });
+      params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
     }
     return params;
   }
@@ -289,7 +312,14 @@ params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
     return new Origin(version, before.id(), 0, scope, note()).withOwnAssets(ownAssets);
   }
 
-  private Retry ofExpandedTasks(SubmissionRules rules) { if (!Rerun.supports(before.spec())) { throw rejected("retry", "a nested job has changed since run " + before.id() + "; use --latest or --task, or retry the whole run"); }
+  private Retry ofExpandedTasks(SubmissionRules rules) {
+    if (!Rerun.supports(before.spec())) {
+      throw rejected(
+          "retry",
+          "a nested job has changed since run "
+              + before.id()
+              + "; use --latest or --task, or retry the whole run");
+    }
     JobSpec job = request.getUnfinished() ? unfinished() : chosen();
     Map<String, String> params = params(job);
     params.putAll(Rerun.handedOn(before, job));

@@ -96,12 +96,11 @@ public record RunService(
 
   /** Adds what has happened since the run failed: later runs, and a newer version of its job. */
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run message, Run run) {
-    if (run.state() != RunState.FAILED && run.state() != RunState.CANCELLED) {
-      return message;
-    }
-    int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
+    boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
+if (!failed && run.submission().origin().hasWholeJob()) { return message; }
+int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
     return later.repairs().addTo(message, LaterRuns.Work.of(run)).toBuilder()
-        .setNewerVersion(newer)
+        .setNewerVersion(failed ? newer : 0).addAllChangedJobs(Retries.changedJobs(run, runs.replica().jobs()))
         .build();
   }
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fixing a failed run and continuing it, through the command line. */
 @Tag("slow")
@@ -85,8 +87,7 @@ class RepairTest {
     assertThat(temp.resolve("extracted")).hasContent("\n");
     assertThat(unresolved("repair-latest")).isEmpty();
     assertThat(cli.succeeds("status", first)).contains("repaired by " + repair.getId());
-    assertThat(cli.fails("logs", repair.getId() + "/extract"))
-        .contains("reused from " + first);
+    assertThat(cli.fails("logs", repair.getId() + "/extract")).contains("reused from " + first);
   }
 
   @Test
@@ -214,29 +215,50 @@ class RepairTest {
     cli.succeeds("secret", "delete", "repair-user");
   }
 
-@ParameterizedTest
-@ValueSource(strings = {"echo $D >g; echo f=g >>$SIGNALBOX_VALUES'", "rm -rf o; mkdir o; echo $D >o/$D; echo f=o/* >>$SIGNALBOX_VALUES', artifacts: o"})
-void aRetryDoesNotReadTheFilesOfALaterRun(String producer) throws Exception {
-apply("repair-shared", """
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "echo $D >g; echo f=g >>$SIGNALBOX_VALUES'",
+        "rm -rf o; mkdir o; echo $D >o/$D; echo f=o/* >>$SIGNALBOX_VALUES', artifacts: o"
+      })
+  void aRetryDoesNotReadTheFilesOfALaterRun(String producer) throws Exception {
+    apply(
+        "repair-shared",
+        """
     params: {d: mon}
     tasks:
       a: {env: {D: '${params.d}'}, script: '%s}
       b: {needs: a, env: {F: '${tasks.a.f}'}, script: 'cat $F; exit 1'}
-    """.formatted(producer));
-cli.fails("run", "repair-shared");
-String monday = latest("repair-shared").getId();
-assertThat(cli.run("retry", monday, "--failed").out()).isEqualTo("mon\n");
-cli.fails("run", "repair-shared", "-p", "d=tue");
-assertThat(cli.fails("retry", monday, "--failed")).contains("SB-FILE-409");
-}
+    """
+            .formatted(producer));
+    cli.fails("run", "repair-shared");
+    String monday = latest("repair-shared").getId();
+    assertThat(cli.run("retry", monday, "--failed").out()).isEqualTo("mon\n");
+    cli.fails("run", "repair-shared", "-p", "d=tue");
+    assertThat(cli.fails("retry", monday, "--failed")).contains("SB-FILE-409");
+  }
 
-@Test void aRetryKeepsItsDefaultsAndRepairsOnlyItsOwnTime() throws Exception {
-String job = "schedule: '0 3 1 1 *'\nparams: {d: %s}\ntasks: {a: {script: 'true'}, b: {needs: a, script: '%s'}}";
-apply("repair-defaults", job.formatted("mon", "exit 1"));
-cli.fails("run", "repair-defaults", "-p", "tick=2020-01-01");
-String failed = latest("repair-defaults").getId();
-apply("repair-defaults", job.formatted("tue", "echo $SIGNALBOX_PARAM_d"));
-assertThat(cli.succeeds("retry", failed, "--failed", "--latest", "-p", "tick=2021-01-01")).isEqualTo("mon\n");
-assertThat(unresolved("repair-defaults")).containsExactly(failed);
-}
+  @Test
+  void aRetryKeepsItsDefaultsAndRepairsOnlyItsOwnTime() throws Exception {
+    String job =
+        "schedule: '0 3 1 1 *'\nparams: {d: %s}\ntasks: {a: {script: 'true'}, b: {needs: a, script: '%s'}}";
+    apply("repair-defaults", job.formatted("mon", "exit 1"));
+    cli.fails("run", "repair-defaults", "-p", "tick=2020-01-01");
+    String failed = latest("repair-defaults").getId();
+    apply("repair-defaults", job.formatted("tue", "echo $SIGNALBOX_PARAM_d"));
+    assertThat(cli.succeeds("retry", failed, "--failed", "--latest", "-p", "tick=2021-01-01"))
+        .isEqualTo("mon\n");
+    assertThat(unresolved("repair-defaults")).containsExactly(failed);
+  }
+
+  @Test
+  void aRetrySaysThatANestedJobHasChanged() throws Exception {
+    apply("repair-inner", "script: exit 1");
+    apply("repair-outer", "tasks: {a: {job: repair-inner}}");
+    cli.fails("run", "repair-outer");
+    apply("repair-inner", "script: echo fixed");
+    assertThat(cli.fails("retry", "repair-outer", "--failed"))
+        .contains("nested jobs have changed: repair-inner");
+    assertThat(cli.succeeds("retry", "repair-outer", "--failed", "--latest")).isEqualTo("fixed\n");
+  }
 }
