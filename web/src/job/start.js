@@ -19,6 +19,9 @@ const INPUTS = {
   object: { rows: 3 },
 };
 
+/** @type {Record<string, string>} */
+const EXAMPLES = { time: '09:30', datetime: '2026-01-31T09:30:00Z', duration: '1h30m' };
+
 /** What `min` and `max` count. @type {Record<string, string>} */
 const UNITS = { text: 'Characters', list: 'Items', object: 'Fields' };
 
@@ -31,6 +34,7 @@ function hints({ type = '', choices, min, max, pattern }) {
   return [
     type === 'list' && (choices ? `A JSON array of: ${choices.join(', ')}.` : 'A JSON array, such as ["a", "b"].'),
     type === 'object' && 'A JSON object, such as {"a": 1}.',
+    EXAMPLES[type] && `Such as ${EXAMPLES[type]}.`,
     range && `${UNITS[type] ?? 'Value'}: ${range}.`,
     pattern && `Pattern: ${pattern}`,
   ];

@@ -13,6 +13,8 @@ import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalField;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +28,7 @@ import java.util.stream.Stream;
  */
 public record Filter(String name, String argument) {
   private static final Pattern FORM =
-      Pattern.compile("(length|json|join|add|format)(?: +(?:'(.*)'|\"(.*)\"|(.+)))?");
+      Pattern.compile("(length|min|max|json|join|add|format)(?: +(?:'(.*)'|\"(.*)\"|(.+)))?");
   private static final Pattern AMOUNT = Pattern.compile("([+-]?[0-9]{1,6})([smhdwMy])");
   private static final Pattern DIRECTIVE = Pattern.compile("%([YymdHMSjuVGszFT%])");
   private static final Pattern TIME =
@@ -59,6 +61,7 @@ public record Filter(String name, String argument) {
     return switch (name) {
       case "json" -> new TypedValue(value.json(), ValueType.UNKNOWN);
       case "length" -> new TypedValue(Integer.toString(items(value).size()), ValueType.NUMBER);
+      case "min", "max" -> extreme(value);
       case "join" -> new TypedValue(String.join(argument, items(value)), ValueType.TEXT);
       default -> new TypedValue(applyToTime(value), ValueType.TEXT);
     };
@@ -66,6 +69,16 @@ public record Filter(String name, String argument) {
 
   private List<String> items(TypedValue value) throws UnknownParameterException {
     return JsonArray.items(value.json()).orElseThrow(() -> unfit(value, "a JSON array"));
+  }
+
+  private TypedValue extreme(TypedValue value) throws UnknownParameterException {
+    List<String> items = items(value);
+    if (items.isEmpty() || !items.stream().allMatch(Operand::isNumber)) {
+      throw unfit(value, "a list of at least one number");
+    }
+    Comparator<String> order = Comparator.comparing(item -> Operand.number(item).orElseThrow());
+    return new TypedValue(
+        Collections.min(items, name.equals("min") ? order : order.reversed()), ValueType.NUMBER);
   }
 
   private String applyToTime(TypedValue value) throws UnknownParameterException {

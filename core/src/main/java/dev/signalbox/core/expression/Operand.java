@@ -129,7 +129,7 @@ public record Operand(String text, ValueType type) {
     return type == wanted || other.type == wanted;
   }
 
-  private static Optional<BigDecimal> number(String padded) {
+  static Optional<BigDecimal> number(String padded) {
     // Programs such as wc pad their numbers.
     String text = padded.strip();
     if (INFINITE.matcher(text).matches()) {

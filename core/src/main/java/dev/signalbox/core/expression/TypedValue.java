@@ -20,6 +20,11 @@ public record TypedValue(String text, ValueType type) {
         : new TypedValue(text, Operand.isNumber(text) ? ValueType.NUMBER : ValueType.JSON);
   }
 
+  /** The same value, typed if it has no type and is a JSON array or object. */
+  public TypedValue structured() {
+    return type == ValueType.UNKNOWN && JsonArray.fields(text).isPresent() ? ofJson(text) : this;
+  }
+
   /** Sets the value, and its hidden type. */
   public void putInto(Map<String, String> values, String name) {
     values.put(name, text);

@@ -63,7 +63,7 @@ public enum ValueType {
 
   public static ValueType of(Parameter.Type declared) {
     return switch (declared) {
-      case TEXT, DATE -> TEXT;
+      case TEXT, DATE, TIME, DATETIME, DURATION -> TEXT;
       case INTEGER, NUMBER -> NUMBER;
       case BOOLEAN -> BOOLEAN;
       case LIST, OBJECT -> JSON;

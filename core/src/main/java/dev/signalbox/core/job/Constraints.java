@@ -13,9 +13,12 @@ import java.util.Optional;
  * @param min the least number or date; for other types, the fewest characters or items
  * @param max the same for the upper end
  * @param pattern a {@link BoundedRegex} for the value, or for each item of a list
+ * @param items the type of each item of a list
+ * @param nullable the value may also be empty, or null for a list or an object
  */
-public record Constraints(String min, String max, String pattern) {
-  public static final Constraints NONE = new Constraints("", "", "");
+public record Constraints(
+    String min, String max, String pattern, Parameter.Type items, boolean nullable) {
+  public static final Constraints NONE = new Constraints("", "", "", Parameter.Type.TEXT, false);
 
   boolean matches(String value) {
     return pattern.isEmpty() || BoundedRegex.matches(pattern, value);
@@ -28,7 +31,7 @@ public record Constraints(String min, String max, String pattern) {
           case TEXT -> "a text of %s characters";
           case LIST -> "a list of %s items";
           case OBJECT -> "an object with %s fields";
-          case INTEGER, NUMBER, BOOLEAN, DATE -> "%s";
+          case INTEGER, NUMBER, BOOLEAN, DATE, TIME, DATETIME, DURATION -> "%s";
         };
     if (!min.isEmpty() && compare(type, value, min) < 0) {
       return Optional.of(form.formatted("at least " + min));
@@ -44,15 +47,18 @@ public record Constraints(String min, String max, String pattern) {
       case LIST, OBJECT ->
           Long.compare(JsonArray.fields(value).orElseThrow().size(), Long.parseLong(limit));
       case INTEGER, NUMBER -> new BigDecimal(value).compareTo(new BigDecimal(limit));
+      case TIME, DATETIME, DURATION ->
+          Long.compare(type.millis(value).orElseThrow(), type.millis(limit).orElseThrow());
       case BOOLEAN, DATE -> value.compareTo(limit);
     };
   }
 
   void write(ByteWriter out) {
-    out.string(min).string(max).string(pattern);
+    out.string(min).string(max).string(pattern).u8(items.ordinal()).bool(nullable);
   }
 
   static Constraints read(ByteReader in) {
-    return new Constraints(in.string(), in.string(), in.string());
+    return new Constraints(
+        in.string(), in.string(), in.string(), in.oneOf(Parameter.Type.values()), in.bool());
   }
 }

@@ -5,13 +5,16 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.text.Spans;
 import java.time.DateTimeException;
 import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What a job says of one of its parameters, beside its default: it must be given if it has none.
@@ -35,7 +38,10 @@ public record Parameter(
     BOOLEAN("true or false"),
     DATE("a date such as 2026-01-31"),
     LIST("a JSON array such as [\"a\", \"b\"]"),
-    OBJECT("a JSON object such as {\"a\": 1}");
+    OBJECT("a JSON object such as {\"a\": 1}"),
+    TIME("a time of day such as 09:30"),
+    DATETIME("a time such as 2026-01-31T09:30:00Z"),
+    DURATION("a duration such as 1h30m");
 
     private final String form;
 
@@ -52,6 +58,21 @@ public record Parameter(
       return this == LIST || this == OBJECT;
     }
 
+    /** For the types of times and durations; empty if the value is not valid. */
+    OptionalLong millis(String value) {
+      if (this == DURATION) {
+        return Spans.parse(value);
+      }
+      try {
+        return OptionalLong.of(
+            this == TIME
+                ? LocalTime.parse(value).toNanoOfDay() / 1_000_000
+                : OffsetDateTime.parse(value).toInstant().toEpochMilli());
+      } catch (DateTimeException | ArithmeticException e) {
+        return OptionalLong.empty();
+      }
+    }
+
     private boolean fits(String value) {
       return switch (this) {
         case TEXT -> true;
@@ -59,6 +80,7 @@ public record Parameter(
         case NUMBER -> value.matches("-?[0-9]{1,300}(\\.[0-9]{1,300})?");
         case BOOLEAN -> value.equals("true") || value.equals("false");
         case DATE -> isDate(value);
+        case TIME, DATETIME, DURATION -> millis(value).isPresent();
         case LIST -> JsonArray.items(value).isPresent();
         case OBJECT -> value.strip().startsWith("{") && JsonArray.isJson(value);
       };
@@ -83,6 +105,9 @@ public record Parameter(
 
   /** What the value should be instead; empty if it is right. */
   public Optional<String> problem(String value) {
+    if (constraints.nullable() && value.equals(type.isJson() ? "null" : "")) {
+      return Optional.empty();
+    }
     List<String> items =
         type == Type.LIST ? JsonArray.items(value).orElse(List.of()) : List.of(value);
     String each = type == Type.LIST ? "a list whose items are each " : "";
@@ -92,6 +117,9 @@ public record Parameter(
     if (!type.fits(value)) {
       return Optional.of(type.form);
     }
+    if (!items.stream().allMatch(constraints.items()::fits)) {
+      return Optional.of(each + constraints.items().form);
+    }
     return items.stream().allMatch(constraints::matches)
         ? constraints.rangeProblem(type, value)
         : Optional.of(each + "a match for " + constraints.pattern());
@@ -99,14 +127,13 @@ public record Parameter(
 
   /** Objects are equal whatever the order and spacing of their fields is. */
   private boolean isChoice(String value) {
-    Optional<Map<String, String>> fields =
-        type.isJson() ? JsonArray.fields(value) : Optional.empty();
-    return choices.contains(value)
-        || (fields.isPresent() && choices.stream().map(JsonArray::fields).anyMatch(fields::equals));
+    return type.isJson()
+        ? choices.stream().map(JsonArray::canonical).anyMatch(JsonArray.canonical(value)::equals)
+        : choices.contains(value);
   }
 
   void write(ByteWriter out) {
-    if (type.isJson() || !constraints.equals(Constraints.NONE)) {
+    if (type.compareTo(Type.DATE) > 0 || !constraints.equals(Constraints.NONE)) {
       new Extensions().put(CONSTRAINTS, constraints::write).write(out);
     }
     out.string(name).u8(type.ordinal()).strings(choices, choices.size()).string(help);

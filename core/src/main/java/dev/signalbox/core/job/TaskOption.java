@@ -72,6 +72,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<Map<String, String>> STATE =
       of(15, Feature.TASK_STATE, Map.of(), ByteReader::map, (state, out) -> out.map(state));
 
+  /** The items of its loop are typed, so one that is a list or an object is not text. */
+  public static final TaskOption<Boolean> TYPED_ITEMS = flag(16, Feature.EXPRESSIONS);
+
   private static final List<TaskOption<?>> ALL =
       List.of(
           FILES,
@@ -88,7 +91,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           PRIORITY,
           JOB_AT_MOST,
           APPROVAL,
-          STATE);
+          STATE,
+          TYPED_ITEMS);
   private static final List<Extensions.Field> FIELDS =
       ALL.stream().map(option -> option.field).toList();
 
@@ -129,7 +133,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
         value -> {
           ByteWriter out = new ByteWriter(16);
           writer.accept(value, out);
-          return out.size() + Bounds.TEXT_BYTES;
+          return (long) out.size() + Bounds.TEXT_BYTES;
         });
   }
 

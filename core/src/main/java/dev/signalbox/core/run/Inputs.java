@@ -7,13 +7,10 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
  * What a task of a run may read. A task of a job within the run reads the parameters of that job,
@@ -33,7 +30,8 @@ final class Inputs {
     }
     Map<String, String> all = new TreeMap<>(withoutItem(run, task));
     if (item != null) {
-      all.put("each", item);
+      TypedValue text = new TypedValue(item, ValueType.UNKNOWN);
+      (reader.get(TaskOption.TYPED_ITEMS) ? text.structured() : text).putInto(all, "each");
     }
     // A separate worker gets these among the run's parameters.
     if (RunFacts.areReadBy(reader) && !all.containsKey("run.id")) {
@@ -41,11 +39,15 @@ final class Inputs {
       reader.get(TaskOption.ITEM).forEach(own -> all.put("each", own));
       copy(reader.get(TaskOption.STATE), "state.", all);
       copy(run.task(task).stored(), "state.", all);
+      for (String name : reader.get(TaskOption.STATE).keySet()) {
+        TypedValue.find(all, "state." + name)
+            .ifPresent(value -> value.structured().putInto(all, "state." + name));
+      }
       run.task(task).attempts().forEach(attempt -> copy(attempt.values(), "self.", all));
       if (reader.isRound() && reader.fanOut().isOfItem()) {
         run.spec().tasks().needs(task).stream()
             .filter(need -> run.taskSpec(need).fanOut().of().equals(reader.fanOut().of()))
-            .forEach(round -> copy(values(run, round), "self.", all));
+            .forEach(round -> copyOutputs(run, round, "self.", all));
       }
       reader.get(TaskOption.READS).forEach(source -> read(run, reader, source, all));
     }
@@ -68,32 +70,22 @@ final class Inputs {
     String prefix = OF_TASKS + name + ".";
     TaskState state = run.task(source).state();
     into.put(prefix + "state", state.name().toLowerCase(Locale.ROOT));
-    copy(values(run, source), prefix, into);
+    copyOutputs(run, source, prefix, into);
     if (Upstream.isLoop(run.taskSpec(source)) && state.terminal()) {
       for (String reference : Artifacts.outputsReadBy(reader)) {
         if (Parameters.taskOf(reference).equals(name) && !into.containsKey(reference)) {
-          ofItems(run, source, reference.substring(prefix.length()))
+          LoopOutputs.array(
+                  run.spec().tasks().needs(source).stream().map(item -> values(run, item)).toList(),
+                  reference.substring(prefix.length()))
               .ifPresent(array -> array.putInto(into, reference));
         }
       }
     }
   }
 
-  /** One output of each item, or null for an item without it. Empty if no item has it. */
-  private static Optional<TypedValue> ofItems(Run run, int loop, String output) {
-    List<Optional<TypedValue>> items =
-        run.taskSpec(loop).needs().stream()
-            .map(item -> TypedValue.find(values(run, run.spec().indexOf(item)), output))
-            .toList();
-    if (!items.isEmpty() && items.stream().allMatch(Optional::isEmpty)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new TypedValue(
-            items.stream()
-                .map(item -> item.map(TypedValue::json).orElse("null"))
-                .collect(Collectors.joining(",", "[", "]")),
-            ValueType.JSON));
+  private static void copyOutputs(Run run, int source, String prefix, Map<String, String> into) {
+    copy(LoopOutputs.ofNestedJob(run, source), prefix, into);
+    copy(values(run, source), prefix, into);
   }
 
   private static Map<String, String> withoutItem(Run run, int task) {
@@ -154,7 +146,7 @@ final class Inputs {
   }
 
   /** A job within the run hands on what its tasks do; of the same name, the last one's. */
-  private static Map<String, String> values(Run run, int task) {
+  static Map<String, String> values(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.get(TaskOption.EXPRESSIONS) && run.task(task).state() != TaskState.SUCCEEDED) {
       // What its unfinished attempts have written is only for its next attempt.

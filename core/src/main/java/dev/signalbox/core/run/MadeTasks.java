@@ -137,6 +137,9 @@ final class MadeTasks {
     }
     FanOut done = new FanOut("", List.of(), one.fanOut().atMost(), one.name());
     TaskSpec plain = one.withFanOut(done).withWhen(one.when().withCondition(""));
+    if (!one.fanOut().over().isEmpty() && list(one, inputs).type() == ValueType.JSON) {
+      plain = plain.with(TaskOption.TYPED_ITEMS, true);
+    }
     reserve(TaskSize.ofCopies(plain, items));
     List<TaskSpec> made = FanOut.tasks(plain, items, names);
     if (one.action() instanceof Action.SubJob && context.level().has(Feature.TASK_STATE)) {
@@ -191,7 +194,7 @@ final class MadeTasks {
     return items;
   }
 
-  private static TypedValue list(TaskSpec task, Map<String, String> inputs) throws Impossible {
+  private TypedValue list(TaskSpec task, Map<String, String> inputs) throws Impossible {
     String over = task.fanOut().over();
     Optional<Expression> expression =
         Expression.parse(over).filter(_ -> task.get(TaskOption.EXPRESSIONS));
@@ -206,7 +209,12 @@ final class MadeTasks {
     if (value == null) {
       throw new Impossible("there is no " + over + " to take its items from");
     }
-    return new TypedValue(value, ValueType.of(inputs, over));
+    ValueType type = ValueType.of(inputs, Parameters.key(over));
+    boolean known =
+        type == ValueType.JSON
+            ? context.level().has(Feature.EXPRESSIONS)
+            : Parameters.isOfTask(over);
+    return new TypedValue(value, known ? type : ValueType.UNKNOWN);
   }
 
   // ---- of another job ------------------------------------------------------------------------

@@ -45,6 +45,15 @@ public final class RunFacts {
     return with(with(retry, TIME, time(earlier)), TRIGGER, of(earlier).getOrDefault(TRIGGER, ""));
   }
 
+  /** A run that a task starts is described like the task's run, as a nested job is. */
+  public static Submission startedBy(Run parent, Submission run) {
+    Map<String, String> facts = of(parent);
+    return with(
+        with(repeating(parent, run), KIND, facts.getOrDefault(TRIGGER, "")),
+        LATEST,
+        facts.getOrDefault(LATEST, ""));
+  }
+
   private static Submission with(Submission run, String name, String value) {
     Map<String, String> facts = new TreeMap<>(run.origin().facts());
     facts.put(name, value);

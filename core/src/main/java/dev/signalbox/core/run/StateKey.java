@@ -3,6 +3,7 @@ package dev.signalbox.core.run;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.text.JsonArray;
 import java.util.Comparator;
 
 /**
@@ -22,7 +23,9 @@ public record StateKey(String job, String task) implements Comparable<StateKey> 
   private static String name(JobSpec job, TaskSpec task) {
     String own =
         task.get(TaskOption.ITEM).stream()
-            .map(item -> task.fanOut().of() + "." + item)
+            .map(
+                item ->
+                    task.fanOut().of() + (task.isRound() ? "" : "." + JsonArray.canonical(item)))
             .findFirst()
             .orElse(task.name());
     return task.parent().isEmpty()

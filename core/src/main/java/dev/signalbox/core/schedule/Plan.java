@@ -280,7 +280,7 @@ public record Plan(
       return downstream.isBefore(ticks.getFirst());
     }
     // The next window is known as soon as the leader has found the next time.
-    return downstream.byWindow() && !paused
+    return (downstream.byWindow() && !paused)
         ? !wanting()
         : knownMs >= downstream.tick().needsUntilMs();
   }

@@ -7,6 +7,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
@@ -55,7 +56,7 @@ final class DetachedJobs {
             .withImpliedWindow(next.params().size() > params.size())
             .withStartedBy(run.submission().origin().startedBy());
     RunId id = new RunId(step.state.nextRun());
-    if (ClientCommands.submit(step, next.withOrigin(origin))
+    if (ClientCommands.submit(step, RunFacts.startedBy(run, next.withOrigin(origin)))
         instanceof Decision.Rejected(Decision.Reason reason, String detail)) {
       return failed(
           "job "

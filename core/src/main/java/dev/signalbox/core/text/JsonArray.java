@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -64,6 +65,25 @@ public final class JsonArray {
     } catch (NotJson e) {
       return Optional.empty();
     }
+  }
+
+  /** An array or object without spaces, and with sorted keys. Other text stays as it is. */
+  public static String canonical(String text) {
+    Map<String, String> fields = fields(text).orElse(null);
+    if (fields == null) {
+      return text;
+    }
+    fields.replaceAll(
+        (_, json) ->
+            json.startsWith("\"")
+                ? quoted(items("[" + json + "]").orElseThrow().getFirst())
+                : canonical(json));
+    return text.strip().startsWith("[")
+        ? "[" + String.join(",", fields.values()) + "]"
+        : new TreeMap<>(fields)
+            .entrySet().stream()
+                .map(each -> quoted(each.getKey()) + ":" + each.getValue())
+                .collect(Collectors.joining(",", "{", "}"));
   }
 
   /** An array of strings, on one line. */

@@ -118,7 +118,9 @@ class RetryPlannerTest {
     for (String task : plan.reused()) {
       // So nothing upstream has produced anything new, and a numbered item is the same item.
       Seen now = Objects.requireNonNull(inFresh.remove(task), task);
-      assertThat(now.item()).as(task).isEqualTo(recordedWith.get(task).item());
+      assertThat(now.item())
+          .as(task)
+          .isEqualTo(Objects.requireNonNull(recordedWith.get(task)).item());
       assertThat(now.artifacts())
           .as(task)
           .isSubsetOf(before.values().stream().map(Outcome::artifacts).toList());
@@ -134,7 +136,7 @@ class RetryPlannerTest {
           && retry.taskSpec(retry.spec().indexOf(task)).needs().isEmpty()) {
         assertThat(ran.get(task).item())
             .as(task + " ran again")
-            .isNotEqualTo(earlier.get(task).item());
+            .isNotEqualTo(Objects.requireNonNull(earlier.get(task)).item());
       }
     }
   }
@@ -249,7 +251,7 @@ class RetryPlannerTest {
     end(retry, "setup", AttemptState.FAILED);
     Plan again = plan(retry, Selection.UNFINISHED);
     assertThat(again.tasks()).containsExactly("setup", "load");
-    assertThat(again.reuse().results().get("extract").run()).isEqualTo(run);
+    assertThat(Objects.requireNonNull(again.reuse().results().get("extract")).run()).isEqualTo(run);
   }
 
   @Test

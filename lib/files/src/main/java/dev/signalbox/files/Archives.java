@@ -126,7 +126,9 @@ public final class Archives {
 
   private static boolean hasContent(Path file, InputStream content) throws IOException {
     try (InputStream own = Files.newInputStream(file)) {
-      for (byte[] chunk; (chunk = content.readNBytes(1 << 16)).length > 0; ) {
+      for (byte[] chunk = content.readNBytes(1 << 16);
+          chunk.length > 0;
+          chunk = content.readNBytes(1 << 16)) {
         if (!Arrays.equals(chunk, own.readNBytes(chunk.length))) {
           return false;
         }

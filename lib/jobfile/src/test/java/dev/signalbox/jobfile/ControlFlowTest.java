@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
@@ -353,5 +354,40 @@ class ControlFlowTest {
             jobs.apply(new Command.MarkTask(jobs.current, "join", TaskState.SUCCEEDED, ""))
                 .toString())
         .contains("SB-APPROVAL-412");
+  }
+
+  @Test
+  void stateDoesNotDependOnTheSpellingOfAnItem() {
+    String text = "tasks: {t: {for-each: ['%s'], script: x, state: {w: '0'}}}";
+    jobs.submit(text.formatted("{\"a\":1,\"b\":2}"));
+    jobs.output("t.1", "w", "5");
+    jobs.submit(text.formatted("{\"b\": 2, \"a\": 1}"));
+    assertThat(jobs.task("t.1").stored()).containsEntry("w", "5");
+  }
+
+  @Test
+  void roundsShareTheirStateAndSeeTheirLoops() {
+    jobs.register(
+        "{name: inner, tasks: {s: {script: x, state: {w: '0'}}, p: {for-each: [a, b], script: x}}}");
+    jobs.submit("tasks: {j: {job: inner, repeat: {until: '${self.p.v | min} > 9', at-most: 3}}}");
+    jobs.output("j.1.s", "w", "5");
+    jobs.output("j.1.p.a", "v", "9");
+    jobs.output("j.1.p.b", "v", "10");
+    assertThat(jobs.task("j.2.s").stored()).containsEntry("w", "5");
+    jobs.succeed("j.2.s");
+    jobs.output("j.2.p.a", "v", "10");
+    jobs.output("j.2.p.b", "v", "11");
+    assertThat(jobs.run().state()).isEqualTo(RunState.SUCCEEDED);
+  }
+
+  @Test
+  void aStartedJobHasTheKindOfItsParent() throws Exception {
+    jobs.register("{name: inner, command: [x, '${run.kind}']}");
+    jobs.submit(
+        RunFacts.startedByEvent(
+            Submission.of(JobDriver.parse("tasks: {j: {job: inner, wait: false}}"))));
+    assertThat(jobs.run().values(0)).containsEntry("run", "r2");
+    jobs.current = new RunId(2);
+    assertThat(jobs.arguments("inner")).containsExactly("event");
   }
 }

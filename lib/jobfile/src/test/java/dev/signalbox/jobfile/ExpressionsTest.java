@@ -82,7 +82,7 @@ class ExpressionsTest {
     jobs.output("j.load.3", "n", "007");
     jobs.exit("j.load.2", 1);
     jobs.output("j.load.1", "n", "12");
-    assertThat(jobs.arguments("j.sum")).containsExactly("[12,null,\"007\"]", "v");
+    assertThat(jobs.arguments("j.sum")).containsExactly("[\"12\",null,\"007\"]", "v");
   }
 
   @Test
@@ -138,7 +138,12 @@ class ExpressionsTest {
     type: date, max: 2026-01-31; 2026-01-31; 2026-02-01
     max: 2; äö; abc
     pattern: '[a-z]+(-\\d{2})?'; ab-12; ab-123
-    type: list, min: 1; [1]; []
+    type: list, items: integer; [1]; [1.5]
+          type: object, nullable: true; null; 1
+          type: time, max: '12:00'; 09:30; 12:00:01
+          type: datetime; 2026-01-31T09:30:00+01:00; 2026-01-31
+          type: duration, min: 1h; 90m; 59m
+          type: list, min: 1; [1]; []
     type: list, choices: [a, b]; ["b"]; ["a", "c"]
     type: list; []; a,b
     type: object; {}; {},{}

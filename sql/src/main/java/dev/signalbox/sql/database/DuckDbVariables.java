@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.expression.ValueType;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -10,8 +11,8 @@ import java.util.regex.Pattern;
 
 /** Gives lists and objects their DuckDB types. All other variables are text. */
 final class DuckDbVariables {
-  private static final Pattern LONG_INTEGER =
-      Pattern.compile("[\\[,:]\\s*-?(9[0-9]{18}|[0-9]{20})");
+  private static final Pattern LONG_NUMBER =
+      Pattern.compile("[\\[,:]\\s*(-?(?=[0-9.]{16})[0-9]+(?:\\.[0-9]+)?)");
 
   private DuckDbVariables() {}
 
@@ -31,13 +32,22 @@ final class DuckDbVariables {
             row.getString(1)
                 .replaceAll("\"UBIGINT\"(?!:)", "\"BIGINT\"")
                 .replaceAll("\"NULL\"(?!:)", "\"VARCHAR\"");
-        // A number that does not fit must not become NULL.
+        // A number that does not fit must not be rounded, or become NULL.
         String text = params.getOrDefault(name, "");
-        if (LONG_INTEGER.matcher(text).find()) {
+        boolean doubles = structure.contains("\"DOUBLE\"");
+        if (LONG_NUMBER
+            .matcher(text)
+            .results()
+            .anyMatch(found -> !fits(new BigDecimal(found.group(1)), doubles))) {
           structure = structure.replaceAll("\"(BIGINT|DOUBLE)\"(?!:)", "\"VARCHAR\"");
         }
         return "from_json(?, '" + structure.replace("'", "''") + "')";
       }
     }
+  }
+
+  private static boolean fits(BigDecimal number, boolean asDouble) {
+    return number.toBigInteger().bitLength() < Long.SIZE
+        && (!asDouble || BigDecimal.valueOf(number.doubleValue()).compareTo(number) == 0);
   }
 }

@@ -264,7 +264,7 @@ final class RunInvariants {
           needed == TaskState.FAILED
               && run.taskSpec(run.spec().indexOf(need)).get(TaskOption.OPTIONAL);
       Violation.unless(
-          success && !tolerated ? needed == TaskState.SUCCEEDED : needed.terminal(),
+          (success && !tolerated) ? needed == TaskState.SUCCEEDED : needed.terminal(),
           "I6",
           run.id(),
           "/",

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -58,7 +59,7 @@ class WorkspaceTest {
 
     @Override
     public byte[] read(Blob blob, long offset, int bytesMax) {
-      byte[] all = contents.get(blob).toByteArray();
+      byte[] all = Objects.requireNonNull(contents.get(blob)).toByteArray();
       return Arrays.copyOfRange(all, (int) offset, (int) Math.min(all.length, offset + bytesMax));
     }
   }
@@ -173,7 +174,7 @@ class WorkspaceTest {
         }
         Path reference = Files.createDirectories(temp.resolve("reference-" + seed + name));
         for (String other : works.keySet().stream().filter(upstream::contains).toList()) {
-          works.get(other).in(reference);
+          Objects.requireNonNull(works.get(other)).in(reference);
         }
         works.put(name, edit(random, path, name));
         upstreams.put(name, upstream);

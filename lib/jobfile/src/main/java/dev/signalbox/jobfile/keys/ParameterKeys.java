@@ -52,7 +52,7 @@ public final class ParameterKeys {
           .key(
               "min",
               Type.SCALAR,
-              "The least number or date; the fewest characters of a text, or items of a list.")
+              "The least number, date or time; the fewest characters of a text, or items of a list.")
           .from(declared -> declared.parameter().constraints().min());
   private static final Key<Declared, Object> MAX =
       TABLE
@@ -68,6 +68,17 @@ public final class ParameterKeys {
                   "a regular expression of at most 256 characters, without flags, look-around or back-references"),
               "A regular expression that the whole value, or each item of a list, must match.")
           .from(declared -> declared.parameter().constraints().pattern());
+  private static final Key<Declared, Parameter.Type> ITEMS =
+      TABLE
+          .key("items", TYPE.type(), "The type of each item of a list. Default: any.")
+          .from(declared -> declared.parameter().constraints().items());
+  private static final Key<Declared, Boolean> NULLABLE =
+      TABLE
+          .key(
+              "nullable",
+              Type.BOOLEAN,
+              "If `true`, an empty value is valid too, or `null` for a list or an object.")
+          .from(declared -> declared.parameter().constraints().nullable());
   private static final Key<Declared, String> HELP =
       TABLE
           .key("help", Type.text(Parameter.HELP_BYTES_MAX), "A description of the parameter.")
@@ -124,7 +135,15 @@ public final class ParameterKeys {
             type,
             choices,
             HELP.get(map),
-            new Constraints(limit(MIN, type, map), limit(MAX, type, map), PATTERN.get(map)));
+            new Constraints(
+                limit(MIN, type, map),
+                limit(MAX, type, map),
+                PATTERN.get(map),
+                ITEMS.get(map),
+                NULLABLE.get(map)));
+    if (ITEMS.isIn(map) && type != Parameter.Type.LIST) {
+      ITEMS.reject(map, "requires type: list");
+    }
     if (!REQUIRED.find(map).orElse(!DEFAULT.isIn(map))) {
       String value =
           type.isJson()

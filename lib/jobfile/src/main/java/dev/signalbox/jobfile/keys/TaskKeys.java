@@ -283,7 +283,7 @@ public final class TaskKeys {
   static final Key<TaskSpec, Map<String, String>> STATE =
       option(
           "state",
-          Type.variables(Bounds.PARAMS_MAX),
+          PARAMS.type(),
           TaskOption.STATE,
           "The outputs to [keep for later runs](../guides/state.md), with their initial values.");
   static final Key<TaskSpec, PoolUse> POOL =

@@ -78,13 +78,17 @@ final class ForEach {
     if (itemBytes > Bounds.SPEC_BYTES_MAX) {
       tooLarge(node.place());
     }
-    if (atMost > 0
-        || (node instanceof YamlNode.Sequence
-            && !node.items().stream().allMatch(YamlNode.Scalar.class::isInstance))) {
+    if (atMost > 0 || hasTypedItems(fields)) {
       return FanOut.of(texts, atMost);
     }
     items.put(task, new Items(texts, node.place()));
     return FanOut.NONE;
+  }
+
+  /** Whether an item is written as a list or a map. */
+  static boolean hasTypedItems(Fields task) {
+    return TaskKeys.FOR_EACH.node(task).orElse(null) instanceof YamlNode.Sequence list
+        && !list.items().stream().allMatch(YamlNode.Scalar.class::isInstance);
   }
 
   private void tooLarge(Place place) {

@@ -110,7 +110,10 @@ final class TaskReader {
     Engines.problem(task)
         .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
     return outcomes(
-        task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut),
+        task.withNeeds(needs.toArray(String[]::new))
+            .withWhen(trigger(fields))
+            .withFanOut(fanOut)
+            .with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields)),
         fields);
   }
 

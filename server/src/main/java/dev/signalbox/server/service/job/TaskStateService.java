@@ -148,7 +148,7 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   private Map<String, String> declared(String job, String name) {
     Map<String, String> initial = new TreeMap<>();
     for (TaskSpec task : tasks(job)) {
-      boolean loop = !task.fanOut().isNone();
+      boolean loop = !task.fanOut().isNone() && !task.isRound();
       if (!loop && task.name().equals(name)) {
         return task.get(TaskOption.STATE);
       }
@@ -162,7 +162,10 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest));
         }
       } else if (task.fanOut().items().contains(rest)
-          || (!task.fanOut().over().isEmpty() && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {
+          || // A number is more likely the position in a task name than an item.
+          (!task.fanOut().over().isEmpty()
+              && !rest.matches("[0-9]+")
+              && Bounds.bytes(rest) <= Bounds.VALUE_BYTES_MAX)) {
         initial.putAll(task.get(TaskOption.STATE));
       }
     }

@@ -249,9 +249,13 @@ final class KubernetesEngineTest extends ProgramContract {
             KubernetesCluster.IMAGE, Container.Pull.NEVER, List.of(), "1000", "", List.of(), 0, 0);
     current().hide(KEY, List.of("hidden-word"));
     current().start(order(key(2), new Action.Script("yes a=1 | head -n 1025 >$SIGNALBOX_VALUES")));
-    assertThat(
-            run(new Action.Script("(echo a=é; echo b=hidden-word) >>$SIGNALBOX_VALUES")).values())
-        .isEqualTo(Map.of("a", "é", "b", "***"));
+    current().start(order(key(3), new Action.Script("echo a=é >>$SIGNALBOX_VALUES")));
+    current().start(order(key(4), new Action.Script("echo a=1 >>$SIGNALBOX_VALUES; exit 1")));
+    assertThat(run(new Action.Script("echo b=hidden-word >>$SIGNALBOX_VALUES")).toString())
+        .contains("contains the value of a secret")
+        .doesNotContain("hidden-word");
+    assertThat(recorder.awaitEnd(key(3)).values()).isEqualTo(Map.of("a", "é"));
+    assertThat(recorder.awaitEnd(key(4)).values()).isEqualTo(Map.of("a", "1"));
     assertThat(recorder.awaitEnd(key(2)).message())
         .startsWith("SB-TASK-411")
         .contains("4096 bytes");
