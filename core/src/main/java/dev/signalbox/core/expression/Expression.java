@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param fallback replaces a missing, null or empty value; null if the value is required
  */
 public record Expression(String path, @Nullable String fallback, List<Filter> filters) {
+  private static final int CHARS_MAX = 1_000;
+
   /** Group 1 may be an expression. */
-  public static final Pattern BRACES = Pattern.compile("\\$\\{([^{}]{1,1000}+)}");
+  public static final Pattern BRACES = Pattern.compile("\\$\\{([^{}]{1," + CHARS_MAX + "}+)}");
 
   /** The names that describe the run. */
   public static final String OF_RUN = "run\\.(?:id|kind|trigger|date|time|latest)";
@@ -43,6 +45,9 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
   }
 
   public static Optional<Expression> parse(String text) {
+    if (text.length() > CHARS_MAX) {
+      return Optional.empty();
+    }
     String[] parts = text.split("\\|", -1);
     Matcher head = HEAD.matcher(parts[0]);
     List<Filter> filters =
