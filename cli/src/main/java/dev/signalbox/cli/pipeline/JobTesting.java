@@ -252,7 +252,9 @@ public final class JobTesting {
     test.given().keySet().stream()
         .filter(task -> !groups.contains(task))
         .forEach(task -> requireTask(run, task));
-    test.expected().tasks().keySet().stream().filter(task -> !groups.contains(task)).forEach(task -> requireTask(run, task));
+    test.expected().tasks().keySet().stream()
+        .filter(task -> !groups.contains(task))
+        .forEach(task -> requireTask(run, task));
     if (!differences.isEmpty()) {
       return;
     }

@@ -1,5 +1,4 @@
 package dev.signalbox.core.expression;
-import dev.signalbox.core.text.JsonArray;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.TaskSize;
 import java.util.ArrayList;

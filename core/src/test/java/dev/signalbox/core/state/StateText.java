@@ -49,7 +49,7 @@ final class StateText {
       case Event.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
       case Event.TickLate e -> "TickLate(" + e.job() + ")";
       case Event.PoolConfigured _, Event.TaskStateStored _ -> event.toString();
-case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
+      case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
       case Event.TickWaits e -> "TickWaits(" + e.job() + ")";
       case Event.BackfillBegun e -> "BackfillBegun(" + e.order().job() + ")";
       case Event.BackfillRan e -> "BackfillRan(b" + e.backfill() + " r" + e.run() + ")";
@@ -99,7 +99,7 @@ case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
       case RunEvent.TasksMade e -> "TasksMade(" + e.spec().tasks().size() + ")";
       case RunEvent.TaskReady e -> "TaskReady(" + e.task() + after(e.notBeforeMs()) + ")";
       case RunEvent.StateRead e -> "StateRead(" + e.task() + ")";
-case RunEvent.TaskDue e -> "TaskDue(" + e.task() + ")";
+      case RunEvent.TaskDue e -> "TaskDue(" + e.task() + ")";
       case RunEvent.TaskEnded e ->
           "TaskEnded(" + e.task() + " " + e.state() + said(e.message()) + ")";
       case RunEvent.AttemptAssigned e ->

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile;
-import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.job.FanOut;
 
+import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Problems;
@@ -20,10 +20,13 @@ public final class JobHints {
 
   private static final Pattern REFERENCE =
       Pattern.compile("\\$\\{(params|vars|tasks|secrets)\\.([A-Za-z0-9_.-]+)}");
-  /** Begins like a reference, or like a template of Airflow or GitHub Actions. */
-private static final Pattern NEAR_MISS = Pattern.compile("(?i)\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
 
-private static final Pattern SHELL_VARIABLE =
+  /** Begins like a reference, or like a template of Airflow or GitHub Actions. */
+  private static final Pattern NEAR_MISS =
+      Pattern.compile(
+          "(?i)\\$\\{\\{?\\s*(?:each\\b|(?:params?|parameters|vars?|tasks?|item|run|self|state|outputs)[.\\[])[^}]{0,100}}{0,2}|\\{\\{\\s*(?:ds|ds_nodash|params\\.\\w+)\\s*}}|\\$(?:params|vars|tasks)\\.[\\w.]+");
+
+  private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
@@ -42,7 +45,9 @@ private static final Pattern SHELL_VARIABLE =
   /** A cheap test of a job file's text. If it is false, the job has no hints. */
   public static boolean mayApply(String file) {
     return (file.contains("$") && (file.contains("env") || REFERENCE.matcher(file).find()))
-        || NEAR_MISS.matcher(file).find() || file.contains("run.kind") || file.contains("artifacts")
+        || NEAR_MISS.matcher(file).find()
+        || file.contains("run.kind")
+        || file.contains("artifacts")
         || STEP.matcher(file).find();
   }
 
@@ -51,7 +56,22 @@ private static final Pattern SHELL_VARIABLE =
     JobHints found = new JobHints();
     job.scheduleHints().forEach(hint -> found.hints.put(hint, hint));
     job.spec().tasks().forEach(found::check);
-job.spec().params().forEach((name, value) -> NEAR_MISS.matcher(value).results().forEach(each -> found.hints.putIfAbsent(each.group(), "parameter " + Problems.quote(name) + ": " + each.group() + " is not replaced in a default; use it in the tasks")));
+    job.spec()
+        .params()
+        .forEach(
+            (name, value) ->
+                NEAR_MISS
+                    .matcher(value)
+                    .results()
+                    .forEach(
+                        each ->
+                            found.hints.putIfAbsent(
+                                each.group(),
+                                "parameter "
+                                    + Problems.quote(name)
+                                    + ": "
+                                    + each.group()
+                                    + " is not replaced in a default; use it in the tasks")));
     return found.hints.values().stream().limit(HINTS_MAX).toList();
   }
 
@@ -63,9 +83,11 @@ job.spec().params().forEach((name, value) -> NEAR_MISS.matcher(value).results().
       references(task, script.text(), false);
     }
     Parameters.texts(task).forEach(text -> nearMisses(task, text));
-String condition = task.when().condition();
-if (condition.contains("run.kind") && !condition.contains("retry")) { add(task, "run.kind is \"retry\" when the run is retried; run.trigger stays the same"); }
-task.env().forEach((name, value) -> variables(task, name, value));
+    String condition = task.when().condition();
+    if (condition.contains("run.kind") && !condition.contains("retry")) {
+      add(task, "run.kind is \"retry\" when the run is retried; run.trigger stays the same");
+    }
+    task.env().forEach((name, value) -> variables(task, name, value));
     task.files().artifacts().stream()
         .filter(pattern -> !PathPattern.hint(pattern).isEmpty())
         .forEach(
@@ -79,14 +101,38 @@ task.env().forEach((name, value) -> variables(task, name, value));
   }
 
   private void nearMisses(TaskSpec task, String text) {
-String once = task.fanOut().isDue() ? text.replace(FanOut.ITEM, "item") : text;
-String rest = Expression.BRACES.matcher(once).replaceAll(found -> Expression.parse(found.group(1), task).isPresent() ? "" : "$0");
-NEAR_MISS.matcher(rest).results().forEach(found -> add(task, found.group() + " is not a valid reference here, and stays as it is; see docs/guides/expressions.md"));
-}
+    String once = task.fanOut().isDue() ? text.replace(FanOut.ITEM, "item") : text;
+    String rest =
+        Expression.BRACES
+            .matcher(once)
+            .replaceAll(found -> Expression.parse(found.group(1), task).isPresent() ? "" : "$0");
+    NEAR_MISS
+        .matcher(rest)
+        .results()
+        .forEach(
+            found ->
+                add(
+                    task,
+                    found.group()
+                        + " is not a valid reference here, and stays as it is; see docs/guides/expressions.md"));
+  }
 
-private void references(TaskSpec task, String text, boolean sql) {
-Expression.BRACES.matcher(text).results().filter(found -> !REFERENCE.matcher(found.group()).matches() && found.group().contains(".") && Expression.parse(found.group(1)).isPresent())
- .forEach(found -> add(task, found.group() + " is not replaced in " + (sql ? "SQL; use getvariable()" : "a script; pass it in \"env\"")));
+  private void references(TaskSpec task, String text, boolean sql) {
+    Expression.BRACES
+        .matcher(text)
+        .results()
+        .filter(
+            found ->
+                !REFERENCE.matcher(found.group()).matches()
+                    && found.group().contains(".")
+                    && Expression.parse(found.group(1)).isPresent())
+        .forEach(
+            found ->
+                add(
+                    task,
+                    found.group()
+                        + " is not replaced in "
+                        + (sql ? "SQL; use getvariable()" : "a script; pass it in \"env\"")));
     Matcher reference = REFERENCE.matcher(text);
     while (reference.find()) {
       String name = reference.group(2);

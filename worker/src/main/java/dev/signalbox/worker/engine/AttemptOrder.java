@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine;
-import dev.signalbox.core.expression.ValueType;
 
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
@@ -157,16 +157,18 @@ public record AttemptOrder(
     env.put("SIGNALBOX_JOB", job);
     env.put("SIGNALBOX_TASK", key.task());
     env.put("SIGNALBOX_ATTEMPT_NUMBER", Integer.toString(key.number()));
-    ValueType.visible(params).forEach((name, value) -> {
-// What other tasks have handed on has longer names, and gets here by the task's env.
-          if (name.equals(ASSETS)) {
-            env.put(name, value);
-          } else if (Parameters.isVariable(name)) {
-            env.put(VariableReferences.ENVIRONMENT + Parameters.nameOfVariable(name), value);
-          } else if (!name.contains(".")) {
-            env.put("SIGNALBOX_PARAM_" + name, value);
-          }
-        });
+    ValueType.visible(params)
+        .forEach(
+            (name, value) -> {
+              // What other tasks have handed on has longer names, and gets here by the task's env.
+              if (name.equals(ASSETS)) {
+                env.put(name, value);
+              } else if (Parameters.isVariable(name)) {
+                env.put(VariableReferences.ENVIRONMENT + Parameters.nameOfVariable(name), value);
+              } else if (!name.contains(".")) {
+                env.put("SIGNALBOX_PARAM_" + name, value);
+              }
+            });
     env.putAll(task.env());
     env.remove(Container.LOGIN_VARIABLE);
     return env;

@@ -1,11 +1,10 @@
 package dev.signalbox.worker.session;
-import dev.signalbox.core.sql.ContainerOrder;
-import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.Adoption;
@@ -18,6 +17,7 @@ import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.TaskFiles;
+import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
@@ -75,8 +75,8 @@ public final class Worker implements WorkerPort, AttemptListener {
   // Which engine an attempt went to; only touched in orders.
   private final Map<AttemptKey, Engine> places = new HashMap<>();
 
-/** The attempts whose outputs are reported even if they fail, for their next attempt. */
-private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
+  /** The attempts whose outputs are reported even if they fail, for their next attempt. */
+  private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
 
   // Attempts whose start waits for room on the disk; what is stopped meanwhile must not start any
   // more.
@@ -163,7 +163,8 @@ private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
               startedMs.remove(key);
               waits.remove(key);
               deadlines.end(key);
-              resumable.remove(key); Engine place = places.remove(key);
+              resumable.remove(key);
+              Engine place = places.remove(key);
               if (place != null) {
                 how.accept(place, key);
               }
@@ -208,7 +209,10 @@ private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
   }
 
   private void assign(Held attempt, Engine place) {
-    places.put(attempt.key(), place); if (attempt.run().taskSpec(attempt.task()).get(TaskOption.EXPRESSIONS)) { resumable.add(attempt.key()); }
+    places.put(attempt.key(), place);
+    if (attempt.run().taskSpec(attempt.task()).get(TaskOption.EXPRESSIONS)) {
+      resumable.add(attempt.key());
+    }
     Adoption.of(attempt.run().task(attempt.task()))
         .ifPresent(adoption -> place.adopt(attempt.key(), adoption));
     place.expect(attempt.key(), transfer(attempt));
@@ -402,8 +406,12 @@ private final Set<AttemptKey> resumable = ConcurrentHashMap.newKeySet();
       long started = startedMs.getOrDefault(key, 0L);
       // Of an attempt that is lost nobody knows all that it has written.
       boolean silent = outputBytes == 0 && outcome.state() != AttemptState.LOST;
-      boolean hasOutputs = outcome.state() == AttemptState.SUCCEEDED || resumable.contains(key) || outcome.values().containsKey(ContainerOrder.RESUME_VALUE);
-Outcome told = (silent ? outcome.silently() : outcome).with(hasOutputs ? outcome.values() : Map.of());
+      boolean hasOutputs =
+          outcome.state() == AttemptState.SUCCEEDED
+              || resumable.contains(key)
+              || outcome.values().containsKey(ContainerOrder.RESUME_VALUE);
+      Outcome told =
+          (silent ? outcome.silently() : outcome).with(hasOutputs ? outcome.values() : Map.of());
       Command.ReportEnded end =
           new Command.ReportEnded(key, told, started, context.random().getAsDouble());
       Uncaught.watch(

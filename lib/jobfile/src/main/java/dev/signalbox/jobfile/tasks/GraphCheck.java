@@ -1,8 +1,8 @@
 package dev.signalbox.jobfile.tasks;
-import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Cycle;
 import dev.signalbox.jobfile.yaml.Problem.Place;
@@ -82,9 +82,10 @@ final class GraphCheck {
           continue;
         }
         TaskSpec source = tasks.get(Parameters.taskOf(name));
-        
+
         Reference reference = new Reference(placeOf(task.name()), name);
-        if (!task.needs().contains(Parameters.taskOf(name)) && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
+        if (!task.needs().contains(Parameters.taskOf(name))
+            && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
             && reported.add(reference)) {
           ErrorCode code =
               source == null ? ErrorCode.JOB_UNKNOWN_NEED : ErrorCode.JOB_INVALID_VALUE;

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile.tasks;
-import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.TaskSize;
@@ -58,8 +58,12 @@ public final class TaskListReader {
         JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));
     List<TaskSpec> tasks = JobKeys.HOOKS.isIn(job) ? withHooks(own) : own;
     int atMost = JobKeys.AT_MOST.get(job);
-if (problems.isEmpty()) { tasks = TaskExpressions.enable(tasks).stream().map(task -> task.with(TaskOption.JOB_AT_MOST, atMost)).toList();
-graph.checkOutputs(tasks);
+    if (problems.isEmpty()) {
+      tasks =
+          TaskExpressions.enable(tasks).stream()
+              .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost))
+              .toList();
+      graph.checkOutputs(tasks);
       files.checkSources(tasks);
     }
     return tasks;
@@ -186,7 +190,14 @@ graph.checkOutputs(tasks);
 
   private static void append(List<TaskSpec> tasks, TaskSpec hook, TriggerRule rule) {
     // The failure of an optional task is no failure of the job.
-tasks.add(hook.withNeeds(tasks.stream().filter(task -> rule != TriggerRule.ANY_FAILED || !task.get(TaskOption.OPTIONAL)).map(TaskSpec::name).toArray(String[]::new)).withWhen(rule));
+    tasks.add(
+        hook.withNeeds(
+                tasks.stream()
+                    .filter(
+                        task -> rule != TriggerRule.ANY_FAILED || !task.get(TaskOption.OPTIONAL))
+                    .map(TaskSpec::name)
+                    .toArray(String[]::new))
+            .withWhen(rule));
   }
 
   private Optional<TaskSpec> hook(Fields hooks, Key<?, ?> key, List<TaskSpec> tasks) {

@@ -1,8 +1,8 @@
 package dev.signalbox.jobfile.template;
-import dev.signalbox.core.expression.ValueType;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
@@ -84,14 +84,15 @@ public final class RunAssets {
   /** What templates know, by name. Never what tasks have handed on, and no secret. */
   private static Map<String, String> values(Run run, Map<String, String> inputs) {
     Map<String, String> values = new TreeMap<>();
-    ValueType.visible(inputs).forEach(
-        (name, value) -> {
-          if (Parameters.isVariable(name)) {
-            values.put("vars." + Parameters.nameOfVariable(name), value);
-          } else if (!name.contains(".")) {
-            values.put("params." + name, value);
-          }
-        });
+    ValueType.visible(inputs)
+        .forEach(
+            (name, value) -> {
+              if (Parameters.isVariable(name)) {
+                values.put("vars." + Parameters.nameOfVariable(name), value);
+              } else if (!name.contains(".")) {
+                values.put("params." + name, value);
+              }
+            });
     for (String name : List.of("tick", "window.start", "window.end", "window.date")) {
       String value = inputs.get(name.replace('.', '_'));
       if (value != null) {

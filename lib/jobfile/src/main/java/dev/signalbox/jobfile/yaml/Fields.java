@@ -306,7 +306,7 @@ public final class Fields {
   }
 
   /** The text of a scalar that is, or is part of, the value of a key. */
-public Optional<String> value(String key, YamlNode node, int bytesMax) {
+  public Optional<String> value(String key, YamlNode node, int bytesMax) {
     if (!(node instanceof YamlNode.Scalar scalar) || scalar.isNull()) {
       String advice = node instanceof YamlNode.Scalar ? "; write \"\" for an empty one" : "";
       report(key, node, ErrorCode.JOB_WRONG_TYPE, "must be a string, not " + node.kind() + advice);

@@ -97,10 +97,13 @@ public record RunService(
   /** Adds what has happened since the run failed: later runs, and a newer version of its job. */
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run message, Run run) {
     boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
-if (!failed && run.submission().origin().hasWholeJob()) { return message; }
-int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
+    if (!failed && run.submission().origin().hasWholeJob()) {
+      return message;
+    }
+    int newer = Retries.newerVersion(run.submission(), runs.replica().jobs());
     return later.repairs().addTo(message, LaterRuns.Work.of(run)).toBuilder()
-        .setNewerVersion(failed ? newer : 0).addAllChangedJobs(Retries.changedJobs(run, runs.replica().jobs()))
+        .setNewerVersion(failed ? newer : 0)
+        .addAllChangedJobs(Retries.changedJobs(run, runs.replica().jobs()))
         .build();
   }
 

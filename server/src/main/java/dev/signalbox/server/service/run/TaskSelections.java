@@ -1,5 +1,4 @@
 package dev.signalbox.server.service.run;
-import dev.signalbox.core.state.ScheduleCommands;
 
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Bounds;
@@ -15,6 +14,7 @@ import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.state.ScheduleCommands;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.SpecCheck;
@@ -63,7 +63,7 @@ record TaskSelections(ReplicatedState replica, Caller caller) {
         new RunContext(
             replica.jobs(), replica.state().values()::variable, replica.levels().latest());
     Submission dated = replica.read(state -> ScheduleCommands.withLatest(state, next));
-Plan plan = RetryPlanner.plan(dated, new EarlierResults(earlier, context), selection, context);
+    Plan plan = RetryPlanner.plan(dated, new EarlierResults(earlier, context), selection, context);
     String owner =
         earlier.isEmpty() ? "job " + next.spec().name() : "run " + earlier.getFirst().id();
     if (!earlier.isEmpty()

@@ -1,9 +1,9 @@
 package dev.signalbox.server.service.torun;
-import dev.signalbox.core.job.TaskOption;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FileSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
@@ -28,9 +28,10 @@ final class RunChain {
   private static final int NAME_CHARS_MAX = Bounds.NAME_CHARS_MAX - 16;
 
   /** The options that apply to each task of the chain. */
-private static final List<TaskOption<?>> SHARED = List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST);
+  private static final List<TaskOption<?>> SHARED =
+      List.of(TaskOption.POOL, TaskOption.PRIORITY, TaskOption.JOB_AT_MOST);
 
-private final TaskSpec task;
+  private final TaskSpec task;
   private final RunProgram program;
   private final ImageTasks images;
   private final List<TaskSpec> chain = new ArrayList<>();
@@ -74,9 +75,12 @@ private final TaskSpec task;
     if (!task.fanOut().isNone()) {
       return Optional.of("TO RUN cannot be used with for-each. Loop over a nested job instead");
     }
-    if (!task.options().keySet().stream().allMatch(option -> option.equals(TaskOption.FILES) || SHARED.contains(option))) {
-return Optional.of("TO RUN cannot be used with expressions, optional, exit-codes, on-timeout, repeat, state or tears-down. Put it in a nested job instead"); }
-if (task.name().length() > NAME_CHARS_MAX) {
+    if (!task.options().keySet().stream()
+        .allMatch(option -> option.equals(TaskOption.FILES) || SHARED.contains(option))) {
+      return Optional.of(
+          "TO RUN cannot be used with expressions, optional, exit-codes, on-timeout, repeat, state or tears-down. Put it in a nested job instead");
+    }
+    if (task.name().length() > NAME_CHARS_MAX) {
       return Optional.of("the task's name must have at most " + NAME_CHARS_MAX + " characters");
     }
     if (task.when().rule() == TriggerRule.ALWAYS) {

@@ -266,7 +266,11 @@ final class JobServiceTest {
     replica.finish(id, RunState.FAILED, "b");
     service.submits().run(CALLER, again).toCompletableFuture().join();
     Run run = service.runs().get(CALLER, GetRequest.newBuilder().setRun("r2").build());
-    assertThat(run.getTasksList()).filteredOn(task -> !task.getBypassed()).extracting(task -> task.getName()).containsExactly("b"); assertThat(run.getTasks(0).getReusedFrom()).isEqualTo("r1");
+    assertThat(run.getTasksList())
+        .filteredOn(task -> !task.getBypassed())
+        .extracting(task -> task.getName())
+        .containsExactly("b");
+    assertThat(run.getTasks(0).getReusedFrom()).isEqualTo("r1");
     assertThat(run.getCause()).isEqualTo("retry");
     assertThat(run.getRetryOf()).isEqualTo("r1");
     assertThat(run.getParamsMap()).containsEntry("x", "1");

@@ -373,9 +373,12 @@ final class ContainerAttempt {
   }
 
   private Outcome withValues(Outcome outcome) throws IOException {
-return Collected.appliesTo(outcome) ? ValuesReader.orFailure(outcome, readValues(outcome)) : outcome; }
+    return Collected.appliesTo(outcome)
+        ? ValuesReader.orFailure(outcome, readValues(outcome))
+        : outcome;
+  }
 
-private Outcome readValues(Outcome outcome) throws IOException {
+  private Outcome readValues(Outcome outcome) throws IOException {
     try {
       return tools
           .docker()

@@ -1,5 +1,4 @@
 package dev.signalbox.worker.engine.kubernetes;
-import dev.signalbox.worker.engine.process.ValuesReader;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
@@ -18,6 +17,7 @@ import dev.signalbox.worker.engine.container.AttemptThread;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodState.Phase;
 import dev.signalbox.worker.engine.kubernetes.Workload.Step;
+import dev.signalbox.worker.engine.process.ValuesReader;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;

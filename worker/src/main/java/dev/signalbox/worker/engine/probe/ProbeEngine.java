@@ -1,14 +1,12 @@
 package dev.signalbox.worker.engine.probe;
-import dev.signalbox.core.text.Quoting;
-import dev.signalbox.core.text.Times;
-import java.time.ZoneOffset;
-import java.util.OptionalLong;
 
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.text.Times;
 import dev.signalbox.worker.background.Scheduler;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
@@ -17,9 +15,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -82,7 +82,10 @@ public final class ProbeEngine implements Engine {
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
         // The state machine ends a delay or an approval.
-if (wait.isProbe() || !wait.time().isEmpty()) { long everyMs = wait.isProbe() ? wait.everyMs() : WaitFor.EVERY_MS_MIN; looks.execute(() -> round(probe, everyMs)); }
+        if (wait.isProbe() || !wait.time().isEmpty()) {
+          long everyMs = wait.isProbe() ? wait.everyMs() : WaitFor.EVERY_MS_MIN;
+          looks.execute(() -> round(probe, everyMs));
+        }
       }
     } catch (IOException e) {
       listener.ended(
@@ -120,12 +123,19 @@ if (wait.isProbe() || !wait.time().isEmpty()) { long everyMs = wait.isProbe() ? 
   }
 
   private static Look.Seen checkTime(String time) {
-OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
-if (dueMs.isEmpty()) { return Look.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z"); }
-return System.currentTimeMillis() < dueMs.getAsLong() ? Look.Seen.notYet("waiting until " + time) : Look.Seen.there(time + " has passed", Map.of());
-}
+    OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
+    if (dueMs.isEmpty()) {
+      return Look.Seen.never(Quoting.quote(time) + " is not a time such as 2026-01-31T09:00Z");
+    }
+    return System.currentTimeMillis() < dueMs.getAsLong()
+        ? Look.Seen.notYet("waiting until " + time)
+        : Look.Seen.there(time + " has passed", Map.of());
+  }
 
-private Look lookFor(WaitFor wait, NamespacePolicy policy) { if (!wait.isProbe()) { return () -> checkTime(wait.time()); }
+  private Look lookFor(WaitFor wait, NamespacePolicy policy) {
+    if (!wait.isProbe()) {
+      return () -> checkTime(wait.time());
+    }
     try {
       if (!wait.url().isEmpty()) {
         return policy.runsAsServer()
@@ -137,7 +147,9 @@ private Look lookFor(WaitFor wait, NamespacePolicy policy) { if (!wait.isProbe()
         return () -> Look.Seen.never(file + " is not an absolute path");
       }
       String user = policy.runsAsServer() ? "" : policy.user();
-return PatternLook.isPattern(wait.file()) ? new PatternLook(file, user) : FileLook.as(user, file);
+      return PatternLook.isPattern(wait.file())
+          ? new PatternLook(file, user)
+          : FileLook.as(user, file);
     } catch (IllegalArgumentException e) {
       // Its own words would have the whole URL, with what is secret in it.
       return () -> Look.Seen.never(wait.what() + " is neither a path nor a URL");

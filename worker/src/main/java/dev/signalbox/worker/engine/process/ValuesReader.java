@@ -1,13 +1,13 @@
 package dev.signalbox.worker.engine.process;
-import dev.signalbox.core.expression.ValueType;
-import dev.signalbox.core.text.JsonArray;
-import dev.signalbox.core.expression.TypedValue;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.output.Mask;
 import java.io.IOException;
@@ -50,10 +50,13 @@ public record ValuesReader(
   }
 
   /** Unreadable outputs fail a successful attempt, but do not hide why another one has failed. */
-public static Outcome orFailure(Outcome ended, Outcome withValues) {
-return ended.state() == AttemptState.SUCCEEDED || !withValues.values().isEmpty() ? withValues : ended; }
+  public static Outcome orFailure(Outcome ended, Outcome withValues) {
+    return ended.state() == AttemptState.SUCCEEDED || !withValues.values().isEmpty()
+        ? withValues
+        : ended;
+  }
 
-private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
+  private static Outcome withValues(Outcome outcome, Path file, List<String> secrets) {
     // Most hand on nothing, and an exception would cost them more than this question.
     if (!Files.exists(file)) {
       return outcome;
@@ -94,8 +97,8 @@ private static Outcome withValues(Outcome outcome, Path file, List<String> secre
     for (String line : lines) {
       int equals = line.indexOf('=');
       boolean json = line.startsWith(":=", equals - 1);
-String name = line.substring(0, Math.max(0, json ? equals - 1 : equals));
-String text = line.substring(equals + 1);
+      String name = line.substring(0, Math.max(0, json ? equals - 1 : equals));
+      String text = line.substring(equals + 1);
       if (line.isBlank()) {
         continue;
       }
@@ -106,27 +109,39 @@ String text = line.substring(equals + 1);
       if (!Bounds.isVariable(name) || line.indexOf('\0') >= 0) {
         return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME=VALUE");
       }
-      if (json && !JsonArray.isJson(text)) { return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON"); }
-TypedValue value = json ? TypedValue.ofJson(text) : new TypedValue(text, ValueType.UNKNOWN);
-if (value.text().indexOf('\0') >= 0) { return refused("a string contains a NUL character"); }
-// Every viewer can read outputs, and a masked value would mislead the tasks that get it.
-      if (!masked.equals(line) || secrets.stream().anyMatch(secret -> json && isIn(value, secret))) {
+      if (json && !JsonArray.isJson(text)) {
+        return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON");
+      }
+      TypedValue value = json ? TypedValue.ofJson(text) : new TypedValue(text, ValueType.UNKNOWN);
+      if (value.text().indexOf('\0') >= 0) {
+        return refused("a string contains a NUL character");
+      }
+      // Every viewer can read outputs, and a masked value would mislead the tasks that get it.
+      if (!masked.equals(line)
+          || secrets.stream().anyMatch(secret -> json && isIn(value, secret))) {
         return refused(
             "the output \"%s\" contains the value of a secret. Give the secret to the later task instead, or use a variable if it is not secret"
                 .formatted(Mask.hide(name, secrets)));
       }
-      if (json || values.containsKey(name)) { value.putInto(values, name); } else {
-// A SQL task writes the hidden type as a line of its own, which may come first.
-values.put(name, text); }
+      if (json || values.containsKey(name)) {
+        value.putInto(values, name);
+      } else {
+        // A SQL task writes the hidden type as a line of its own, which may come first.
+        values.put(name, text);
+      }
     }
     return outcome.with(values);
   }
 
   /** JSON escapes can hide a secret from the check of the line. */
-private static boolean isIn(TypedValue value, String secret) {
-return !Mask.hide(value.text(), List.of(secret)).equals(value.text()) || JsonArray.fields(value.text()).stream().flatMap(fields -> fields.values().stream()).anyMatch(field -> isIn(TypedValue.ofJson(field), secret)); }
+  private static boolean isIn(TypedValue value, String secret) {
+    return !Mask.hide(value.text(), List.of(secret)).equals(value.text())
+        || JsonArray.fields(value.text()).stream()
+            .flatMap(fields -> fields.values().stream())
+            .anyMatch(field -> isIn(TypedValue.ofJson(field), secret));
+  }
 
-/** The end of an attempt whose values cannot be read. */
+  /** The end of an attempt whose values cannot be read. */
   public static Outcome refused(String why) {
     return Outcome.failed(ErrorCode.TASK_OUTPUTS_INVALID, "cannot read the task's outputs: " + why);
   }
