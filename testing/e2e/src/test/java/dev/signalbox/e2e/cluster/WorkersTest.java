@@ -108,11 +108,14 @@ class WorkersTest {
     List<String> all = IntStream.rangeClosed(1, LINES).mapToObj(Integer::toString).toList();
     Client.Fetched fetched = Client.fetchAll(servers.get(2), job.getToken());
     assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.SUCCEEDED);
+    assertThat(attempts(job))
+        .as("the worker is back within its lease")
+        .extracting(Attempt::getWorker)
+        .containsExactly(gpu.id());
     assertThat(fetched.lines()).isEqualTo(all);
     assertThat(Client.fetchAll(servers.get(0), job.getToken()).lines()).isEqualTo(all);
     servers.get(1).restart();
     assertThat(Client.fetchAll(servers.get(1), job.getToken()).lines()).isEqualTo(all);
-    assertThat(attempts(job)).extracting(Attempt::getWorker).containsExactly(gpu.id());
   }
 
   private static boolean reached(Path progress, int part) throws Exception {

@@ -8,7 +8,9 @@ import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.AuthGrpc;
 import dev.signalbox.api.v1.InitAuthRequest;
 import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SetPoolRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
@@ -60,6 +62,11 @@ class MonitoringTest {
         ThreeServers.start(
             temp, "--armada.target=127.0.0.1:" + armada.getLocalPort(), "--docker.host=none");
     ClusterClient.awaitThreeVoters(servers.get(0));
+    var _ =
+        servers
+            .leader()
+            .stub(LimitServiceGrpc::newBlockingStub)
+            .setPool(SetPoolRequest.newBuilder().setName("db").setSlots(1).build());
     var jobs = ApplyJobsRequest.newBuilder();
     jobs.addDocumentsBuilder().setText("{name: good, schedule: '0 0 29 2 *', script: 'true'}");
     jobs.addDocumentsBuilder().setText("{name: bad, script: 'exit 1'}");
