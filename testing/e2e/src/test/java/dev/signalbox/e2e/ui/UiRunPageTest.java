@@ -197,10 +197,9 @@ class UiRunPageTest {
 
     page.navigate(ui.url("runs/" + run));
     button(page, "Retry…").click();
-    assertThat(tasksOf(retry(page))).containsExactlyInAnyOrder("late", "late.b");
-    CHROMIUM.expectFailedRequests("/retryPlan");
+    assertThat(tasksOf(retry(page))).containsExactly("late.b");
     button(page, "Retry from here…").click();
-    expect(dialog(page).getByRole(AriaRole.ALERT)).containsText("name the run that it retried");
+    assertThat(tasksOf(retry(page))).containsExactly("late.b");
   }
 
   @Test
