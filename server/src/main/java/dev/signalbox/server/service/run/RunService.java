@@ -84,7 +84,7 @@ public record RunService(
     return !RunReference.isJob(request.getRun())
         ? runs.live(caller, runs.reference(caller, request.getRun()))
             .filter(RunMessages::isSmall)
-            .map(RunMessages::full)
+            .map(run -> withOutlook(RunMessages.full(run), run))
         : Optional.empty();
   }
 
@@ -94,7 +94,10 @@ public record RunService(
     return withOutlook(RunMessages.full(run), run);
   }
 
-  /** Adds what has happened since the run failed: later runs, and a newer version of its job. */
+  /**
+   * Adds what has happened since the run failed: later runs, and a newer version of its job. It
+   * never blocks for a live run.
+   */
   dev.signalbox.api.v1.Run withOutlook(dev.signalbox.api.v1.Run message, Run run) {
     boolean failed = run.state() == RunState.FAILED || run.state() == RunState.CANCELLED;
     if (!failed && run.submission().origin().hasWholeJob()) {

@@ -63,7 +63,7 @@ final class BrokenJobFilesTest {
           new Slip("^  ([a-z-]+):\n", "  $1 it:\n"),
           new Slip("when: ([a-z]+)-", "when: $1 "),
           new Slip("if: (.*)$", "if: $1 &&"),
-          new Slip("if: tasks\\.([a-z]+)", "if: tasks.$1.gone"),
+          new Slip("if: tasks\\.([a-z]+)", "if: tasks.gone.$1"),
           new Slip("timeout: [0-9]+m", "timeout: soon"),
           new Slip("timeout: ([0-9]+)m", "timeout: -$1m"),
           new Slip("count: [0-9]+", "count: 1000"),

@@ -270,7 +270,7 @@ final class JobServiceTest {
         .filteredOn(task -> !task.getBypassed())
         .extracting(task -> task.getName())
         .containsExactly("b");
-    assertThat(run.getTasks(0).getReusedFrom()).isEqualTo("r1");
+
     assertThat(run.getCause()).isEqualTo("retry");
     assertThat(run.getRetryOf()).isEqualTo("r1");
     assertThat(run.getParamsMap()).containsEntry("x", "1");

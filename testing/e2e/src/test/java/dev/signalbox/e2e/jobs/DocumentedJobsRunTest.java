@@ -108,8 +108,19 @@ class DocumentedJobsRunTest {
     Path jobs = Files.createDirectory(temp.resolve("work"));
     String text = Files.readString(Launcher.root().resolve("docs/guides/schedules.md"));
     List<String> shown = JOB.matcher(text).results().map(job -> job.group(1)).toList();
-    List<String> names = List.of("nightly", "weekdays", "report", "load-orders");
+    List<String> names =
+        List.of("nightly", "closing", "workdays", "weekdays", "report", "load-orders");
     assertThat(shown).hasSameSizeAs(names);
+    Files.writeString(
+        jobs.resolve("holidays.ics"),
+        """
+        BEGIN:VCALENDAR
+        BEGIN:VEVENT
+        DTSTART;VALUE=DATE:20200101
+        RRULE:FREQ=YEARLY
+        END:VEVENT
+        END:VCALENDAR
+        """);
     for (int i = 0; i < names.size(); i++) {
       String job = shown.get(i);
       Files.writeString(
@@ -121,7 +132,7 @@ class DocumentedJobsRunTest {
             """
             set -ex; cd "$0"; export PATH=$1:$PATH SIGNALBOX_SERVER=$2
             crontab() { echo '0 3 * * * ./backup.sh'; }
-            printf '#!/bin/sh\\n' | tee report.sh >load.sh; chmod +x *.sh
+            printf '#!/bin/sh\\n' | tee report.sh close-books.sh >load.sh; chmod +x *.sh
             echo '{schedule: "@daily", script: ./load.sh}' | tee orders.yaml >customers.yaml
             mkdir jobs; cp orders.yaml jobs/other.yaml
             signalbox job apply .

@@ -87,7 +87,7 @@ class RepairTest {
     assertThat(temp.resolve("extracted")).hasContent("\n");
     assertThat(unresolved("repair-latest")).isEmpty();
     assertThat(cli.succeeds("status", first)).contains("repaired by " + repair.getId());
-    assertThat(cli.fails("logs", repair.getId() + "/extract")).contains("reused from " + first);
+    assertThat(cli.fails("logs", repair.getId(), "extract")).contains("reused from " + first);
   }
 
   @Test
