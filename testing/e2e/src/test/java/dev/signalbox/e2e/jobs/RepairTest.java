@@ -259,6 +259,7 @@ class RepairTest {
     apply("repair-inner", "script: echo fixed");
     assertThat(cli.fails("retry", "repair-outer", "--failed"))
         .contains("nested jobs have changed: repair-inner");
-    assertThat(cli.succeeds("retry", "repair-outer", "--failed", "--latest")).isEqualTo("fixed\n");
+    assertThat(cli.succeeds("retry", "repair-outer", "--failed", "--latest"))
+        .isEqualTo("a.repair-inner | fixed\n");
   }
 }
