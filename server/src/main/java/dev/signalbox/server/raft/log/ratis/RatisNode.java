@@ -318,6 +318,7 @@ final class RatisNode {
   /** Stops calling the applier, closes the server and fails what is under way. */
   void close() {
     bridge.detach();
+    bridge.receiver().close();
     try {
       if (!closed.getAndSet(true)) {
         threads.closing();

@@ -43,6 +43,7 @@ final class SnapshotReceiver {
   private @Nullable SnapshotChunkProto current;
 
   private boolean published;
+  private boolean closed;
   private long lastChunkNs = System.nanoTime();
 
   SnapshotReceiver(SnapshotStore store, DiskGate gate, Consumer<Throwable> reopenLog) {
@@ -54,6 +55,9 @@ final class SnapshotReceiver {
   /** Handles one chunk. After a failure the leader starts the transfer again. */
   synchronized InstallSnapshotReplyProto receive(
       RaftServer server, InstallSnapshotRequestProto request) throws IOException {
+    if (closed) {
+      throw new IOException("the log is closed");
+    }
     SnapshotChunkProto chunk = request.getSnapshotChunk();
     current = chunk;
     published = false;
@@ -112,9 +116,14 @@ final class SnapshotReceiver {
 
   /** Removes a transfer whose sender has gone silent. */
   synchronized void removeAbandoned() {
-    if (System.nanoTime() - lastChunkNs > ABANDONED_AFTER_NS) {
+    if (!closed && System.nanoTime() - lastChunkNs > ABANDONED_AFTER_NS) {
       removeTransfers(transfer -> true);
     }
+  }
+
+  /** Waits for the current chunk and refuses later ones, so that the directory can be reopened. */
+  synchronized void close() {
+    closed = true;
   }
 
   private void removeTransfers(DirectoryStream.Filter<Path> filter) {

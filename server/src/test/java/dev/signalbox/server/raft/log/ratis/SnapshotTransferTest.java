@@ -132,6 +132,22 @@ final class SnapshotTransferTest {
   }
 
   @Test
+  void chunkThatOutlivesItsLogLeavesTheDirectoryAlone() throws Exception {
+    open("n2");
+    RatisNode closed = Objects.requireNonNull(log("n2").node());
+    stop("n2");
+    Path transfer = Files.createDirectories(transferDir().resolve("snapshot-1"));
+    var late =
+        InstallSnapshotRequestProto.newBuilder()
+            .setSnapshotChunk(SnapshotChunkProto.newBuilder().setRequestId("1"))
+            .build();
+
+    assertThatThrownBy(() -> closed.bridge().receiver().receive(closed.server(), late))
+        .isInstanceOf(IOException.class);
+    assertThat(transfer).exists();
+  }
+
+  @Test
   void damagedSnapshotIsRejectedBeforeTheLogIsPurged() throws Exception {
     leaveLearnerBehind();
     List<String> segments = LogFixture.segments(config("n2"));
