@@ -58,7 +58,9 @@ public final class Approvals {
   }
 
   public static Outcome rejected(String by, String reason) {
-    return Outcome.failed(message("rejected", by, reason)).silently();
+    return Outcome.failed(message("rejected", by, reason))
+        .with(Map.of("by", by, "reason", reason))
+        .silently();
   }
 
   static Outcome byDefault(TaskSpec task) {

@@ -87,7 +87,7 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     return spec.isApproval()
         && run.task(task)
             .last()
-            .filter(last -> last.message().equals(outcome.message()))
+            .filter(last -> last.state() == outcome.state())
             .filter(last -> last.values().equals(outcome.values()))
             .isPresent();
   }
