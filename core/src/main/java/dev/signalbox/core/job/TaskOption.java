@@ -75,6 +75,10 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** The items of its loop are typed, so one that is a list or an object is not text. */
   public static final TaskOption<Boolean> TYPED_ITEMS = flag(16, Feature.EXPRESSIONS);
 
+  /** The data source whose URL a task that is not SQL gets; empty for none. */
+  public static final TaskOption<String> DATASOURCE =
+      of(17, Feature.ENVIRONMENTS, "", ByteReader::string, (name, out) -> out.string(name));
+
   private static final List<TaskOption<?>> ALL =
       List.of(
           FILES,
@@ -92,7 +96,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           JOB_AT_MOST,
           APPROVAL,
           STATE,
-          TYPED_ITEMS);
+          TYPED_ITEMS,
+          DATASOURCE);
   private static final List<Extensions.Field> FIELDS =
       ALL.stream().map(option -> option.field).toList();
 

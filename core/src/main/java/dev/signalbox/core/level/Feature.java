@@ -60,7 +60,13 @@ public enum Feature {
   APPROVALS(FeatureLevel.L4, "approvals"),
   TASK_STATE(FeatureLevel.L4, "task state"),
   CALENDARS(FeatureLevel.L4, "calendars in schedules"),
-  JOB_METADATA(FeatureLevel.L4, "a job's description, owner and tags");
+  JOB_METADATA(FeatureLevel.L4, "a job's description, owner and tags"),
+  PYTHON_TASKS(FeatureLevel.L4, "Python and dbt tasks"),
+  ENVIRONMENTS(
+      FeatureLevel.L4,
+      "data sources of namespaces and commands, and variables in data sources, images and defaults"),
+  GIT_SYNC(FeatureLevel.L4, "deployment from git"),
+  JOB_RETENTION(FeatureLevel.L4, "a job's own retention");
 
   private final FeatureLevel since;
   private final String description;

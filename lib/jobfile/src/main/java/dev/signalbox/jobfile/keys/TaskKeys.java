@@ -143,9 +143,9 @@ public final class TaskKeys {
           .key(
               "datasource",
               text(Datasource.BYTES_MAX),
-              "The [database](../guides/data-sources.md) for `sql`: `default` (a DuckDB file on the server), a name from the server's configuration, or a URL.")
+              "The [database](../guides/data-sources.md) for `sql`: `default` (a DuckDB file on the server), the name of a data source, or a URL. Other tasks get its URL in `SIGNALBOX_DATASOURCE`.")
           .byDefault(Datasource.DEFAULT)
-          .from(action(Action.Sql.class, Action.Sql::datasource));
+          .from(TaskKeys::datasource);
   public static final Key<TaskSpec, String> SETUP =
       TABLE
           .key(
@@ -378,6 +378,14 @@ public final class TaskKeys {
           "has a reference inside a list or a map; write it as JSON text, as in '[${params.a | json}]'");
     }
     return Optional.of(task.variables(key, YamlJson.flattenValues(node), Bounds.PARAMS_MAX));
+  }
+
+  private static @Nullable String datasource(TaskSpec task) {
+    String name =
+        task.action() instanceof Action.Sql sql
+            ? sql.datasource()
+            : task.get(TaskOption.DATASOURCE);
+    return name.isEmpty() ? null : name;
   }
 
   private static Object items(FanOut each) {

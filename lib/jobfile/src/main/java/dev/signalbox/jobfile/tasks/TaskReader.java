@@ -19,6 +19,7 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.OnTimeout;
@@ -241,7 +242,8 @@ final class TaskReader {
       given.get(1).reject(fields, "conflicts with " + action + "; a task has only one action");
     }
     if (!isSql(fields)) {
-      rejectAny(fields, TaskKeys.SQL_OPTIONS, "requires \"sql\"");
+      rejectAny(
+          fields, List.of(TaskKeys.SETUP, TaskKeys.PARALLEL, TaskKeys.RETRY), "requires \"sql\"");
     }
     if (PARAMS.isIn(fields) && !JOB.isIn(fields)) {
       PARAMS.reject(fields, "requires \"job\"; declare the job's own parameters at the top level");
@@ -318,6 +320,11 @@ final class TaskReader {
     String workdir = workdir(fields);
     boolean absolute = workdir.startsWith("/");
     TaskSpec set = settings(task, fields, TaskKeys.SETTINGS.keys());
+    if (!(task.action() instanceof Action.Sql)) {
+      // Only the SQL process can open the default database.
+      String source = TaskKeys.DATASOURCE.get(fields);
+      set = set.with(TaskOption.DATASOURCE, source.equals(Datasource.DEFAULT) ? "" : source);
+    }
     PoolUse pool = set.get(TaskOption.POOL);
     return set.with(
             TaskOption.POOL,

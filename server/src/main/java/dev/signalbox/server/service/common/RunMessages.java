@@ -103,7 +103,7 @@ public final class RunMessages {
     TaskSpec shown =
         task.action() instanceof Action.Sql sql
             ? task.withAction(sql.withDatasource(SecretSeal.shown(sql.datasource())))
-            : task;
+            : task.with(TaskOption.DATASOURCE, SecretSeal.shown(task.get(TaskOption.DATASOURCE)));
     String login = task.env().get(Container.LOGIN_VARIABLE);
     if (login == null || login.matches("\\$\\{secrets\\.[^}]+}")) {
       return shown;
@@ -132,6 +132,7 @@ public final class RunMessages {
             .setStartedBy(run.submission().origin().startedBy())
             .setLate(Lateness.isReported(run))
             .setPartial(run.submission().origin().scope() == Origin.Scope.PART)
+            .setCommit(run.submission().origin().facts().getOrDefault("run.commit", ""))
             .setJobVersion(run.submission().origin().version())
             .putAllParams(ValueType.visible(run.submission().effectiveParams()));
     Cause cause = run.submission().cause();
