@@ -18,7 +18,8 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
     SECRET,
     VARIABLE,
     /** Internal, and never set by a user: see {@link RetiredSecrets}. */
-    RETIRED_SECRET
+    RETIRED_SECRET,
+    DATA_SOURCE
   }
 
   public SharedValue {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.files.BlobPort;
@@ -34,5 +35,10 @@ public record SubmissionRules(
       throw ApiErrors.badSpec(problems);
     }
     return expanded;
+  }
+
+  /** Decrypts what a separate worker needs to start a task. */
+  public TaskSecrets open(TaskSecrets sealed) {
+    return secrets.open(sealed);
   }
 }
