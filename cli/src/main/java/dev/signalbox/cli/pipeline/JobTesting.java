@@ -1,4 +1,5 @@
 package dev.signalbox.cli.pipeline;
+import dev.signalbox.jobfile.testing.Stubs;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;

@@ -1,4 +1,5 @@
 package dev.signalbox.cli.pipeline;
+import dev.signalbox.jobfile.testing.Stubs;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;

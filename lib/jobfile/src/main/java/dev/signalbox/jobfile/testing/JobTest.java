@@ -42,6 +42,8 @@ public record JobTest(
     /** The attempt lasts until it is stopped. */
     public static final End NEVER = new End(Outcome.exited(1), Long.MAX_VALUE);
 
+    static final Outcome LOST = Outcome.lost("simulated by the test");
+
     public Map<String, String> values() {
       return outcome.values();
     }

@@ -284,7 +284,7 @@ public final class TestFile {
     return switch (word) {
       case "succeed", "approve" -> Outcome.exited(0);
       case "fail", "reject" -> Outcome.exited(1);
-      case "lost" -> Outcome.lost("simulated by the test");
+      case "lost" -> End.LOST;
       default -> Outcome.exited(Integer.parseInt(word.substring("exit ".length())));
     };
   }

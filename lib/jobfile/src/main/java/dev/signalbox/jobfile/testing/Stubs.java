@@ -1,4 +1,4 @@
-package dev.signalbox.cli.pipeline;
+package dev.signalbox.jobfile.testing;
 
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The results of simulated tasks: those that a test gives, and defaults for the others. */
-record Stubs(Map<String, List<End>> given) {
-  static final Stubs NONE = new Stubs(Map.of());
+/** The results of stubbed tasks: those that a test gives, and defaults for the others. */
+public record Stubs(Map<String, List<End>> given) {
+  public static final Stubs NONE = new Stubs(Map.of());
 
   /** The output that ends a wait for a query. */
   private static final String READY = "ready";
@@ -31,7 +31,7 @@ record Stubs(Map<String, List<End>> given) {
   private static final Pattern OWN_OUTPUT = Pattern.compile("\\bself\\.(\\w+)");
 
   /** Adds a job that does nothing for each one that is only started, and was not loaded. */
-  static List<JobDefinition> withStartedJobs(List<JobDefinition> jobs) {
+  public static List<JobDefinition> withStartedJobs(List<JobDefinition> jobs) {
     Map<String, Map<String, String>> missing = new TreeMap<>();
     for (JobDefinition job : jobs) {
       for (TaskSpec task : job.spec().tasks()) {
@@ -53,7 +53,7 @@ record Stubs(Map<String, List<End>> given) {
   }
 
   /** Makes a task run once if it repeats until outputs of which the test gives none. */
-  JobDefinition adapt(JobDefinition job) {
+  public JobDefinition adapt(JobDefinition job) {
     JobSpec spec = job.spec().withTasks(job.spec().tasks().stream().map(this::adapt).toList());
     return new JobDefinition(
         spec,
@@ -90,7 +90,7 @@ record Stubs(Map<String, List<End>> given) {
   }
 
   /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
-  End end(Run run, int task, int attempt, long nowMs) {
+  public End end(Run run, int task, int attempt, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
     Stream<String> names =
         given.isEmpty() ? Stream.empty() : new TaskGroups(run.spec()).lineage(spec).stream();
@@ -107,7 +107,7 @@ record Stubs(Map<String, List<End>> given) {
   }
 
   /** The answer to a real approval, which may be given for its loop or its nested job. */
-  End answer(String task) {
+  public End answer(String task) {
     List<End> ends = given.getOrDefault(task, List.of());
     if (!ends.isEmpty()) {
       return ends.getFirst();

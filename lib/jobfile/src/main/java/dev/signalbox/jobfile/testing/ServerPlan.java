@@ -1,0 +1,67 @@
+package dev.signalbox.jobfile.testing;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.jobfile.testing.JobTest.End;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What a test with real tasks tells its temporary server. Both are of the same build, so the
+ * encoding has no versions.
+ *
+ * @param job the full name of the job whose tasks are stubbed
+ * @param labels those that the server's worker needs to take every task
+ */
+public record ServerPlan(String job, Stubs stubs, List<String> labels) {
+  /** Its name in the data directory. */
+  public static final String FILE = "test-plan";
+
+  /** The result of an attempt that must not run. The test itself answers approvals. */
+  public Optional<End> stub(Run run, int task, int attempt) {
+    TaskSpec spec = run.taskSpec(task);
+    // The test's own SQL may have the job's name, but has no version.
+    boolean stubbed =
+        run.spec().name().equals(job)
+            && run.submission().origin().version() > 0
+            && !spec.isApproval()
+            && new TaskGroups(run.spec()).isPartOf(spec, stubs.given().keySet());
+    return stubbed ? Optional.of(stubs.end(run, task, attempt, 0)) : Optional.empty();
+  }
+
+  public byte[] toBytes() {
+    ByteWriter out = new ByteWriter(256).string(job).strings(labels, labels.size());
+    stubs
+        .given()
+        .forEach(
+            (task, ends) ->
+                ends.forEach(
+                    end ->
+                        out.string(task)
+                            .zigzag(end.outcome().exitCode())
+                            .map(end.values())
+                            .varint(end.afterMs())));
+    return out.toByteArray();
+  }
+
+  public static ServerPlan fromBytes(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    String job = in.string();
+    List<String> labels = in.strings();
+    Map<String, List<End>> given = new TreeMap<>();
+    while (in.remaining() > 0) {
+      List<End> ends = given.computeIfAbsent(in.string(), _ -> new ArrayList<>());
+      int exitCode = in.zigzagInt();
+      Outcome outcome = exitCode < 0 ? End.LOST : Outcome.exited(exitCode);
+      ends.add(new End(outcome.with(in.map()), in.varint()));
+    }
+    return new ServerPlan(job, new Stubs(given), labels);
+  }
+}
