@@ -44,6 +44,9 @@ public final class JobCodec {
   private static final Extensions.Field METADATA = new Extensions.Field(1, Feature.JOB_METADATA);
   private static final Extensions.Field CALENDAR = new Extensions.Field(2, Feature.CALENDARS);
 
+  /** Of a version or a change. */
+  private static final Extensions.Field SOURCE = new Extensions.Field(1, Feature.GIT_SYNC);
+
   private JobCodec() {}
 
   /** The part that a definition and a registered job encode alike. */
@@ -82,6 +85,7 @@ public final class JobCodec {
     new Settings(job.schedule(), job.alerts(), job.metadata()).write(out.zigzag(job.priority()));
     out.bool(job.paused()).varint(job.versions().size());
     for (JobVersion version : job.versions()) {
+      writeSource(version.source(), out);
       if (!version.assets().isNone()) {
         version.assets().write(out.varint(ASSETS));
       }
@@ -111,6 +115,7 @@ public final class JobCodec {
   }
 
   private static JobVersion readVersion(ByteReader in) {
+    GitSource source = readSource(in);
     int number = in.count(Integer.MAX_VALUE);
     Assets assets = Assets.NONE;
     if (number == ASSETS) {
@@ -120,7 +125,20 @@ public final class JobCodec {
     String author = in.word();
     long timeMs = in.varint();
     String worker = readWorker(in);
-    return new JobVersion(number, author, timeMs, in.string(), in.word(), worker, assets);
+    return new JobVersion(number, author, timeMs, in.string(), in.word(), worker, assets, source);
+  }
+
+  private static void writeSource(GitSource source, ByteWriter out) {
+    if (!source.isNone()) {
+      new Extensions().put(SOURCE, source::write).write(out);
+    }
+  }
+
+  private static GitSource readSource(ByteReader in) {
+    return Extensions.read(in, List.of(SOURCE))
+        .get(SOURCE)
+        .map(GitSource::read)
+        .orElse(GitSource.NONE);
   }
 
   private static void writeWorker(String worker, ByteWriter out) {
@@ -150,6 +168,7 @@ public final class JobCodec {
 
   private static void write(JobChange change, ByteWriter out) {
     JobDefinition definition = change.definition();
+    writeSource(change.source(), out);
     out.string(change.job()).varint(change.version()).bool(definition != null);
     if (definition != null) {
       SpecCodec.write(definition.spec(), out);
@@ -165,9 +184,10 @@ public final class JobCodec {
     int count = in.count(in.remaining());
     List<JobChange> changes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
+      GitSource source = readSource(in);
       String job = in.string();
       int version = in.count(Integer.MAX_VALUE);
-      changes.add(new JobChange(job, version, in.bool() ? readDefinition(in) : null));
+      changes.add(new JobChange(job, version, in.bool() ? readDefinition(in) : null, source));
     }
     return changes;
   }

@@ -207,6 +207,11 @@ public final class JobRegistry {
 
   /** The job as it is after a change that was found right. */
   public RegisteredJob changed(JobDefinition definition, String author, long nowMs) {
+    return changed(definition, author, nowMs, GitSource.NONE);
+  }
+
+  public RegisteredJob changed(
+      JobDefinition definition, String author, long nowMs, GitSource source) {
     @Nullable RegisteredJob before = byName.get(definition.spec().name());
     int number = before == null ? 1 : before.latest().number() + 1;
     Assets assets = definition.spec().assets();
@@ -222,7 +227,8 @@ public final class JobRegistry {
             definition.text(),
             definition.directory(),
             definition.worker(),
-            assets);
+            assets,
+            source);
     return before == null
         ? RegisteredJob.of(definition, false, List.of(next))
         : before.with(next, definition, olderBytes > OLDER_BYTES_MAX ? 2 : VERSIONS_MAX);

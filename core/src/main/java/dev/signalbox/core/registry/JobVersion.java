@@ -20,9 +20,10 @@ public record JobVersion(
     String text,
     String directory,
     String worker,
-    Assets assets) {
+    Assets assets,
+    GitSource source) {
   JobVersion withAssets(Assets others) {
-    return new JobVersion(number, author, timeMs, text, directory, worker, others);
+    return new JobVersion(number, author, timeMs, text, directory, worker, others, source);
   }
 
   /** What is kept of it that the version before it does not have, roughly. */

@@ -78,6 +78,11 @@ public record RegisteredJob(
         && equals(of(definition, paused, versions));
   }
 
+  /** A sync adopts an equal job with a new version, so that it can later delete it. */
+  public boolean is(JobDefinition definition, GitSource from) {
+    return is(definition) && (from.isNone() || from.sync().equals(latest().source().sync()));
+  }
+
   RegisteredJob with(JobVersion next, JobDefinition definition, int versionsMax) {
     List<JobVersion> all = new ArrayList<>(versions);
     all.add(next);

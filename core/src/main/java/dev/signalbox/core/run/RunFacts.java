@@ -6,6 +6,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.JobRegistry;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ public final class RunFacts {
   private static final String TRIGGER = "run.trigger";
   private static final String TIME = "run.time";
   private static final String LATEST = "run.latest";
+  private static final String COMMIT = "run.commit";
 
   private RunFacts() {}
 
@@ -52,6 +54,23 @@ public final class RunFacts {
         with(repeating(parent, run), KIND, facts.getOrDefault(TRIGGER, "")),
         LATEST,
         facts.getOrDefault(LATEST, ""));
+  }
+
+  /** Records the commit of the run's version, if it has one. */
+  public static Submission withCommit(Submission run, JobRegistry jobs) {
+    return run.origin().version() == 0
+        ? run
+        : jobs.get(run.spec().name())
+            .flatMap(job -> job.version(run.origin().version()))
+            .filter(version -> !version.source().isNone())
+            .map(version -> with(run, COMMIT, version.source().commit()))
+            .orElse(run);
+  }
+
+  /** For a retry of the same version, which may no longer be registered. */
+  public static Submission withCommitOf(Run earlier, Submission retry) {
+    String commit = earlier.submission().origin().facts().get(COMMIT);
+    return commit == null ? retry : with(retry, COMMIT, commit);
   }
 
   private static Submission with(Submission run, String name, String value) {

@@ -1,10 +1,13 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.state.Decision.Reason;
 import java.util.ArrayList;
@@ -20,10 +23,16 @@ final class JobCommands {
     List<RegisteredJob> changed = new ArrayList<>();
     List<String> gone = new ArrayList<>();
     for (JobChange change : command.changes()) {
+      if (!change.source().isNone() && !isCurrent(step.state, change.source())) {
+        return Step.rejected(
+            ErrorCode.SYNC_INVALID, "the sync was stopped or changed while it ran");
+      }
       Optional<RegisteredJob> now = jobs.get(change.job());
       JobDefinition definition = change.definition();
       boolean done =
-          definition == null ? now.isEmpty() : now.filter(job -> job.is(definition)).isPresent();
+          definition == null
+              ? now.isEmpty()
+              : now.filter(job -> job.is(definition, change.source())).isPresent();
       if (done) {
         continue;
       }
@@ -38,7 +47,8 @@ final class JobCommands {
       if (!step.state.hasQueue(queue)) {
         return Step.rejected(Reason.UNKNOWN_QUEUE, queue);
       }
-      changed.add(jobs.changed(definition, command.author(), step.state.clockMs()));
+      changed.add(
+          jobs.changed(definition, command.author(), step.state.clockMs(), change.source()));
     }
     if (changed.isEmpty() && gone.isEmpty()) {
       return step.accepted();
@@ -54,6 +64,17 @@ final class JobCommands {
     gone.forEach(job -> cancelHeld(step, job));
     step.emit(new Event.JobsChanged(changed, gone));
     return step.accepted();
+  }
+
+  /** A lost attempt may still send its commit, after a later attempt has applied a newer one. */
+  private static boolean isCurrent(State state, GitSource source) {
+    int version = state.jobs().get(source.sync()).map(job -> job.latest().number()).orElse(-1);
+    return state
+        .run(new RunId(source.run()))
+        .filter(run -> run.submission().origin().version() == version)
+        .flatMap(run -> run.task(0).live())
+        .filter(attempt -> attempt.fence() == source.fence() && !attempt.stop().requested())
+        .isPresent();
   }
 
   /** Nobody has let them go on: without their job, which is paused, they would. */

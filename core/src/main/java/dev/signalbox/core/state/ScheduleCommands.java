@@ -130,8 +130,10 @@ public final class ScheduleCommands {
     }
   }
 
-  /** Records whether the job's schedule has passed a later time than the run's. */
-  public static Submission withLatest(State state, Submission run) {
+  /** Records the run's commit, and whether its job's schedule has passed a later time. */
+  public static Submission withLatest(State state, Submission submitted) {
+    Submission run =
+        submitted.cause() == Cause.RETRY ? submitted : RunFacts.withCommit(submitted, state.jobs());
     Plan plan =
         run.origin().version() > 0 ? state.plans().get(run.spec().name()).orElse(null) : null;
     if (plan == null || !RunFacts.mayBeRead(run.spec(), state.level())) {

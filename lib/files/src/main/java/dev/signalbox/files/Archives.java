@@ -79,13 +79,7 @@ public final class Archives {
   /** The sizes of the files, by path. Reads only the headers. */
   public static SortedMap<String, Long> list(BlobPort port, Blob blob) throws IOException {
     SortedMap<String, Long> files = new TreeMap<>();
-    try (TarFile tar =
-        new TarFile(
-            new BlobChannel(port, blob),
-            TarConstants.DEFAULT_BLKSIZE,
-            TarConstants.DEFAULT_RCDSIZE,
-            UTF_8,
-            false)) {
+    try (TarFile tar = open(port, blob)) {
       if (tar.getEntries().size() > Blob.FILES_MAX) {
         throw tooLarge();
       }
@@ -103,6 +97,29 @@ public final class Archives {
           ErrorCode.FILE_INVALID, "the blob is not a tar archive: " + e.getMessage());
     }
     return files;
+  }
+
+  /** Copies one file without reading the others. Returns false if there is none. */
+  public static boolean copyFile(BlobPort port, Blob blob, String file, OutputStream to)
+      throws IOException {
+    try (TarFile tar = open(port, blob)) {
+      for (TarArchiveEntry entry : tar.getEntries()) {
+        if (name(entry).equals(file) && !entry.isSparse()) {
+          tar.getInputStream(entry).transferTo(to);
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  private static TarFile open(BlobPort port, Blob blob) throws IOException {
+    return new TarFile(
+        new BlobChannel(port, blob),
+        TarConstants.DEFAULT_BLKSIZE,
+        TarConstants.DEFAULT_RCDSIZE,
+        UTF_8,
+        false);
   }
 
   /** Compares the wanted files with those in a directory. Returns, by path, which are the same. */

@@ -1,5 +1,6 @@
 package dev.signalbox.server.security;
 
+import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.cluster.OtherServers;
 import dev.signalbox.server.platform.ServerContext;
@@ -83,6 +84,11 @@ public final class Security {
     context.metrics().add(limiter::metrics);
     context.closing().add("audit log", audit);
     context.ticker().every(ROUND_MS, audit::startIfEnabled);
+  }
+
+  /** Records a change that no call has made. */
+  public void audit(AuditEntry.Builder entry) {
+    audit.add(entry);
   }
 
   public Authenticator authenticator() {

@@ -2,6 +2,7 @@ package dev.signalbox.server.security.audit;
 
 import dev.signalbox.api.members.v1.PullAuditRequest;
 import dev.signalbox.api.members.v1.PullAuditResponse;
+import dev.signalbox.api.v1.AuditEntry;
 import dev.signalbox.core.auth.AuditSettings;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.RunId;
@@ -19,6 +20,7 @@ import dev.signalbox.server.store.Retention;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +86,18 @@ public final class AuditLog implements AutoCloseable {
           .map(found -> FullName.namespace(found.spec().name()));
     } catch (RuntimeException unreadable) {
       return Optional.empty(); // The entry is worth more than its namespace.
+    }
+  }
+
+  public void add(AuditEntry.Builder change) {
+    if (enabled()) {
+      AuditEntry entry =
+          change
+              .setTime(AuditTimes.timestamp(Instant.now()))
+              .setOutcome(CallEntries.OK)
+              .setCount(1)
+              .build();
+      writer.offer(() -> List.of(entry), entry.getSerializedSize());
     }
   }
 

@@ -15,6 +15,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.registry.JobDefinition;
@@ -57,6 +58,7 @@ final class JobPlan {
 
   private final Caller caller;
   private final JobRegistry now;
+  private final GitSource source;
   private final Map<String, JobDefinition> wanted = new TreeMap<>();
   private final Set<String> names = new HashSet<>();
   private final List<JobChange> changes = new ArrayList<>();
@@ -64,7 +66,8 @@ final class JobPlan {
   private int differencesChars;
   private long changesBytes;
 
-  private JobPlan(Caller caller, JobRegistry now) {
+  private JobPlan(Caller caller, JobRegistry now, GitSource source) {
+    this.source = source;
     this.caller = caller;
     this.now = now;
   }
@@ -78,15 +81,8 @@ final class JobPlan {
    */
   static JobPlan of(
       List<JobDocument> documents, boolean prune, JobRegistry now, Submitter from, Role role) {
-    JobPlan plan = new JobPlan(from.caller(), now);
-    plan.read(documents, from);
-    plan.authorize(role);
-    plan.wanted.values().forEach(job -> plan.refuseWrongParams(job.spec()));
-    plan.wanted.forEach(plan::change);
-    plan.wanted.values().stream()
-        .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
-        .limit(PROBLEMS_TOLD)
-        .forEach(plan.answer::addWarnings);
+    JobPlan plan = new JobPlan(from.caller(), now, GitSource.NONE);
+    plan.add(documents, from, role);
     if (prune) {
       String filter = plan.onlyNamespace() + "/";
       now.all().stream()
@@ -95,6 +91,33 @@ final class JobPlan {
       plan.refuseTooMuch();
     }
     return plan;
+  }
+
+  /** The same for a commit. Only the jobs that its sync has applied are deleted. */
+  static JobPlan ofCommit(
+      List<JobDocument> documents, GitSource source, JobRegistry now, Submitter from) {
+    JobPlan plan = new JobPlan(from.caller(), now, source);
+    plan.add(documents, from, Role.EDITOR);
+    now.all().stream()
+        .filter(job -> plan.isOwn(job) && !plan.names.contains(job.name()))
+        .forEach(plan::delete);
+    plan.refuseTooMuch();
+    return plan;
+  }
+
+  private boolean isOwn(RegisteredJob job) {
+    return source.isNone() || source.sync().equals(job.latest().source().sync());
+  }
+
+  private void add(List<JobDocument> documents, Submitter from, Role role) {
+    read(documents, from);
+    authorize(role);
+    wanted.values().forEach(job -> refuseWrongParams(job.spec()));
+    wanted.forEach(this::change);
+    wanted.values().stream()
+        .flatMap(job -> from.rules().pinning().warning(job.spec()).stream())
+        .limit(PROBLEMS_TOLD)
+        .forEach(answer::addWarnings);
   }
 
   /** A plan only reads the queues and jobs that the documents refer to; applying uses them. */
@@ -235,7 +258,7 @@ final class JobPlan {
 
   /** To delete one job. */
   static JobPlan without(Caller caller, RegisteredJob job, JobRegistry now) {
-    JobPlan plan = new JobPlan(caller, now);
+    JobPlan plan = new JobPlan(caller, now, GitSource.NONE);
     plan.delete(job);
     return plan;
   }
@@ -296,7 +319,7 @@ final class JobPlan {
   /** What is there word for word already is not read again. */
   private boolean isThere(JobDocument document) {
     return now.get(name(document))
-        .filter(job -> Roles.sees(caller, job.name()))
+        .filter(job -> Roles.sees(caller, job.name()) && isOwn(job))
         // A calendar file that has gone missing must be reported.
         .filter(job -> job.schedule().calendar().isNone() || document.getAssetsCount() > 0)
         .map(RegisteredJob::latest)
@@ -359,7 +382,7 @@ final class JobPlan {
       unchanged();
     } else {
       wanted.put(name, changed);
-      count(new JobChange(name, version(name), changed));
+      count(new JobChange(name, version(name), changed, source));
       refuseTooMuch();
     }
     return names.add(name) ? Optional.empty() : Optional.of(ApiErrors.sameJob(name));
@@ -389,12 +412,15 @@ final class JobPlan {
 
   private void change(String name, JobDefinition definition) {
     Optional<RegisteredJob> before = now.get(name);
-    if (before.filter(job -> job.is(definition)).isPresent()) {
+    if (before.filter(job -> job.is(definition, source)).isPresent()) {
       unchanged();
       return;
     }
     int version = version(name);
-    changes.add(new JobChange(name, version, definition));
+    SyncRules.check(definition.spec(), source, now)
+        .filter(_ -> answer.getWarningsCount() < PROBLEMS_TOLD)
+        .ifPresent(answer::addWarnings);
+    changes.add(new JobChange(name, version, definition, source));
     answer.addChanges(
         dev.signalbox.api.v1.JobChange.newBuilder()
             .setJob(name)
@@ -404,7 +430,7 @@ final class JobPlan {
   }
 
   private void delete(RegisteredJob job) {
-    JobChange gone = new JobChange(job.name(), job.latest().number(), null);
+    JobChange gone = new JobChange(job.name(), job.latest().number(), null, source);
     changes.add(gone);
     count(gone);
     answer.addChanges(

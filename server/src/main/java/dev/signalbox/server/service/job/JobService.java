@@ -18,6 +18,7 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.JobRegistry;
@@ -61,7 +62,7 @@ import java.util.zip.GZIPInputStream;
 public record JobService(
     ReplicatedState replica, Proposals proposals, SubmissionRules rules, BlobPermits permits) {
   /** Of what a call has compressed. */
-  private static final int DOCUMENTS_BYTES_MAX = 32 * 1024 * 1024;
+  static final int DOCUMENTS_BYTES_MAX = 32 * 1024 * 1024;
 
   public void register(OperationTable table) {
     table.deferred(JobServiceGrpc.getApplyMethod(), this::apply);
@@ -81,12 +82,23 @@ public record JobService(
   }
 
   public CompletionStage<ApplyJobsResponse> apply(Caller caller, ApplyJobsRequest request) {
-    JobPlan plan = planned(caller, Role.EDITOR, request);
+    return applyPlan(caller, planned(caller, Role.EDITOR, request), request.getAuthor());
+  }
+
+  CompletionStage<ApplyJobsResponse> applyCommit(
+      Caller caller, List<JobDocument> documents, GitSource source) {
+    return applyPlan(
+        caller,
+        checked(JobPlan.ofCommit(documents, source, replica.jobs(), submitter(caller))),
+        "");
+  }
+
+  private CompletionStage<ApplyJobsResponse> applyPlan(Caller caller, JobPlan plan, String author) {
     Optional<String> missing = JobPools.missing(replica.state(), plan.pools());
     if (missing.isPresent()) {
       throw JobPools.notFound(missing.get());
     }
-    return carryOut(caller, plan, request.getAuthor());
+    return carryOut(caller, plan, author);
   }
 
   public CompletionStage<ApplyJobsResponse> delete(Caller caller, DeleteJobRequest request) {
@@ -103,8 +115,12 @@ public record JobService(
       throw ApiErrors.badRequest(
           "the request has no documents; to delete a job, delete it by name");
     }
-    return JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role)
-        .allowedBy(replica.state().auth(), rules.pinning().engines())
+    return checked(
+        JobPlan.of(documents, request.getPrune(), replica.jobs(), submitter(caller), role));
+  }
+
+  private JobPlan checked(JobPlan plan) {
+    return plan.allowedBy(replica.state().auth(), rules.pinning().engines())
         .warn(replica.values())
         .warnOfCalendars(System.currentTimeMillis());
   }
@@ -161,7 +177,7 @@ public record JobService(
     JobDefinition job = change.definition();
     return job == null || replica.levels().latest().has(Feature.FILES)
         ? change
-        : new JobChange(change.job(), change.version(), job.withWorker(""));
+        : new JobChange(change.job(), change.version(), job.withWorker(""), change.source());
   }
 
   static ServiceException tooLarge(String what) {
@@ -194,6 +210,7 @@ public record JobService(
       message.addVersions(
           dev.signalbox.api.v1.JobVersion.newBuilder()
               .setNumber(each.number())
+              .setCommit(each.source().commit())
               .setAuthor(each.author())
               .setTime(RunMessages.time(each.timeMs())));
     }
@@ -205,6 +222,8 @@ public record JobService(
     return message
         .addAllParameters(parameters(job.spec(), !job.schedule().isNone()))
         .setVersion(version.number())
+        .setCommit(version.source().commit())
+        .setSyncedBy(version.source().sync())
         .setAuthor(version.author())
         .setTime(RunMessages.time(version.timeMs()))
         .mergeDocument(
@@ -320,6 +339,8 @@ public record JobService(
     return dev.signalbox.api.v1.KeptJob.newBuilder()
         .setName(job.name())
         .setVersion(job.latest().number())
+        .setCommit(job.latest().source().commit())
+        .setSyncedBy(job.latest().source().sync())
         .setPaused(job.paused())
         .setDescription(job.metadata().description())
         .setOwner(job.metadata().owner())

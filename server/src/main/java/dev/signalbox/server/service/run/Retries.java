@@ -95,7 +95,11 @@ final class Retries {
     return TaskSelections.checkSize(withFacts(build(rules).submission()));
   }
 
-  private Submission withFacts(Submission retry) {
+  private Submission withFacts(Submission plain) {
+    Submission retry =
+        options.getLatest()
+            ? RunFacts.withCommit(plain, jobs)
+            : RunFacts.withCommitOf(before, plain);
     return RunFacts.mayBeRead(retry.spec(), runs.replica().levels().latest())
         ? RunFacts.repeating(before, retry)
         : retry;

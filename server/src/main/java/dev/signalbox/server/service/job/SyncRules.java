@@ -1,0 +1,63 @@
+package dev.signalbox.server.service.job;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.GitSource;
+import dev.signalbox.core.registry.GitSync;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.server.rpc.ServiceException;
+import java.util.Optional;
+
+/** Checks the definitions of git syncs, and which jobs a sync may change. */
+final class SyncRules {
+  private SyncRules() {}
+
+  /** Throws if the job may not be applied from this source. Returns a warning. */
+  static Optional<String> check(JobSpec job, GitSource source, JobRegistry now) {
+    Optional<RegisteredJob> before = now.get(job.name());
+    Optional<String> owner =
+        before
+            .flatMap(old -> now.get(old.latest().source().sync()))
+            .map(RegisteredJob::name)
+            .filter(sync -> !sync.equals(source.sync()));
+    if (source.isNone()) {
+      if (GitSync.isJob(job)) {
+        requireValid(job);
+      }
+      return owner.map(
+          sync ->
+              job.name() + " is deployed by " + sync + ", whose next commit replaces this change");
+    }
+    if (GitSync.isJob(job) || before.filter(old -> GitSync.isJob(old.spec())).isPresent()) {
+      throw invalid("a repository cannot define or replace the sync " + job.name());
+    }
+    if (owner.isPresent()) {
+      throw new ServiceException(
+          ErrorCode.SYNC_CONFLICT,
+          "the job %s belongs to the sync %s; rename the job, or delete that sync"
+              .formatted(job.name(), owner.get()));
+    }
+    return Optional.empty();
+  }
+
+  static void requireValid(JobSpec job) {
+    TaskSpec task = job.tasks().getFirst();
+    Optional<GitSync> sync = GitSync.of(job);
+    // Task state admits one attempt at a time, which keeps the commits in order.
+    if (sync.isEmpty() || task.get(TaskOption.STATE).isEmpty()) {
+      throw invalid(
+          job.name() + " does not have the form of a sync; create it with: signalbox job sync");
+    }
+    Optional<String> problem = sync.get().problem();
+    if (problem.isPresent()) {
+      throw invalid(problem.get());
+    }
+  }
+
+  static ServiceException invalid(String problem) {
+    return new ServiceException(ErrorCode.SYNC_INVALID, problem);
+  }
+}
