@@ -11,6 +11,7 @@ import dev.signalbox.files.FileProblem;
 import dev.signalbox.files.FileSet;
 import dev.signalbox.jobfile.AssetSource;
 import dev.signalbox.jobfile.JobFile;
+import dev.signalbox.jobfile.ProjectAssets;
 import dev.signalbox.jobfile.yaml.TextEncoding;
 import dev.signalbox.jobfile.yaml.YamlDocument;
 import dev.signalbox.wire.BlobMessages;
@@ -18,19 +19,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemLoopException;
-import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files beside a job file that it names. They go into the log with the job if they fit.
@@ -40,48 +41,112 @@ public final class AssetFiles implements AssetSource {
   /** These stay in the log, so that editing a script does not upload the data again. */
   private static final int SMALL_BYTES_MAX = 64 * 1024;
 
-  private final Path directory;
+  /** Symbolic links can make a small tree look endless. */
+  private static final int ENTRIES_MAX = 10 * Blob.FILES_MAX;
+
+  private static final String TOO_LARGE =
+      "a job's assets are limited to 100,000 files and 16 GiB in total";
+
+  private final Path jobDirectory;
+  private final SourceTree tree;
+
+  /** The assets that a search for job files passes over. */
+  private final Set<Path> data = new HashSet<>();
+
   private final Map<String, Long> sizes = new TreeMap<>();
   private final Map<String, byte[]> small = new TreeMap<>();
   private final Map<String, Long> large = new TreeMap<>();
 
+  /** What the names of assets are relative to. */
+  private Path directory;
+
+  /** Null unless the assets are a project. */
+  private @Nullable GitIgnore projectRules;
+
+  private int entries;
+
   public AssetFiles(Path directory) {
+    this(directory, SourceTree.ANYWHERE);
+  }
+
+  AssetFiles(Path directory, SourceTree tree) {
+    this.jobDirectory = directory;
     this.directory = directory;
+    this.tree = tree;
   }
 
-  /** Those that a job file names; none if it is no good one, which others tell. */
-  static AssetFiles of(InputFile file) {
-    return of(file.bytes(), Path.of(file.directory()));
+  /** Avoids parsing: of thousands of job files, few name other files. */
+  static boolean mayBeNamedIn(String document) {
+    return document.contains("assets") || document.contains("calendar");
   }
 
-  private static AssetFiles of(byte[] document, Path directory) {
-    AssetFiles files = new AssetFiles(directory);
-    // Of thousands of job files few have any.
-    String text = new String(TextEncoding.toUtf8(document), StandardCharsets.UTF_8);
-    if (text.contains("assets") || text.contains("calendar")) {
-      for (YamlDocument job : YamlDocument.split(text)) {
-        JobFile.parse(
-            job.text().getBytes(StandardCharsets.UTF_8), new JobFile.Defaults("job", "/", files));
-      }
-    }
-    return files;
-  }
-
-  /** What is left of some job files without those that others have as assets. */
-  static List<Path> without(Path root, Collection<Path> jobFiles) throws IOException {
-    Set<Path> assets = new TreeSet<>();
+  /** The files that these jobs have as assets, and that are therefore not jobs themselves. */
+  static Set<Path> dataOf(Collection<Path> jobFiles, SourceTree tree) throws IOException {
+    Set<Path> assets = new HashSet<>();
     for (Path file : jobFiles) {
-      Path place = root.resolve(file);
-      Path beside = place.getParent();
-      if (beside != null && Files.size(place) <= JobFile.BYTES_MAX) {
-        of(Files.readAllBytes(place), beside)
-            .names()
-            .forEach(name -> assets.add(beside.resolve(name).normalize()));
+      Path beside = file.getParent();
+      if (beside != null && Files.size(file) <= JobFile.BYTES_MAX) {
+        String text =
+            new String(TextEncoding.toUtf8(Files.readAllBytes(file)), StandardCharsets.UTF_8);
+        for (YamlDocument job : YamlDocument.split(text)) {
+          if (mayBeNamedIn(job.text())) {
+            AssetFiles files = new AssetFiles(beside, tree);
+            JobFile.parse(
+                job.text().getBytes(StandardCharsets.UTF_8),
+                new JobFile.Defaults("job", "/", files));
+            assets.addAll(files.data);
+          }
+        }
       }
     }
-    return jobFiles.stream()
-        .filter(file -> !assets.contains(root.resolve(file).normalize()))
-        .toList();
+    return assets;
+  }
+
+  @Override
+  public void enter(ProjectAssets project) throws IOException {
+    Path root = jobDirectory.toRealPath().resolve(project.root()).normalize();
+    tree.check(root);
+    if (!Files.isDirectory(root)) {
+      throw new IOException(root + " is not a directory");
+    }
+    directory = root.toRealPath();
+    projectRules = tree.ignoreRules(directory, jobDirectory, project.exclude());
+  }
+
+  boolean isProject() {
+    return projectRules != null;
+  }
+
+  Path root() {
+    return directory;
+  }
+
+  /** Names the git-ignored files that a plain list of paths sends. */
+  Optional<String> ignoredFilesWarning() {
+    if (isProject() || sizes.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> ignored = new ArrayList<>();
+    try {
+      GitIgnore rules = tree.ignoreRules(directory, directory, List.of());
+      for (String name : names()) {
+        if (rules.ignores(name)) {
+          ignored.add(name);
+        }
+      }
+    } catch (IOException e) {
+      return Optional.of("cannot check whether git ignores any assets: " + e.getMessage());
+    }
+    // A cache directory must not push .env off the list.
+    ignored.sort(
+        Comparator.comparing((String name) -> !name.matches("(.*/)?\\.[^/]*"))
+            .thenComparing(name -> Path.of(name).getNameCount()));
+    return ignored.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "sending files that git ignores: "
+                + JobDirectory.abbreviate(ignored)
+                + ". To leave them out, write assets: {paths: [...]}");
   }
 
   Set<String> names() {
@@ -90,20 +155,24 @@ public final class AssetFiles implements AssetSource {
 
   /** Puts the small files into the document, and uploads the others. */
   JobDocument.Builder addTo(JobDocument.Builder document, Session session) {
-    small.forEach((name, bytes) -> document.putAssets(name, ByteString.copyFrom(bytes)));
-    return large.isEmpty() ? document : document.setAssetArchive(upload(session));
+    return addTo(
+        document,
+        files -> {
+          Blob archive = files.blob();
+          SessionBlobs blobs = new SessionBlobs(session);
+          files.upload(blobs, archive);
+          return blobs.withPermit(BlobMessages.of(archive));
+        });
   }
 
-  private dev.signalbox.api.v1.Blob upload(Session session) {
+  JobDocument.Builder addTo(JobDocument.Builder document, JobFiles.Archiver archiver) {
+    small.forEach((name, bytes) -> document.putAssets(name, ByteString.copyFrom(bytes)));
     try {
       FileSet files = new FileSet();
       for (String name : large.keySet()) {
         files.add(name, directory.resolve(name), true);
       }
-      Blob archive = files.blob();
-      SessionBlobs blobs = new SessionBlobs(session);
-      files.upload(blobs, archive);
-      return blobs.withPermit(BlobMessages.of(archive));
+      return large.isEmpty() ? document : document.setAssetArchive(archiver.store(files));
     } catch (IOException e) {
       throw CliException.usage(FileProblem.describe("send the assets", e), e);
     }
@@ -112,25 +181,37 @@ public final class AssetFiles implements AssetSource {
   @Override
   public Map<String, byte[]> read(String path) throws IOException {
     Path place = directory.resolve(path);
-    List<Path> files = Files.exists(place) ? below(place) : List.of();
-    if (files.isEmpty()) {
+    tree.check(place);
+    if (!Files.exists(place)) {
       String hint =
           path.matches(".*[*?].*")
               ? "; assets do not support wildcards, so specify the directory"
               : "";
-      throw new IOException(
-          Files.isDirectory(place)
-              ? "the directory has no files"
-              : "there is no such file in " + directory + hint);
+      throw new IOException("there is no such file in " + directory + hint);
     }
+    List<Path> files = new ArrayList<>();
+    collect(place, new HashSet<>(), files);
+    if (files.isEmpty()) {
+      throw new IOException(
+          isProject()
+              ? "it is empty, or .gitignore or \"exclude\" leaves it out; to send ignored files, add \"!PATTERN\" to \"exclude\""
+              : "the directory has no files");
+    }
+    boolean holdsJobs = isProject() && jobDirectory.toRealPath().startsWith(place);
     Map<String, byte[]> templates = new TreeMap<>();
     for (Path file : files) {
       String name = directory.relativize(file).toString();
       if (!Files.isReadable(file)) {
         throw new IOException(name + ": permission denied");
       }
+      if (!holdsJobs) {
+        data.add(file);
+      } else if (JobDirectory.mayBeJob(name) && YamlKind.of(file) == YamlKind.JOB) {
+        // Otherwise editing one job would change all jobs, and an export would define them twice.
+        continue;
+      }
       sizes.put(name, Files.size(file));
-      if (name.endsWith(Assets.TEMPLATE)) {
+      if (!isProject() && name.endsWith(Assets.TEMPLATE)) {
         templates.put(name, bytes(file));
       }
     }
@@ -150,7 +231,7 @@ public final class AssetFiles implements AssetSource {
   public Rest rest() throws IOException {
     long total = sizes.values().stream().mapToLong(Long::longValue).sum();
     if (sizes.size() > Blob.FILES_MAX || total > Blob.BYTES_MAX) {
-      throw new IOException("a job's assets are limited to 100,000 files and 16 GiB in total");
+      throw new IOException(TOO_LARGE);
     }
     boolean allFit = sizes.size() <= Assets.COUNT_MAX && total <= Assets.BYTES_MAX;
     long room = Assets.BYTES_MAX - small.values().stream().mapToLong(each -> each.length).sum();
@@ -161,7 +242,9 @@ public final class AssetFiles implements AssetSource {
         continue;
       }
       boolean fits = size <= room && small.size() + more.size() < Assets.COUNT_MAX;
-      if (allFit || (fits && size <= SMALL_BYTES_MAX)) {
+      // A project's .j2 files go into the archive, where nothing is rendered.
+      boolean verbatim = file.getKey().endsWith(Assets.TEMPLATE);
+      if (!verbatim && (allFit || (fits && size <= SMALL_BYTES_MAX))) {
         more.put(file.getKey(), bytes(directory.resolve(file.getKey())));
         room -= size;
       } else {
@@ -172,25 +255,42 @@ public final class AssetFiles implements AssetSource {
     return new Rest(more, large, Optional.empty());
   }
 
-  private static List<Path> below(Path place) throws IOException {
-    try (Stream<Path> all = Files.walk(place, FileVisitOption.FOLLOW_LINKS)) {
-      List<Path> files =
-          all.filter(file -> Files.isRegularFile(file) || !Files.exists(file))
-              .limit(Blob.FILES_MAX + 1L)
-              .toList();
-      for (Path file : files) {
-        if (!Files.exists(file)) {
-          throw new IOException(file + " is a symbolic link to a file that does not exist");
-        }
-        if (!FileSet.hasTextName(file)) {
-          throw new IOException("the name of " + file + " is not valid UTF-8; rename the file");
-        }
+  /** Follows symbolic links, and does not enter ignored directories. */
+  private void collect(Path path, Set<Path> parents, List<Path> files) throws IOException {
+    if (++entries > ENTRIES_MAX || files.size() > Blob.FILES_MAX) {
+      throw new IOException(TOO_LARGE);
+    }
+    if (projectRules != null
+        && (projectRules.ignores(directory.relativize(path).toString())
+            || (Files.exists(path) && SourceTree.isInGit(jobDirectory.toRealPath(), path)))) {
+      return;
+    }
+    tree.check(path);
+    if (!Files.exists(path)) {
+      throw new IOException(path + " is a symbolic link to a file that does not exist");
+    }
+    if (Files.isRegularFile(path)) {
+      if (!FileSet.hasTextName(path)) {
+        throw new IOException("the name of " + path + " is not valid UTF-8; rename the file");
       }
-      return files;
-    } catch (UncheckedIOException e) {
-      boolean loops = e.getCause() instanceof FileSystemLoopException;
-      String file = Objects.requireNonNull(e.getCause()).getMessage();
-      throw new IOException((loops ? "a symbolic link loops at " : "cannot access ") + file, e);
+      files.add(path);
+    } else if (Files.isDirectory(path)) {
+      Path real = path.toRealPath();
+      if (!parents.add(real)) {
+        throw new IOException("a symbolic link loops at " + path);
+      }
+      for (Path child : children(path)) {
+        collect(child, parents, files);
+      }
+      parents.remove(real);
+    }
+  }
+
+  private static List<Path> children(Path parent) throws IOException {
+    try (Stream<Path> all = Files.list(parent)) {
+      return all.toList();
+    } catch (IOException | UncheckedIOException e) {
+      throw new IOException("cannot access " + parent, e);
     }
   }
 

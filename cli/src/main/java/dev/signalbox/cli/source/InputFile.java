@@ -51,6 +51,7 @@ public final class InputFile {
   private final byte[] bytes;
   private Optional<String> largeSqlFile = Optional.empty();
   private int linesBefore;
+  private SourceTree tree = SourceTree.ANYWHERE;
 
   private InputFile(String shownName, String name, String directory, Kind kind, byte[] bytes) {
     this.shownName = shownName;
@@ -141,6 +142,7 @@ public final class InputFile {
     byte[] text = document.text().getBytes(StandardCharsets.UTF_8);
     InputFile part = new InputFile(shownName, "", directory, kind, text);
     part.linesBefore = document.linesBefore();
+    part.tree = tree;
     return part;
   }
 
@@ -151,7 +153,16 @@ public final class InputFile {
 
   /** Reads the job with its file's name as the default name, and the assets beside the file. */
   public JobFile.Result parse() {
-    return parse(new JobFile.Defaults(name, directory, new AssetFiles(Path.of(directory))));
+    return parse(new JobFile.Defaults(name, directory, assets()));
+  }
+
+  /** A new reader for the files that the job names. */
+  AssetFiles assets() {
+    return new AssetFiles(Path.of(directory), tree);
+  }
+
+  void confineTo(SourceTree allowed) {
+    tree = allowed;
   }
 
   /** Returns the job if it is valid, and otherwise fails with its problems. */

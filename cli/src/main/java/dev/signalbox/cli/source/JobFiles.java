@@ -3,6 +3,7 @@ package dev.signalbox.cli.source;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;
+import dev.signalbox.api.v1.Blob;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.cli.connect.OldServer;
@@ -11,6 +12,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.files.FileSet;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -22,11 +24,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -52,33 +55,65 @@ public final class JobFiles {
 
   @Mixin private NamespaceOption namespace = new NamespaceOption();
 
+  /** Stores large assets. */
+  @FunctionalInterface
+  public interface Archiver {
+    Blob store(FileSet files) throws IOException;
+  }
+
+  /**
+   * Reads the jobs of an untrusted checkout, which is the context's directory. Nothing outside it,
+   * or in .git, is read.
+   *
+   * @throws CliException with all problems, also if there is no job
+   */
+  public static List<JobDocument> confined(
+      ProcessContext context,
+      String path,
+      String namespace,
+      Archiver archiver,
+      Consumer<String> notices) {
+    List<InputFile> files =
+        read(context, List.of(path), new SourceTree(context.directory()), notices);
+    Map<InputFile, AssetFiles> assets = new LinkedHashMap<>();
+    List<String> problems =
+        problems(
+            files,
+            file ->
+                new JobFile.Defaults(
+                    namespace + "/" + name(file),
+                    "",
+                    assets.computeIfAbsent(file, InputFile::assets)));
+    if (!problems.isEmpty()) {
+      throw CliException.usage(told(problems));
+    }
+    List<JobDocument> documents = new ArrayList<>();
+    assets.forEach(
+        (file, own) -> {
+          var document =
+              JobDocument.newBuilder()
+                  .setText(file.exactText())
+                  .setName(namespace + "/" + name(file));
+          documents.add(own.addTo(document, archiver).build());
+        });
+    return documents;
+  }
+
   /** Sends what the files say; if they are no jobs, tells all that is wrong in them. */
   public ApplyJobsResponse send(
       ProcessContext context,
       Session session,
       BiFunction<JobServiceGrpc.JobServiceBlockingStub, ApplyJobsRequest, ApplyJobsResponse> call) {
-    List<InputFile> files = new ArrayList<>();
+    List<InputFile> files = read(context, paths, SourceTree.ANYWHERE, session.link()::notice);
     ApplyJobsRequest.Builder request =
         ApplyJobsRequest.newBuilder().setAuthor(author(context)).setPrune(prune);
     JobUpload upload = new JobUpload(context, session, Destination.of(session));
-    for (String file : files(context)) {
-      InputFile input = InputFile.read(context, file);
-      if (input.kind() != InputFile.Kind.JOB) {
-        throw CliException.usage(
-            ErrorCode.CLI_FILE_TYPE,
-            file + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
-      }
-      for (InputFile job : input.documents()) {
-        files.add(job);
-        printNotices(session, job);
-        request.addDocuments(document(context, job, upload));
-      }
+
+    for (InputFile job : files) {
+      printNotices(session, job);
+      request.addDocuments(document(context, job, upload, files));
     }
-    if (files.isEmpty()) {
-      throw CliException.usage(
-          ErrorCode.CLI_FILE_NOT_FOUND,
-          "no .yaml or .yml files were found in " + String.join(", ", paths));
-    }
+
     ApplyJobsRequest whole = compressed(request.build());
     try {
       return session.jobs(stub -> call.apply(stub, whole));
@@ -104,18 +139,25 @@ public final class JobFiles {
     }
   }
 
-  private JobDocument document(ProcessContext context, InputFile file, JobUpload all) {
+  private JobDocument document(
+      ProcessContext context, InputFile file, JobUpload all, List<InputFile> files) {
     String name = namespace.document(context, name(file));
     JobUpload upload = all.forFile(file, name);
     Path directory = Path.of(file.directory());
-    if (!upload.hasOtherMachines()) {
-      return upload.document(file.exactText(), name, directory, AssetFiles.of(file));
-    }
-    AssetFiles assets = new AssetFiles(directory);
+    AssetFiles assets = file.assets();
     var defaults = new JobFile.Defaults(name, upload.destination().directory(directory), assets);
-    if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
-      upload.warn(good.spec(), directory, assets.names(), file.shownName());
+    if (upload.hasOtherMachines() || AssetFiles.mayBeNamedIn(file.exactText())) {
+      if (JobFile.parse(file.bytes(), defaults) instanceof Good good) {
+        upload.warn(good.spec(), assets, file.shownName());
+      } else if (AssetFiles.mayBeNamedIn(file.exactText())) {
+        // The server would accept a job of which only some files could be read.
+        List<String> problems = problems(context, files);
+        if (!problems.isEmpty()) {
+          throw CliException.usage(told(problems));
+        }
+      }
     }
+    upload.warnOfIgnoredFiles(assets, file.shownName());
     return upload.document(file.exactText(), name, directory, assets);
   }
 
@@ -126,16 +168,20 @@ public final class JobFiles {
   }
 
   private List<String> problems(ProcessContext context, List<InputFile> files) {
+    return problems(
+        files,
+        file ->
+            new JobFile.Defaults(
+                namespace.document(context, name(file)), file.directory(), file.assets()));
+  }
+
+  private static List<String> problems(
+      List<InputFile> files, Function<InputFile, JobFile.Defaults> defaults) {
     List<String> problems = new ArrayList<>();
     Map<String, String> named = new HashMap<>();
     for (InputFile file : files) {
       String shown = file.shownName();
-      var defaults =
-          new JobFile.Defaults(
-              namespace.document(context, name(file)),
-              file.directory(),
-              new AssetFiles(Path.of(file.directory())));
-      switch (file.parse(defaults)) {
+      switch (file.parse(defaults.apply(file))) {
         case Bad bad -> bad.problems().forEach(problem -> problems.add(problem.show(shown)));
         case Good good -> {
           String job = good.spec().name();
@@ -178,44 +224,47 @@ public final class JobFiles {
         .build();
   }
 
-  private List<String> files(ProcessContext context) {
-    List<String> files = new ArrayList<>();
-    for (String path : paths) {
-      Path place = context.directory().resolve(path);
-      if (Files.isDirectory(place)) {
-        files.addAll(below(place, path));
-      } else {
-        files.add(path);
+  /** One input for each job. */
+  private static List<InputFile> read(
+      ProcessContext context, List<String> paths, SourceTree tree, Consumer<String> notices) {
+    List<InputFile> files = new ArrayList<>();
+    for (String file : search(context, paths, tree, notices)) {
+      InputFile input = InputFile.read(context, file);
+      if (input.kind() != InputFile.Kind.JOB) {
+        throw CliException.usage(
+            ErrorCode.CLI_FILE_TYPE,
+            file + " is a SQL program, not a job file; put it in the \"sql\" key of a job file");
       }
+      input.confineTo(tree);
+      files.addAll(input.documents());
+    }
+    if (files.isEmpty()) {
+      throw CliException.usage(
+          ErrorCode.CLI_FILE_NOT_FOUND,
+          "no job files (.yaml or .yml) were found in " + String.join(", ", paths));
     }
     return files;
   }
 
-  /** The job files below a directory, as {@code shown} begins them. */
-  public static List<String> below(Path directory, String shown) {
-    String prefix = shown.endsWith("/") ? shown : shown + "/";
-    try (Stream<Path> all = Files.walk(directory)) {
-      List<Path> jobs =
-          all.filter(Files::isRegularFile)
-              .map(directory::relativize)
-              .filter(JobFiles::isJobFile)
-              .toList();
-      return AssetFiles.without(directory, jobs).stream()
-          .map(file -> prefix + file)
-          .sorted()
-          .toList();
-    } catch (IOException | UncheckedIOException e) {
-      throw CliException.cannotRead(shown, e);
-    }
-  }
+  private static List<String> search(
+      ProcessContext context, List<String> paths, SourceTree tree, Consumer<String> notices) {
+    List<String> jobs = new ArrayList<>();
 
-  private static boolean isJobFile(Path file) {
-    for (Path part : file) {
-      if (part.toString().startsWith(".")) {
-        return false;
+    for (String path : paths) {
+      Path place = context.directory().resolve(path).normalize();
+      try {
+        tree.check(place);
+      } catch (IOException e) {
+        throw CliException.cannotRead(path, e);
+      }
+      if (Files.isDirectory(place)) {
+        JobDirectory found = JobDirectory.search(place, path, tree);
+        jobs.addAll(found.jobs());
+        found.notice().ifPresent(notices);
+      } else {
+        jobs.add(path);
       }
     }
-    String name = file.toString().toLowerCase(Locale.ROOT);
-    return (name.endsWith(".yaml") || name.endsWith(".yml")) && !name.endsWith(".test.yaml");
+    return jobs;
   }
 }

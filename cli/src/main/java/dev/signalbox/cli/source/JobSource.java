@@ -120,7 +120,8 @@ public final class JobSource {
         || Parameters.required(good.spec()).stream().noneMatch(Parameters.OF_SCHEDULE::contains)) {
       check(good.spec(), request);
     }
-    upload.warn(good.spec(), directory, assets.names(), file.shownName());
+    upload.warn(good.spec(), assets, file.shownName());
+    upload.warnOfIgnoredFiles(assets, file.shownName());
     request.setDocument(upload.document(file.exactText(), name, directory, assets));
   }
 

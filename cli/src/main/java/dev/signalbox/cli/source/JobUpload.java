@@ -40,8 +40,7 @@ final class JobUpload {
     if (!destination.seesFiles() || !session.isSecured()) {
       return this;
     }
-    var defaults =
-        new JobFile.Defaults(name, file.directory(), new AssetFiles(Path.of(file.directory())));
+    var defaults = new JobFile.Defaults(name, file.directory(), file.assets());
     return file.parse(defaults) instanceof JobFile.Result.Good good
         ? byNamespace.computeIfAbsent(
             FullName.namespace(good.spec().name()),
@@ -51,13 +50,17 @@ final class JobUpload {
   }
 
   JobDocument document(String text, String name, Path directory, AssetFiles assets) {
-    JobDocument.Builder document =
-        JobDocument.newBuilder()
-            .setText(text)
-            .setName(name)
-            .setDirectory(destination.directory(directory))
-            .setWorker(destination.worker());
+    JobDocument.Builder document = JobDocument.newBuilder().setText(text).setName(name);
+    if (!assets.isProject()) {
+      document.setDirectory(destination.directory(directory)).setWorker(destination.worker());
+    }
     return assets.addTo(document, session).build();
+  }
+
+  void warnOfIgnoredFiles(AssetFiles assets, String file) {
+    assets
+        .ignoredFilesWarning()
+        .ifPresent(text -> session.link().notice("warning: " + file + ": " + text));
   }
 
   /** Whether {@link #warn} may have anything to say. */
@@ -68,12 +71,13 @@ final class JobUpload {
   /**
    * @param file the job file as the user named it; empty for a command or a SQL program
    */
-  void warn(JobSpec job, Path directory, Set<String> assets, String file) {
+  void warn(JobSpec job, AssetFiles assets, String file) {
+    Path directory = assets.root();
     String prefix = "warning: " + (file.isEmpty() ? "" : file + ": ");
-    if (!destination.seesFiles()) {
+    if (!destination.seesFiles() || assets.isProject()) {
       Optional<Path> home =
           Optional.of(context.variable("HOME", "")).filter(text -> !text.isEmpty()).map(Path::of);
-      new LocalPaths(directory, home, assets, !file.isEmpty())
+      new LocalPaths(directory, home, assets.names(), !file.isEmpty())
           .warnings(job)
           .forEach(warning -> session.link().notice(prefix + warning));
     } else if (!destination.worker().isEmpty() && !file.isEmpty()) {

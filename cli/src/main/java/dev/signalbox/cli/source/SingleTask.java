@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -71,7 +70,7 @@ public final class SingleTask {
     }
     boolean plain = assets.isEmpty() && task.files().isNone() && task.container().isNone();
     if (plain && (task.input() || destination.worker().isEmpty())) {
-      upload.warn(JobSpec.of(job, task), directory, Set.of(), "");
+      upload.warn(JobSpec.of(job, task), new AssetFiles(directory), "");
       request.getSpecBuilder().setName(job).addTasks(spec());
     } else {
       addDocument(request, job, assets);
@@ -125,7 +124,7 @@ public final class SingleTask {
     AssetFiles files = new AssetFiles(directory);
     var defaults = new JobFile.Defaults(task.name(), destination.directory(directory), files);
     switch (JobFile.parse(text.getBytes(StandardCharsets.UTF_8), defaults)) {
-      case JobFile.Result.Good good -> upload.warn(good.spec(), directory, files.names(), "");
+      case JobFile.Result.Good good -> upload.warn(good.spec(), files, "");
       case JobFile.Result.Bad bad ->
           throw CliException.usage(
               bad.problems().stream()

@@ -21,10 +21,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads which files travel with a job: a list of paths beside the job file, or a map from names to
- * what is in them.
+ * Reads which files travel with a job: a list of paths beside the job file, a project, or a map
+ * from names to what is in them.
  */
 final class AssetReader {
   /** The only ways to reach assets before they were copied into working directories. */
@@ -36,6 +37,8 @@ final class AssetReader {
   private final AssetSource source;
   private final Map<String, byte[]> files = new TreeMap<>();
   private final Map<String, Place> templates = new TreeMap<>();
+  private final @Nullable ProjectAssets project;
+  private final boolean readable;
   private long bytes;
   private AssetSource.Rest rest = AssetSource.Rest.NONE;
 
@@ -43,6 +46,21 @@ final class AssetReader {
     this.job = job;
     this.problems = job.problems();
     this.source = source;
+    int before = problems.count();
+    this.project = ProjectAssets.read(job).orElse(null);
+    if (project != null) {
+      try {
+        source.enter(project);
+      } catch (IOException e) {
+        JobKeys.ASSETS.reject(job, "has an invalid root: " + e.getMessage());
+      }
+    }
+    this.readable = problems.count() == before;
+  }
+
+  /** Whether tasks run in a copy of the assets even where the job's directory is available. */
+  boolean isProject() {
+    return project != null;
   }
 
   /**
@@ -51,14 +69,14 @@ final class AssetReader {
    */
   Optional<byte[]> calendar(YamlNode.Scalar at) {
     String path = at.text().replaceFirst("^\\./", "");
-    if (JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping inline) {
+    if (!isProject() && JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping inline) {
       for (YamlNode.Entry entry : inline.entries()) {
         if (entry.key().text().equals(path)) {
           return content(entry);
         }
       }
     }
-    if (!isPath(at, path)) {
+    if (!readable || !isPath(at, path)) {
       return Optional.empty();
     }
     try {
@@ -83,18 +101,17 @@ final class AssetReader {
   Assets read() {
     return JobKeys.ASSETS
         .node(job)
+        .filter(_ -> readable)
         .map(this::read)
         .orElseGet(() -> files.isEmpty() || !problems.isEmpty() ? Assets.NONE : Assets.of(files));
   }
 
   private Assets read(YamlNode node) {
     int before = problems.count();
-    switch (node) {
-      case YamlNode.Scalar path -> add(path);
-      case YamlNode.Sequence list -> list.items().forEach(this::add);
-      case YamlNode.Mapping map -> map.entries().forEach(this::add);
-    }
-    if (!(node instanceof YamlNode.Mapping)) {
+    if (project == null && node instanceof YamlNode.Mapping map) {
+      map.entries().forEach(this::add);
+    } else {
+      (project == null ? node.items() : project.paths()).forEach(this::add);
       addRest(node.place());
     }
     boolean tooLarge = files.size() > Assets.COUNT_MAX || bytes > Assets.BYTES_MAX;
@@ -144,10 +161,12 @@ final class AssetReader {
   /**
    * Gives tasks that have a directory of their own a copy of the assets there. A job that names the
    * assets' directory may be older than this rule and count on an empty one, so it must ask with a
-   * relative workdir. So must a container, which has the working directory of its image.
+   * relative workdir. So must a container, which has the working directory of its image. Neither
+   * exception applies to a project.
    */
   List<TaskSpec> withAssetsInWorkdirs(List<TaskSpec> tasks) {
-    if (sizes().isEmpty() || tasks.stream().anyMatch(AssetReader::namesAssetsDirectory)) {
+    if (sizes().isEmpty()
+        || (!isProject() && tasks.stream().anyMatch(AssetReader::namesAssetsDirectory))) {
       return tasks;
     }
     return tasks.stream()
@@ -155,11 +174,11 @@ final class AssetReader {
         .toList();
   }
 
-  private static boolean wantsCopy(TaskSpec task) {
+  private boolean wantsCopy(TaskSpec task) {
     return Engines.isProgram(task)
         && task.workdir().isEmpty()
         && task.files().workspace().isEmpty()
-        && (task.container().isNone() || task.action() instanceof Action.Sql);
+        && (isProject() || task.container().isNone() || task.action() instanceof Action.Sql);
   }
 
   private static boolean namesAssetsDirectory(TaskSpec task) {
@@ -180,7 +199,7 @@ final class AssetReader {
     }
     rest.small().forEach((name, content) -> add(place, name, content));
     for (String name : rest.large().keySet()) {
-      if (name.endsWith(Assets.TEMPLATE)) {
+      if (!isProject() && name.endsWith(Assets.TEMPLATE)) {
         problems.add(
             place,
             ErrorCode.JOB_INVALID_VALUE,
@@ -198,9 +217,12 @@ final class AssetReader {
       return;
     }
     String path = scalar.text().replaceFirst("^\\./", "").replaceFirst("/$", "");
-    if (isPath(scalar, path)) {
+    boolean isRoot = isProject() && scalar.text().matches("\\./?");
+    if (isRoot || isPath(scalar, path)) {
       try {
-        source.read(path).forEach((name, content) -> add(scalar.place(), name, content));
+        source
+            .read(isRoot ? "" : path)
+            .forEach((name, content) -> add(scalar.place(), name, content));
       } catch (IOException e) {
         problems.add(
             scalar.place(),
@@ -223,7 +245,9 @@ final class AssetReader {
           at.place(),
           ErrorCode.JOB_INVALID_VALUE,
           Problems.quote(at.text())
-              + " is not a path below the job file's directory, such as lib/query.sql");
+              + " is not a path below "
+              + (isProject() ? "the root of the assets" : "the job file's directory")
+              + ", such as lib/query.sql");
     }
     return good;
   }
@@ -256,7 +280,14 @@ final class AssetReader {
           ErrorCode.JOB_DUPLICATE,
           "both " + made + " and " + made + Assets.TEMPLATE + " produce " + made + "; remove one");
     }
-    if (template) {
+    if (template && isProject()) {
+      problems.add(
+          place,
+          ErrorCode.JOB_INVALID_VALUE,
+          "a project has no templates, so "
+              + name
+              + " must be in the asset archive; submit the job with the signalbox command");
+    } else if (template) {
       templates.put(name, place);
     }
     if (files.put(name, content) == null) {

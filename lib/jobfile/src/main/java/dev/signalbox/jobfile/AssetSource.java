@@ -17,6 +17,9 @@ public interface AssetSource {
    */
   Map<String, byte[]> read(String path) throws IOException;
 
+  /** Makes all later paths relative to the project's root. The empty path is the root itself. */
+  default void enter(ProjectAssets project) throws IOException {}
+
   /** Takes one file that the parser itself reads, so it never goes into the archive. */
   default byte[] content(String path) throws IOException {
     byte[] content = read(path).get(path);
@@ -32,6 +35,11 @@ public interface AssetSource {
       @Override
       public Map<String, byte[]> read(String path) {
         return Map.of();
+      }
+
+      @Override
+      public void enter(ProjectAssets project) throws IOException {
+        AssetSource.this.enter(project);
       }
 
       @Override
@@ -85,6 +93,6 @@ public interface AssetSource {
   }
 
   private static boolean isAt(String name, String path) {
-    return name.equals(path) || name.startsWith(path + "/");
+    return path.isEmpty() || name.equals(path) || name.startsWith(path + "/");
   }
 }

@@ -156,8 +156,8 @@ public final class JobFile {
     JobAlerts alerts = JobKeys.ALERTS.get(job);
     JobMetadata metadata = JobKeys.metadata(job);
     Assets assets = assetReader.read();
-    TaskListReader reader =
-        new TaskListReader(job, defaults.directory(), namespace, assetReader.sizes());
+    String directory = assetReader.isProject() ? "" : defaults.directory();
+    TaskListReader reader = new TaskListReader(job, directory, namespace, assetReader.sizes());
     List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing) : List.of();
     if (!problems.isEmpty()) {
       return Optional.empty();

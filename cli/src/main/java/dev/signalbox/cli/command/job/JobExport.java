@@ -6,12 +6,14 @@ import dev.signalbox.cli.session.SessionBlobs;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.files.Archives;
 import dev.signalbox.jobfile.JobFile;
+import dev.signalbox.jobfile.ProjectAssets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Writes kept jobs as files, as they may be applied again. */
 final class JobExport {
@@ -29,7 +31,17 @@ final class JobExport {
       place = to.resolve(job).resolve(JobFile.fileName(FullName.name(job)));
     }
     Path directory = Objects.requireNonNull(place.getParent());
-    Files.createDirectories(directory);
+    Optional<ProjectAssets> project = ProjectAssets.of(document.getText());
+    if (project.isPresent()) {
+      // The job file goes one level down for each "..", so that its root is inside the export.
+      Path root = Path.of(project.get().root()).normalize();
+      for (Path name : root) {
+        directory = name.toString().equals("..") ? directory.resolve("jobs") : directory;
+      }
+      place = directory.resolve(place.getFileName());
+      directory = directory.resolve(root).normalize();
+    }
+    Files.createDirectories(Objects.requireNonNull(place.getParent()));
     Files.writeString(place, document.getText());
     for (var asset : Map.copyOf(document.getAssetsMap()).entrySet()) {
       Path file = directory.resolve(asset.getKey());

@@ -12,7 +12,7 @@ import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.source.Deprecations;
 import dev.signalbox.cli.source.InputFile;
-import dev.signalbox.cli.source.JobFiles;
+import dev.signalbox.cli.source.JobDirectory;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
@@ -107,10 +107,12 @@ public final class ValidateCommand implements Callable<Integer> {
     if (!Files.isDirectory(directory)) {
       return check(file);
     }
-    List<String> files = JobFiles.below(directory, file);
+    JobDirectory found = JobDirectory.search(directory, file);
+    found.notice().ifPresent(text -> Session.say(context, text));
+    List<String> files = found.jobs();
     if (files.isEmpty()) {
       throw CliException.usage(
-          ErrorCode.CLI_FILE_NOT_FOUND, "no .yaml or .yml files were found in " + file);
+          ErrorCode.CLI_FILE_NOT_FOUND, "no job files (.yaml or .yml) were found in " + file);
     }
     int code = files.stream().mapToInt(this::check).max().orElse(ExitCode.SUCCEEDED);
     context.terminal().flush();

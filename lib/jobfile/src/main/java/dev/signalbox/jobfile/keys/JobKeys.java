@@ -62,6 +62,29 @@ public final class JobKeys {
           .required()
           .from(bytes -> Base64.getEncoder().encodeToString(bytes));
 
+  public static final KeyTable<Void> PROJECT = new KeyTable<>("projectAssets");
+  public static final Key<Void, String> ROOT =
+      PROJECT
+          .key(
+              "root",
+              Type.text("path", JobKeys::isRoot, "a path relative to the job file, such as .."),
+              "The project's directory, relative to the job file. Tasks run in a copy of it.")
+          .byDefault(".");
+  public static final Key<Void, Object> PATHS =
+      PROJECT
+          .key(
+              "paths",
+              STRINGS,
+              "The files and directories to send, relative to `root`, or `[.]` for all. Files that git ignores are left out.")
+          .required();
+  public static final Key<Void, List<String>> EXCLUDE =
+      PROJECT.key(
+          "exclude",
+          Type.oneOrMore(
+              line -> !line.isNull() && line.text().lines().count() == 1,
+              "a list of .gitignore patterns, such as [tests/, \"*.md\"]"),
+          "More files to leave out, as `.gitignore` patterns relative to `root`. `\"!PATTERN\"` sends files that git ignores.");
+
   public static final Key<Job, String> NAMESPACE =
       TABLE
           .key(
@@ -182,8 +205,8 @@ public final class JobKeys {
       TABLE
           .key(
               "assets",
-              anyOf(STRING, STRINGS, anyOf(STRING, BINARY_ASSET.type()).map()),
-              "[Files that are sent with the job](../guides/assets.md): paths such as `[query.sql, lib/]`, or a map of file names to contents.")
+              anyOf(STRING, STRINGS, PROJECT.type(), anyOf(STRING, BINARY_ASSET.type()).map()),
+              "[Files that are sent with the job](../guides/assets.md): paths such as `[query.sql, lib/]`, a [project](../guides/assets.md#projects), or a map of file names to contents.")
           .from(job -> job.spec().assets().isNone() ? null : assets(job.spec().assets()));
   public static final Key<Job, Object> DEFAULTS =
       TABLE.key(
@@ -218,6 +241,10 @@ public final class JobKeys {
       TAGS.reject(job, "has more than " + TAGS_MAX + " items");
     }
     return new JobMetadata(DESCRIPTION.get(job).strip(), OWNER.get(job).strip(), tags);
+  }
+
+  private static boolean isRoot(String text) {
+    return isLabel(text) && !text.startsWith("/");
   }
 
   private static boolean isLabel(String text) {

@@ -1,0 +1,95 @@
+package dev.signalbox.cli.source;
+
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.jobfile.yaml.Problems;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The YAML files below a directory, apart from tests and the data of jobs.
+ *
+ * @param jobs the job files, including invalid ones
+ * @param skipped the other files
+ */
+public record JobDirectory(List<String> jobs, List<String> skipped) {
+  private static final int NAMES_SHOWN = 10;
+
+  /** The returned paths start with {@code shown}. */
+  public static JobDirectory search(Path directory, String shown) {
+    return search(directory, shown, SourceTree.ANYWHERE);
+  }
+
+  static JobDirectory search(Path directory, String shown, SourceTree tree) {
+    String prefix = shown.endsWith("/") ? shown : shown + "/";
+    List<String> jobs = new ArrayList<>();
+    List<String> skipped = new ArrayList<>();
+    try {
+      Path root = directory.toRealPath();
+      GitIgnore rules = tree.ignoreRules(root, root, List.of());
+      List<Path> files = yamlFiles(root, tree);
+      Set<Path> assets = AssetFiles.dataOf(files, tree);
+      for (Path file : files) {
+        String name = root.relativize(file).toString();
+        YamlKind kind = name.startsWith(".") ? YamlKind.OTHER : YamlKind.of(file);
+        if (!assets.contains(file)) {
+          // Generated jobs may be git-ignored, but so are installed packages, with any YAML.
+          boolean isJob =
+              kind == YamlKind.JOB || (kind == YamlKind.UNCLEAR && !rules.ignores(name));
+          (isJob ? jobs : skipped).add(prefix + name);
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      throw CliException.cannotRead(shown, e);
+    }
+    return new JobDirectory(jobs, skipped);
+  }
+
+  /** Names the skipped files, if there are any. */
+  public Optional<String> notice() {
+    return skipped.isEmpty()
+        ? Optional.empty()
+        : Optional.of("skipped YAML files that are not jobs: " + abbreviate(skipped));
+  }
+
+  static String abbreviate(List<String> names) {
+    int more = names.size() - NAMES_SHOWN;
+    return names.stream()
+            .limit(NAMES_SHOWN)
+            .map(Problems::printable)
+            .collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + more + " more" : "");
+  }
+
+  private static List<Path> yamlFiles(Path root, SourceTree tree) throws IOException {
+    try (Stream<Path> all = Files.walk(root)) {
+      // Workflows are the only hidden files that the notice names.
+      List<Path> files =
+          all.filter(
+                  file ->
+                      mayBeJob(root.relativize(file).toString().replaceFirst("^\\.github/", "")))
+              .sorted()
+              .toList();
+      for (Path file : files) {
+        tree.check(file);
+      }
+      return files.stream().filter(Files::isRegularFile).toList();
+    }
+  }
+
+  /** Whether a relative path is YAML, and neither hidden nor a test. */
+  static boolean mayBeJob(String path) {
+    String name = "/" + path.toLowerCase(Locale.ROOT);
+    return !name.contains("/.")
+        && (name.endsWith(".yaml") || name.endsWith(".yml"))
+        && !name.endsWith(".test.yaml");
+  }
+}

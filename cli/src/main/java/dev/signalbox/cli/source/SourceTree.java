@@ -1,0 +1,56 @@
+package dev.signalbox.cli.source;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The part of the file system that job files may read. */
+final class SourceTree {
+  static final SourceTree ANYWHERE = new SourceTree(null);
+
+  private final @Nullable Path checkout;
+
+  /** Confines reads to a directory, which must not change while it is read. */
+  SourceTree(@Nullable Path checkout) {
+    this.checkout = checkout;
+  }
+
+  /** Refuses a path that leads out of the checkout, or into .git, which may hold credentials. */
+  void check(Path path) throws IOException {
+    if (checkout == null) {
+      return;
+    }
+    // One message for all cases, so that it does not reveal which files exist outside.
+    Path top = checkout.toRealPath();
+    if (!Files.exists(path) || !path.toRealPath().startsWith(top) || isInGit(top, path)) {
+      throw new IOException(
+          checkout.relativize(path)
+              + " does not exist in the repository, or links to a file outside it");
+    }
+  }
+
+  /** Whether the way from a real path to the file's real path enters .git. */
+  static boolean isInGit(Path from, Path file) throws IOException {
+    return ("/" + from.relativize(file.toRealPath()) + "/").contains("/" + GitIgnore.GIT + "/");
+  }
+
+  /** Outside a repository, rules apply from the directory that holds both the root and the job. */
+  GitIgnore ignoreRules(Path root, Path jobDirectory, List<String> overrides) throws IOException {
+    Path real = root.toRealPath();
+    Path job = jobDirectory.toRealPath();
+    List<Path> above = Stream.iterate(real, Objects::nonNull, Path::getParent).toList();
+    Path top =
+        checkout != null
+            ? checkout.toRealPath()
+            : Stream.concat(
+                    above.stream().filter(each -> Files.exists(each.resolve(GitIgnore.GIT))),
+                    above.stream().filter(job::startsWith))
+                .findFirst()
+                .orElse(real);
+    return new GitIgnore(real, top, overrides);
+  }
+}

@@ -1,0 +1,159 @@
+package dev.signalbox.cli.source;
+
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.jobfile.JobFile;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.TextEncoding;
+import dev.signalbox.jobfile.yaml.YamlDocument;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Whether a YAML file is meant as a job, judged by its keys. It need not be valid. */
+enum YamlKind {
+  JOB,
+  /** Possibly a damaged job, such as an empty file. */
+  UNCLEAR,
+  OTHER;
+
+  /** A valid job has at least one of these keys. */
+  private static final List<String> JOB_KEYS =
+      List.of("tasks", "script", "command", "sql", "python", "dbt", "wait-for", "fake", "schedule");
+
+  /** Keys of dbt, Compose, Kubernetes, conda, MkDocs and CI files, which share keys with jobs. */
+  private static final Set<String> FOREIGN_KEYS =
+      Set.of(
+          "config-version",
+          "profile",
+          "models",
+          "sources",
+          "seeds",
+          "snapshots",
+          "packages",
+          "services",
+          "apiVersion",
+          "channels",
+          "dependencies",
+          "site_name",
+          "openapi");
+
+  /** All keys of jobs, and the words that people write in their place. */
+  private static final List<String> SETTINGS =
+      Stream.of(
+              JobKeys.TABLE.names(),
+              JobKeys.SINGLE_TASK.names(),
+              List.of("run", "cmd", "shell", "bash", "query", "steps", "cron", "job"))
+          .flatMap(List::stream)
+          .toList();
+
+  /** Avoids parsing thousands of ordinary job files. */
+  private static final Pattern OBVIOUS_JOB = Pattern.compile("(?m)^(tasks|script|command|sql):");
+
+  private static final Pattern TOP_LEVEL_KEY = Pattern.compile("(?m)^[\"']?([\\w-]+)");
+
+  static YamlKind of(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return of(
+          new String(
+              TextEncoding.toUtf8(in.readNBytes(JobFile.BYTES_MAX)), StandardCharsets.UTF_8));
+    }
+  }
+
+  static YamlKind of(String text) {
+    return OBVIOUS_JOB.matcher(text).find()
+        ? JOB
+        : closestToJob(YamlDocument.split(text).stream().map(each -> ofDocument(each.text())));
+  }
+
+  private static YamlKind closestToJob(Stream<YamlKind> kinds) {
+    return kinds.min(Comparator.naturalOrder()).orElse(UNCLEAR);
+  }
+
+  private static YamlKind ofDocument(String text) {
+    Optional<YamlNode> root =
+        new YamlReader(new Problems()).read(text.getBytes(StandardCharsets.UTF_8));
+    if (root.isEmpty()) {
+      return ofKeys(TOP_LEVEL_KEY.matcher(text).results().map(key -> key.group(1)).toList())
+          .orElse(UNCLEAR);
+    }
+    return root.get() instanceof YamlNode.Scalar
+        ? UNCLEAR
+        : closestToJob(root.get().items().stream().map(YamlKind::ofNode));
+  }
+
+  private static YamlKind ofNode(YamlNode node) {
+    if (!(node instanceof YamlNode.Mapping map)) {
+      return OTHER;
+    }
+    List<String> keys =
+        map.entries().stream()
+            .filter(entry -> !isDbtProfile(entry.value()))
+            .map(entry -> entry.key().text())
+            .toList();
+    boolean resemblesJob =
+        map.entries().isEmpty()
+            || keys.stream().anyMatch(key -> resembles(key, SETTINGS))
+            || hasTask(map, 3);
+    return ofKeys(keys).orElse(resemblesJob ? UNCLEAR : OTHER);
+  }
+
+  private static Optional<YamlKind> ofKeys(List<String> keys) {
+    if (keys.stream().anyMatch(key -> resembles(key, JOB_KEYS))) {
+      return Optional.of(JOB);
+    }
+    boolean foreign =
+        keys.stream().anyMatch(FOREIGN_KEYS::contains) || keys.containsAll(List.of("on", "jobs"));
+    return foreign ? Optional.of(OTHER) : Optional.empty();
+  }
+
+  /** A profile can have any name, such as "dbt" or "default". */
+  private static boolean isDbtProfile(YamlNode node) {
+    return child(node, "outputs")
+        .flatMap(YamlKind::entries)
+        .anyMatch(target -> child(target.value(), "type").findAny().isPresent());
+  }
+
+  /** Finds tasks under a wrong key, such as "steps". */
+  private static boolean hasTask(YamlNode node, int depth) {
+    return depth > 0
+        && entries(node)
+            .filter(entry -> !isDbtProfile(entry.value()))
+            .anyMatch(
+                entry ->
+                    JOB_KEYS.contains(entry.key().text()) || hasTask(entry.value(), depth - 1));
+  }
+
+  private static Stream<YamlNode> child(YamlNode node, String key) {
+    return entries(node).filter(entry -> entry.key().text().equals(key)).map(YamlNode.Entry::value);
+  }
+
+  private static Stream<YamlNode.Entry> entries(YamlNode node) {
+    return node.items().stream()
+        .flatMap(
+            item -> item instanceof YamlNode.Mapping map ? map.entries().stream() : Stream.empty());
+  }
+
+  /** Allows one typo. In short keys only swapped letters count, since "db" and "ssl" are words. */
+  private static boolean resembles(String key, List<String> known) {
+    String lower = key.toLowerCase(Locale.ROOT);
+    return known.stream()
+        .anyMatch(
+            each ->
+                Math.abs(lower.length() - each.length()) <= 1
+                    && Nearest.distance(lower, each) <= 1
+                    && (each.length() > 4
+                        || each.chars().allMatch(letter -> lower.indexOf(letter) >= 0)));
+  }
+}

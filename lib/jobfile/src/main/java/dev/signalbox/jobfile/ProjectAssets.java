@@ -1,0 +1,50 @@
+package dev.signalbox.jobfile;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The form {@code assets: {root, paths, exclude}}.
+ *
+ * @param root relative to the job file's directory
+ * @param exclude lines in the syntax of .gitignore, relative to the root
+ */
+public record ProjectAssets(String root, List<YamlNode> paths, List<String> exclude) {
+  /** Empty if the job document has another form of assets, or none. */
+  public static Optional<ProjectAssets> of(String document) {
+    Problems ignored = new Problems();
+    return new YamlReader(ignored)
+        .read(document.getBytes(StandardCharsets.UTF_8))
+        .flatMap(root -> read(Fields.of(ignored, Fields.JOB, root, JobKeys.TABLE.names())));
+  }
+
+  static Optional<ProjectAssets> read(Fields job) {
+    if (!(JobKeys.ASSETS.node(job).orElse(null) instanceof YamlNode.Mapping map)
+        || map.entries().stream().noneMatch(ProjectAssets::isSetting)) {
+      return Optional.empty();
+    }
+    Fields fields = JobKeys.PROJECT.open(job, JobKeys.ASSETS);
+    List<YamlNode> paths = JobKeys.PATHS.node(fields).map(YamlNode::items).orElse(List.of());
+    if (paths.isEmpty() && !fields.hasUnknown()) {
+      fields.report(
+          ErrorCode.JOB_MISSING_KEY, "needs \"paths\", such as [etl/], or [.] for all files");
+    }
+    return Optional.of(
+        new ProjectAssets(JobKeys.ROOT.get(fields), paths, JobKeys.EXCLUDE.get(fields)));
+  }
+
+  /** Inline assets are also a map, and may have files named "root" or "paths". */
+  private static boolean isSetting(YamlNode.Entry entry) {
+    String key = entry.key().text();
+    return entry.value() instanceof YamlNode.Sequence
+        ? JobKeys.PROJECT.names().contains(key)
+        : key.equals(JobKeys.ROOT.name()) && entry.value().text().matches("\\.\\.?(/.*)?");
+  }
+}
