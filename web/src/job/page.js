@@ -62,9 +62,10 @@ function Versions({ job: { name, version: latest, versions = [] } }) {
   const version = Number(useLocation().query.get('version')) || latest || 0;
   const previous = versions.find(({ number = 0 }) => number < version)?.number;
   const links = versions.map(
-    ({ number, author, time }) =>
+    ({ number, author, time, commit }) =>
       html`<a href=${hrefWith({ version: number })} aria-current=${number === version ? 'page' : undefined}>
-        <span>Version ${number}${author && html`<span class="note">${author}</span>`}</span>
+        <span>Version ${number}${author && html`<span class="note">${author}</span>`}
+          ${commit && html`<code class="note" title=${commit}>${commit.slice(0, 12)}</code>`}</span>
         <small><${Time} time=${time} /></small>
       </a>`,
   );
@@ -150,6 +151,8 @@ export function JobPage({ name }) {
       ['Next run', !job.paused && (job.waitsFor ? 'overdue' : job.nextTime && html`<${Time} time=${job.nextTime} />`)],
       ['Tasks', job.tasks],
       ['Version', job.version],
+      ['Commit', job.commit && html`<code title=${job.commit}>${job.commit.slice(0, 12)}</code>`],
+      ['Synced by', job.syncedBy && html`<a href=${href(`jobs/${job.syncedBy}`)}>${job.syncedBy}</a>`],
       ['Queue', job.queue],
       ['Owner', job.owner && html`<a href=${href('jobs', { owner: job.owner })}>${job.owner}</a>`],
       ['Tags', tagLinks(job)],

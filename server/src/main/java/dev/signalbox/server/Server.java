@@ -222,8 +222,7 @@ final class Server implements AutoCloseable {
   /** From now on other servers can call this one. Users wait at the gate. */
   private void connectHandlers() throws IOException {
     MembersService members = cluster.handlers();
-    var workers =
-        new WorkerCalls(cluster, store.outputs(), rules.secrets()::open, context.blocking());
+    var workers = new WorkerCalls(cluster, store.outputs(), rules::open, context.blocking());
     context.ticker().every(ServerContext.ROUND_MS, workers::endSilent);
     var sqlFlowIds = new SqlFlowJobIds(dataDir.key());
     security.observe(listeners.dispatcher());

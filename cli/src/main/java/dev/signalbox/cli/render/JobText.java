@@ -106,6 +106,8 @@ public final class JobText {
         + detail("owner", job.getOwner())
         + detail("tags", String.join(", ", job.getTagsList()))
         + detail("version", Integer.toString(job.getVersion()))
+        + detail("commit", job.getCommit())
+        + detail("synced by", job.getSyncedBy())
         + detail("state", state(job).text())
         + detail("queue", job.getQueue())
         + detail("schedule", job.getSchedule())
@@ -114,7 +116,8 @@ public final class JobText {
         + detail("warning", job.getCalendarWarning());
   }
 
-  private static String detail(String name, String value) {
+  /** A labelled line for each line of the value. */
+  public static String detail(String name, String value) {
     StringBuilder text = new StringBuilder();
     value
         .lines()
@@ -151,12 +154,18 @@ public final class JobText {
   }
 
   public String history(KeptJob job) {
-    Table table = new Table("VERSION", "TIME", "BY");
+    int columns =
+        job.getVersionsList().stream().allMatch(each -> each.getCommit().isEmpty()) ? 3 : 4;
+    Table table =
+        new Table(Arrays.copyOf(new String[] {"VERSION", "TIME", "BY", "COMMIT"}, columns));
     for (JobVersion version : job.getVersionsList()) {
-      table.row(
-          version.getNumber(),
-          Times.full(version.getTime(), clock.getZone()),
-          Cells.printable(version.getAuthor()));
+      Object[] row = {
+        version.getNumber(),
+        Times.full(version.getTime(), clock.getZone()),
+        Cells.printable(version.getAuthor()),
+        "%.12s".formatted(version.getCommit())
+      };
+      table.row(Arrays.copyOf(row, columns));
     }
     return table.text(width, style);
   }

@@ -183,7 +183,12 @@ public final class FileSet {
 
   /** Sends the archive whose reference {@link #blob} has computed. */
   public void upload(BlobPort port, Blob blob) throws IOException {
-    Upload.send(port, blob, out -> write(out, "", 0, false));
+    Upload.send(port, blob, this::writeTo);
+  }
+
+  /** Writes that archive. */
+  public void writeTo(OutputStream out) throws IOException {
+    write(out, "", 0, false);
   }
 
   /**

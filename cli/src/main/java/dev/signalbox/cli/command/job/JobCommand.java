@@ -22,6 +22,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.jobfile.JobSchema;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,45 @@ public final class JobCommand extends CommandGroup {
         target,
         false,
         session -> files.send(context, session, (stub, request) -> stub.plan(request)));
+  }
+
+  @Command(
+      name = "sync",
+      sortOptions = false,
+      description = {
+        "Deploy the jobs of a git repository, once or at an interval.",
+        "",
+        "The cluster fetches the commit and applies it atomically. Jobs that this sync has applied",
+        "are deleted when they leave the repository. The sync is itself a job, which you can run,",
+        "pause and delete.",
+        ""
+      },
+      footer = {
+        "",
+        "Examples:",
+        "  signalbox job sync https://example.org/shop.git --ref main --path jobs/ -n prod",
+        "  signalbox job sync https://example.org/shop.git --every 1m --token-secret git-token",
+        "  signalbox job list --tag git-sync"
+      })
+  int sync(
+      @Mixin SyncOptions options, @Mixin NamespaceOption namespace, @Mixin TargetOptions target) {
+    String job = namespace.job(context, options.name());
+    try (Session session = Session.open(context, target)) {
+      return new SyncRun(context, session, job).sync(options, target.printer(context));
+    }
+  }
+
+  @Command(name = "pack", hidden = true, description = "The task of a sync. Servers run it.")
+  void pack(
+      @Option(names = "--allow-local") boolean allowLocal,
+      @Parameters(arity = "3") List<String> source)
+      throws InterruptedException {
+    try {
+      new SyncTask(context, new GitSync(source.get(0), source.get(1), source.get(2)))
+          .run(allowLocal);
+    } catch (IOException e) {
+      throw CliException.cannotWrite(context.directory(), e);
+    }
   }
 
   @Command(
@@ -329,6 +369,10 @@ public final class JobCommand extends CommandGroup {
       if (into != null) {
         write(session, found, context.directory().resolve(into).normalize());
       } else {
+        if (!found.getCommit().isEmpty()) {
+          Session.say(
+              context, "version " + found.getVersion() + " is from commit " + found.getCommit());
+        }
         String text = found.getDocument().getText();
         print(target, found, text.endsWith("\n") ? text : text + "\n");
       }

@@ -126,7 +126,7 @@ public record JobService(
   }
 
   public Submitter submitter(Caller caller) {
-    return new Submitter(caller, rules, permits, replica.alerts());
+    return new Submitter(caller, rules, permits, replica.state());
   }
 
   private static ApplyJobsRequest unpacked(ByteString gzip) {
