@@ -43,6 +43,7 @@ import dev.signalbox.server.service.admin.ServerFacts;
 import dev.signalbox.server.service.alert.Receivers;
 import dev.signalbox.server.service.job.Pinning;
 import dev.signalbox.server.service.job.SubmissionRules;
+import dev.signalbox.server.service.job.SyncReports;
 import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.server.service.secret.NamespaceSecrets;
 import dev.signalbox.server.store.Store;
@@ -245,7 +246,8 @@ final class Server implements AutoCloseable {
     context.closing().add("ports", listeners);
     context.closing().add("streams of other servers", members);
     context.closing().add("sessions of workers", workers);
-    worker.connect(cluster, store, services.submits(), context.blocking());
+    var syncs = new SyncReports(services.jobs(), security::audit, context.blocking());
+    worker.connect(cluster, store, services.submits(), syncs, context.blocking());
     context.metrics().add(armada::metrics);
     operations.watch(raft.applier(), services.cluster());
   }

@@ -18,6 +18,7 @@ import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.runtime.SystemdService;
 import dev.signalbox.server.platform.runtime.Ticker;
 import dev.signalbox.server.service.common.Suspensions;
+import dev.signalbox.server.service.job.SyncReports;
 import dev.signalbox.server.service.run.SubmitService;
 import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.server.service.secret.NamespaceSecrets;
@@ -69,6 +70,7 @@ public final class LocalWorker implements AutoCloseable {
               .uncaughtExceptionHandler(this::failed)
               .factory());
   private final Worker worker;
+  private final WorkerPort port;
 
   /** Where attempts read and write. */
   public record Stores(OutputStore output, DataSources sources, NamespaceSecrets secrets) {}
@@ -99,6 +101,7 @@ public final class LocalWorker implements AutoCloseable {
             .with(
                 List.of("command"),
                 staging.around("process", listener -> new WarmUpEngine(borrowed, listener)));
+    port = worker;
   }
 
   public LocalWorker(ServerConfig config, DataDir dataDir, Stores stores, Ticker ticker)
@@ -126,7 +129,8 @@ public final class LocalWorker implements AutoCloseable {
             .with(
                 List.of("command", "script"),
                 staging.around(
-                    "process", listener -> new ProcessEngine(places, supervisors, listener)))
+                    "process",
+                    listener -> new ProcessEngine(places, supervisors, listener, launcher("job"))))
             .with(List.of(WaitFor.KIND), ProbeEngine::new)
             .with(
                 List.of("sql"),
@@ -135,6 +139,7 @@ public final class LocalWorker implements AutoCloseable {
     suspensions =
         new Containers(config, dataDir, staging)
             .addTo(worker, supervisors, new WorkflowRuns(server, sources));
+    port = JobTestWorker.around(worker, config, orders, this::close);
     if (config.fake()) {
       FakeProcesses place = new FakeProcesses(FakeEngine::appendToFile, System.currentTimeMillis());
       worker.with(List.of("fake"), listener -> new FakeEngine(place, listener));
@@ -182,7 +187,7 @@ public final class LocalWorker implements AutoCloseable {
   }
 
   public WorkerPort port() {
-    return worker;
+    return port;
   }
 
   /** The process id of the task supervisor; 0 while none is connected. */
@@ -199,13 +204,15 @@ public final class LocalWorker implements AutoCloseable {
     List<String> labels = new ArrayList<>(List.of(Labels.SERVER));
     labels.addAll(Containers.labels(config.worker()));
     config.engines().argo().ifPresent(argo -> labels.add(Engines.ARGO));
-    return new Command.RegisterWorker(new WorkerId(id), config.worker().slots(), labels);
+    return new Command.RegisterWorker(
+        new WorkerId(id), config.worker().slots(), JobTestWorker.labels(config, labels));
   }
 
   /** Reports and file transfers wait until this is called. */
-  public void connect(Cluster cluster, Store store, SubmitService submits, Executor blocking) {
+  public void connect(
+      Cluster cluster, Store store, SubmitService submits, SyncReports syncs, Executor blocking) {
     var copies = new OutputReplication(cluster.others(), store.outputs(), blocking);
-    server.complete(new ServerPort(cluster.replica(), store, copies, submits));
+    server.complete(new ServerPort(cluster.replica(), store, copies, submits, syncs));
   }
 
   /** Connects to the task supervisor, or starts it. Orders wait until then. */
@@ -218,7 +225,8 @@ public final class LocalWorker implements AutoCloseable {
   private record ServerReports(CompletableFuture<ServerPort> server) implements Reports {
     @Override
     public CompletionStage<Decision> report(Command command) {
-      return server.thenCompose(to -> to.replica().commands().report(command));
+      return server.thenCompose(
+          to -> to.syncs().applied(command).thenCompose(to.replica().commands()::report));
     }
 
     @Override

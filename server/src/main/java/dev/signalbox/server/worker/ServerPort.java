@@ -1,6 +1,7 @@
 package dev.signalbox.server.worker;
 
 import dev.signalbox.server.raft.replica.Replica;
+import dev.signalbox.server.service.job.SyncReports;
 import dev.signalbox.server.service.run.SubmitService;
 import dev.signalbox.server.store.Store;
 import dev.signalbox.worker.session.WorkerContext;
@@ -10,4 +11,8 @@ import dev.signalbox.worker.session.WorkerContext;
  * is opened, so it gets this later.
  */
 record ServerPort(
-    Replica replica, Store store, WorkerContext.Copies copies, SubmitService submits) {}
+    Replica replica,
+    Store store,
+    WorkerContext.Copies copies,
+    SubmitService submits,
+    SyncReports syncs) {}
