@@ -4,6 +4,7 @@ import dev.signalbox.cli.command.admin.AlertsCommand;
 import dev.signalbox.cli.command.admin.ArmadaCommand;
 import dev.signalbox.cli.command.admin.BackupCommand;
 import dev.signalbox.cli.command.admin.ClusterCommand;
+import dev.signalbox.cli.command.admin.DataSourceCommand;
 import dev.signalbox.cli.command.admin.NamespaceCommand;
 import dev.signalbox.cli.command.admin.PoolCommand;
 import dev.signalbox.cli.command.admin.QueueCommand;
@@ -117,6 +118,7 @@ final class CommandTree {
     commands.put("namespace", CommandTree::namespace);
     commands.put("secret", SecretCommand::new);
     commands.put("variable", VariableCommand::new);
+    commands.put("datasource", DataSourceCommand::new);
     commands.put("alerts", AlertsCommand::new);
     commands.put("import", ImportCommand::new);
     commands.put("validate", ValidateCommand::new);

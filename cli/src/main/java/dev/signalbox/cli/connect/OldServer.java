@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.PlanRetryRequest;
 import dev.signalbox.api.v1.RecentRunsRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.RunStatisticsGrpc;
+import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
@@ -80,6 +81,8 @@ public final class OldServer implements ClientInterceptor {
     if (request instanceof RunRequest run) {
       used.put("--latest", run.getRetryOptions().getLatest());
       used.put("--task", run.getTasksCount() > 0);
+    } else if (request instanceof SendEventRequest event) {
+      used.put("--namespace", !event.getNamespace().isEmpty());
     } else if (request instanceof PlanRetryRequest) {
       used.put("--dry-run", true);
     } else if (request instanceof ListRequest list) {

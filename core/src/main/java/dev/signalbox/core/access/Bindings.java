@@ -1,9 +1,19 @@
 package dev.signalbox.core.access;
 
+import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.Run;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Adapts the tasks of a run to their namespace, when the run or a nested job begins. */
 public final class Bindings {
@@ -12,11 +22,50 @@ public final class Bindings {
   /** The job with the tasks from this index on adapted; the same object if none changes. */
   public static JobSpec apply(
       JobSpec job, int from, Map<String, String> params, SharedValues values, FeatureLevel level) {
-    return job;
+    if (!level.has(Feature.ENVIRONMENTS)) {
+      return job;
+    }
+    Map<Integer, TaskSpec> changed = new TreeMap<>();
+    for (int i = from; i < job.tasks().size(); i++) {
+      TaskSpec task = job.tasks().get(i);
+      if (Datasource.of(task).isEmpty() && task.container().isNone()) {
+        continue;
+      }
+      int parent = task.parent().isEmpty() ? -1 : job.indexOf(task.parent());
+      TaskSpec bound =
+          (parent >= 0 && job.tasks().get(parent).action() instanceof Action.SubJob nested)
+              ? bind(task, nested.name(), nested.params(), values)
+              : bind(task, job.name(), params, values);
+      if (!bound.equals(task)) {
+        changed.put(i, bound);
+      }
+    }
+    if (changed.isEmpty()) {
+      return job;
+    }
+    List<TaskSpec> tasks = new ArrayList<>(job.tasks());
+    changed.forEach(tasks::set);
+    return job.withTasks(tasks);
   }
 
   /** The same for a new run. */
   public static Run apply(Run run, SharedValues values, FeatureLevel level) {
-    return run;
+    JobSpec bound = apply(run.spec(), 0, run.submission().params(), values, level);
+    return bound.equals(run.spec()) ? run : run.with(bound);
+  }
+
+  /**
+   * A server has already pinned the database files that it could see when the job was submitted.
+   */
+  private static TaskSpec bind(
+      TaskSpec written, String job, Map<String, String> params, SharedValues values) {
+    TaskSpec task = EarlyVariables.replace(written, params);
+    String url = SourceLogin.of(Datasource.of(task), FullName.namespace(job), values).url();
+    boolean pinned =
+        !url.equals(Datasource.of(written))
+            && Datasource.isFile(url)
+            && task.runsOn().isEmpty()
+            && Datasource.seesWorkerFiles(task);
+    return pinned ? task.withRunsOn(Labels.DEFAULT_DATABASE) : task;
   }
 }

@@ -10,7 +10,8 @@ public final class Reencryption {
 
   /** Whether some of it is encrypted with a key older than this generation. */
   public static boolean isDue(SharedValue value, int generation) {
-    return value.kind() != SharedValue.Kind.VARIABLE
+    return (value.kind() == SharedValue.Kind.SECRET
+            || value.kind() == SharedValue.Kind.RETIRED_SECRET)
         && value
             .text()
             .lines()

@@ -66,7 +66,7 @@ public final class RetiredSecrets {
               lines.add(nextFence + " " + old.text());
               candidates.put(fullName, lines);
             });
-    Map<String, Set<Long>> fences = candidates.isEmpty() ? Map.of() : fencesBySecret(runs);
+    Map<String, Set<Long>> fences = candidates.isEmpty() ? Map.of() : fencesBySecret(runs, values);
     List<SharedValue> changes = new ArrayList<>();
     candidates.forEach(
         (name, lines) -> {
@@ -83,13 +83,13 @@ public final class RetiredSecrets {
     return changes;
   }
 
-  private static Map<String, Set<Long>> fencesBySecret(Collection<Run> runs) {
+  private static Map<String, Set<Long>> fencesBySecret(Collection<Run> runs, SharedValues values) {
     Map<String, Set<Long>> fences = new TreeMap<>();
     for (Run run : runs) {
       for (int task = 0; task < run.tasks().size(); task++) {
         OptionalLong fence = firstFence(run.task(task));
         if (fence.isPresent()) {
-          for (String name : TaskSecrets.fullNames(run, task)) {
+          for (String name : TaskSecrets.fullNames(run, task, values)) {
             fences.computeIfAbsent(name, absent -> new TreeSet<>()).add(fence.getAsLong());
           }
         }

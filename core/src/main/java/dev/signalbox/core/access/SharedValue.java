@@ -19,6 +19,7 @@ public record SharedValue(Kind kind, String name, String text, String author, lo
     VARIABLE,
     /** Internal, and never set by a user: see {@link RetiredSecrets}. */
     RETIRED_SECRET,
+    /** The text is that of a {@link StoredSource}. */
     DATA_SOURCE
   }
 

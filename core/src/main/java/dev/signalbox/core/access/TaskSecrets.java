@@ -5,9 +5,11 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
+import dev.signalbox.core.sql.RunStage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,8 +24,9 @@ import java.util.TreeMap;
  * @param values by name, without the namespace; those that do not exist are not among them. Sealed
  *     as long as they are part of the state. Former values, which are only there to be masked, are
  *     under {@code NAME~1}, {@code NAME~2} and so on
+ * @param source the data source of the task; for a container of TO RUN, that of its program
  */
-public record TaskSecrets(String namespace, Map<String, String> values) {
+public record TaskSecrets(String namespace, Map<String, String> values, SourceLogin source) {
   public static final TaskSecrets NONE = new TaskSecrets(FullName.DEFAULT, Map.of());
 
   /** Of one task; Linux takes 2 MiB for all of its variables and arguments. */
@@ -36,13 +39,17 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
     values = Bounds.copy(values);
   }
 
+  public TaskSecrets(String namespace, Map<String, String> values) {
+    this(namespace, values, SourceLogin.NONE);
+  }
+
   public static TaskSecrets of(Run run, int task, SharedValues all) {
-    TaskSpec spec = run.taskSpec(task);
-    Set<String> names = Parameters.secrets(spec);
-    if (names.isEmpty()) {
+    SourceLogin source = sourceOf(run, task, all);
+    Set<String> names = names(run.taskSpec(task), source);
+    if (names.isEmpty() && source.equals(SourceLogin.NONE)) {
       return NONE;
     }
-    String namespace = FullName.namespace(jobOf(run, spec));
+    String namespace = namespaceOf(run, task);
     Map<String, String> values = new TreeMap<>();
     for (String name : names) {
       String fullName = FullName.in(namespace, name);
@@ -53,12 +60,57 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
         values.put(name + RETIRED + number, former);
       }
     }
-    return new TaskSecrets(namespace, values);
+    return new TaskSecrets(namespace, values, source);
   }
 
-  static List<String> fullNames(Run run, int task) {
+  private static SourceLogin sourceOf(Run run, int task, SharedValues all) {
+    String given = Datasource.of(programOf(run, task).orElse(run.taskSpec(task)));
+    return SourceLogin.of(given, namespaceOf(run, task), all);
+  }
+
+  /**
+   * The SQL task of a TO RUN container. Anybody can claim to be one, so it must be in the same job.
+   */
+  public static Optional<TaskSpec> programOf(Run run, int index) {
+    TaskSpec task = run.taskSpec(index);
+    String name = task.env().get(RunStage.SOURCE_TASK_VARIABLE);
+    if (name == null || task.container().isNone() || task.action() instanceof Action.Sql) {
+      return Optional.empty();
+    }
+    return Optional.of(run.spec().indexOf(task.sibling(name)))
+        .filter(found -> found >= 0)
+        .map(run::taskSpec)
+        .filter(
+            program ->
+                program.parent().equals(task.parent()) && program.action() instanceof Action.Sql);
+  }
+
+  private static Set<String> names(TaskSpec task, SourceLogin source) {
+    Set<String> names = Parameters.secrets(task);
+    if (!source.password().isEmpty()) {
+      names.add(source.password());
+    }
+    return names;
+  }
+
+  /** The message for a secret that does not exist. */
+  public static String missing(String namespace, String name) {
+    String fullName = FullName.in(namespace, name);
+    return ErrorCode.SECRET_NOT_FOUND.message(
+        "secret " + fullName + " does not exist; set it with: signalbox secret set " + fullName);
+  }
+
+  /** The current and former values of these secrets. */
+  public List<String> valuesOf(Set<String> names) {
+    return values.entrySet().stream()
+        .filter(each -> names.contains(FullName.name(fullName(each.getKey()))))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  static List<String> fullNames(Run run, int task, SharedValues all) {
     TaskSpec spec = run.taskSpec(task);
-    return Parameters.secrets(spec).stream()
+    return names(spec, sourceOf(run, task, all)).stream()
         .map(name -> FullName.in(FullName.namespace(jobOf(run, spec)), name))
         .toList();
   }
@@ -87,13 +139,7 @@ public record TaskSecrets(String namespace, Map<String, String> values) {
   public Optional<String> problem(TaskSpec task) {
     for (String name : Parameters.secrets(task)) {
       if (!values.containsKey(name)) {
-        String fullName = FullName.in(namespace, name);
-        return Optional.of(
-            ErrorCode.SECRET_NOT_FOUND.message(
-                "secret "
-                    + fullName
-                    + " does not exist; set it with: signalbox secret set "
-                    + fullName));
+        return Optional.of(missing(namespace, name));
       }
     }
     int bytes =

@@ -75,6 +75,14 @@ public final class PolicyCheck {
 
   /** Why a task may not run under a policy, as a message with its code. */
   public static Optional<String> problem(NamespacePolicy policy, TaskSpec task) {
+    String source = Datasource.of(task);
+    return problem(policy, task, source.isEmpty() ? List.of() : List.of(dataSource(source)));
+  }
+
+  /** The same for a task whose data source has been looked up: see {@link #allowsSource}. */
+  public static Optional<String> problem(
+      NamespacePolicy policy, TaskSpec task, List<String> source) {
+
     if (policy.isUnrestricted() || task.action() instanceof Action.SubJob) {
       return Optional.empty();
     }
@@ -85,7 +93,7 @@ public final class PolicyCheck {
                       + " sets one with: signalbox namespace policy set %1$s --user OS-USER")
                   .formatted(policy.namespace())));
     }
-    return forbidden(policy, task)
+    return forbidden(policy, task, source)
         .map(
             what ->
                 ErrorCode.POLICY_DENIED.message(
@@ -94,13 +102,13 @@ public final class PolicyCheck {
                         .formatted(task.name(), what, policy.namespace())));
   }
 
-  private static Optional<String> forbidden(NamespacePolicy policy, TaskSpec task) {
+  private static Optional<String> forbidden(
+      NamespacePolicy policy, TaskSpec task, List<String> source) {
     if (!allows(policy.engines(), engine(task))) {
       return Optional.of("the engine " + engine(task));
     }
-    if (task.action() instanceof Action.Sql sql
-        && !allows(policy.dataSources(), dataSource(sql.datasource()))) {
-      return Optional.of("the data source " + Quoting.quote(dataSource(sql.datasource())));
+    if (!allowsSource(policy, source)) {
+      return Optional.of("the data source " + Quoting.quote(source.getFirst()));
     }
     Container container = task.container();
     if (!List.of("", "none").contains(container.network())
@@ -115,6 +123,14 @@ public final class PolicyCheck {
         .filter(mount -> mountRoot(policy, mount, Engines.isInPod(task)).isEmpty())
         .findFirst()
         .map(mount -> "the mount " + Quoting.quote(mount));
+  }
+
+  /**
+   * Whether the policy allows one of the entries that stand for a data source, if there are any.
+   */
+  public static boolean allowsSource(NamespacePolicy policy, List<String> entries) {
+    return entries.isEmpty()
+        || entries.stream().anyMatch(each -> allows(policy.dataSources(), each));
   }
 
   private static boolean allows(List<String> list, String value) {
@@ -132,7 +148,7 @@ public final class PolicyCheck {
   }
 
   /** A name, or the kind of a URL with its colon. */
-  private static String dataSource(String given) {
+  public static String dataSource(String given) {
     if (SecretSeal.isSealed(given)) {
       return SecretSeal.label(given) + ":";
     }

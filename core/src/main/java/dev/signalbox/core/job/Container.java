@@ -70,6 +70,10 @@ public record Container(
     return new Container(image, pull, entrypoint, other, network, mounts, memoryBytes, cpuMillis);
   }
 
+  public Container withImage(String other) {
+    return new Container(other, pull, entrypoint, user, network, mounts, memoryBytes, cpuMillis);
+  }
+
   public boolean isNone() {
     return image.isEmpty();
   }

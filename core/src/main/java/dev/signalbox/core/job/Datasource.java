@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What the text that names a data source is: the name of one in the server's config, or a URL. How
- * a URL is opened is for the program that opens it.
+ * What the text that names a data source is: a name or a URL. How a URL is opened is for the
+ * program that opens it.
  */
 public final class Datasource {
   /** The node's own DuckDB file. */
@@ -67,5 +67,43 @@ public final class Datasource {
   public static boolean mayHoldPassword(String url) {
     return holdsPassword(url)
         || (!KNOWN.contains(kind(url)) && (url.indexOf('@') >= 0 || url.indexOf('=') >= 0));
+  }
+
+  /** The data source that a task names; empty if it has none. */
+  public static String of(TaskSpec task) {
+    return task.action() instanceof Action.Sql sql
+        ? sql.datasource()
+        : task.get(TaskOption.DATASOURCE);
+  }
+
+  /** The task with another data source. Only SQL can open the default one. */
+  public static TaskSpec replace(TaskSpec task, String source) {
+    if (source.equals(of(task))) {
+      return task;
+    }
+    return task.action() instanceof Action.Sql sql
+        ? task.withAction(sql.withDatasource(source))
+        : task.with(TaskOption.DATASOURCE, source.equals(DEFAULT) ? "" : source);
+  }
+
+  /** Whether the task would open a database file on its worker's own disk. */
+  public static boolean seesWorkerFiles(TaskSpec task) {
+    return task.container().isNone() || !(task.action() instanceof Action.Sql);
+  }
+
+  /** The path in the URL of a database file, with any options. */
+  public static String path(String url) {
+    String text = withoutJdbc(url);
+    return text.substring(text.indexOf(':') + 1).replaceFirst("^(file:)?(//(?=/))?", "");
+  }
+
+  /**
+   * Whether the text is a complete URL that anyone may read: no password, ciphertext or reference.
+   */
+  public static boolean isPlainUrl(String text) {
+    return Bounds.bytes(text) <= BYTES_MAX
+        && text.matches("(?!sealed:)[A-Za-z][A-Za-z0-9+_.-]*:\\P{Cntrl}+")
+        && !text.contains("${")
+        && !holdsPassword(text);
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
@@ -134,6 +135,10 @@ public record Submission(
     }
     Map<String, String> all = new java.util.TreeMap<>(spec.params());
     all.putAll(params);
+    if (params.containsKey(EarlyVariables.IN_DEFAULTS)) {
+      EarlyVariables.defaults(spec, all)
+          .forEach((name, text) -> all.put(name, EarlyVariables.replace(text, params)));
+    }
     return all;
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.core.validation;
 import static dev.signalbox.core.text.Quoting.quote;
 
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -155,6 +156,9 @@ public final class SpecCheck {
     count(task.name());
     needs(task, names);
     action(task.action());
+    if (!task.get(TaskOption.DATASOURCE).isEmpty()) {
+      text(".datasource", task.get(TaskOption.DATASOURCE), DATASOURCE_BYTES_MAX);
+    }
     if (task.action() instanceof Action.SubJob) {
       subJob(task);
     } else if (task.action() instanceof Action.WaitFor) {
@@ -236,7 +240,7 @@ public final class SpecCheck {
     }
 
     require(
-        Container.isImage(container.image()),
+        EarlyVariables.mayBeImage(container.image()),
         ".container.image",
         quote(container.image()) + " is not the name of an image, such as python:3.13");
     atMost(".container.entrypoint", container.entrypoint().size(), Bounds.ARGV_MAX);

@@ -1,14 +1,18 @@
 package dev.signalbox.core.validation;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.text.Quoting;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,12 +48,15 @@ public record Variables(Map<String, String> values, String problem) {
       Map<String, String> params,
       Function<String, Optional<String>> kept,
       FeatureLevel level) {
-    Set<String> names = named(job);
+    Set<String> early =
+        level.has(Feature.ENVIRONMENTS) ? EarlyVariables.names(job, params) : Set.of();
+    Set<String> names = withAssets(job, false, early);
     if (names.isEmpty() || !level.has(Feature.REFERENCES)) {
       return NONE;
     }
     Map<String, String> values = new TreeMap<>();
     Set<String> required = namedByTasks(job, level.has(Feature.EXACT_SQL_VARIABLES));
+    required.addAll(early);
     int bytes = 0;
     for (String name : names) {
       String fullName = FullName.in(FullName.namespace(job.name()), name);
@@ -68,8 +75,35 @@ public record Variables(Map<String, String> values, String problem) {
       String problem = bytes + " bytes of variables are more than the " + BYTES_MAX + " of a run";
       return new Variables(Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString()));
     }
+    return checked(job, params, values, !early.isEmpty());
+  }
+
+  private static Variables checked(
+      JobSpec job, Map<String, String> params, Map<String, String> values, boolean early) {
     Map<String, String> all = new TreeMap<>(params);
     all.putAll(values);
+    if (early) {
+      Optional<String> invalid =
+          invalidDefault(job, params, values)
+              .or(
+                  () ->
+                      job.tasks().stream()
+                          .flatMap(
+                              task ->
+                                  invalidTask(task, values)
+                                      .map(why -> "task " + task.name() + ": " + why)
+                                      .stream())
+                          .findFirst());
+      if (invalid.isPresent()) {
+        return new Variables(Map.of(), ErrorCode.VARIABLE_INVALID.message(invalid.get()));
+      }
+      EarlyVariables.defaults(job, params)
+          .forEach(
+              (name, text) -> {
+                all.put(name, EarlyVariables.replace(text, values));
+                values.put(EarlyVariables.IN_DEFAULTS, "defaults");
+              });
+    }
     return new SpecCheck(job, all)
         .result().stream()
             .findFirst()
@@ -78,6 +112,61 @@ public record Variables(Map<String, String> values, String problem) {
                     new Variables(
                         Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
             .orElseGet(() -> new Variables(values, ""));
+  }
+
+  private static Optional<String> invalidDefault(
+      JobSpec job, Map<String, String> params, Map<String, String> values) {
+    int bytes = 0;
+    for (Map.Entry<String, String> each : EarlyVariables.defaults(job, params).entrySet()) {
+      String value = EarlyVariables.replace(each.getValue(), values);
+      bytes += Bounds.bytes(value);
+      Optional<String> form =
+          (bytes > BYTES_MAX
+                  || Bounds.bytes(value) > Bounds.VALUE_BYTES_MAX
+                  || EarlyVariables.areIn(value))
+              ? Optional.of(
+                  "at most 64 KiB, of 512 KiB for all defaults, and have no further variables")
+              : job.parameters().stream()
+                  .filter(declared -> declared.name().equals(each.getKey()))
+                  .findFirst()
+                  .flatMap(declared -> declared.problem(value));
+      if (form.isPresent()) {
+        return Optional.of(
+            "the default %s of parameter %s is %s; it must be %s"
+                .formatted(
+                    Quoting.quote(each.getValue()),
+                    each.getKey(),
+                    Quoting.quote(value),
+                    form.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> invalidTask(TaskSpec task, Map<String, String> values) {
+    if (!task.parent().isEmpty() || !EarlyVariables.areUsedBy(task)) {
+      return Optional.empty();
+    }
+    String written = Datasource.of(task);
+    String source = EarlyVariables.replace(written, values);
+    // An empty variable would select the driver's default database.
+    if (EarlyVariables.areIn(written)
+        && (!(Bounds.isName(source) || Datasource.isPlainUrl(source))
+            || EarlyVariables.names(written)
+                .anyMatch(name -> values.getOrDefault(Parameters.variable(name), "").isBlank()))) {
+      return Optional.of(
+          "the variables in datasource "
+              + Quoting.quote(written)
+              + " must not be empty, and must give a name or a URL without a password");
+    }
+    TaskSpec bound = EarlyVariables.replace(task, values);
+    return (task.container().isNone() || Container.isImage(bound.container().image()))
+        ? Engines.problem(bound)
+        : Optional.of(
+            "the image %s is %s, which is not an image name"
+                .formatted(
+                    Quoting.quote(task.container().image()),
+                    Quoting.quote(bound.container().image())));
   }
 
   /** What to say of a variable that is not there. */
@@ -91,14 +180,17 @@ public record Variables(Map<String, String> values, String problem) {
 
   /** The names of all that the job's tasks and files refer to, without the namespace. */
   public static Set<String> named(JobSpec job) {
-    Set<String> names = namedByTasks(job, false);
-    names.addAll(job.assets().variables());
-    return names;
+    return withAssets(job, false, EarlyVariables.names(job, job.params()));
   }
 
   /** Like {@link #named}, without SQL strings such as 'vars.csv' that may be something else. */
   public static Set<String> expected(JobSpec job) {
-    Set<String> names = namedByTasks(job, true);
+    return withAssets(job, true, EarlyVariables.names(job, job.params()));
+  }
+
+  private static Set<String> withAssets(JobSpec job, boolean exact, Set<String> early) {
+    Set<String> names = namedByTasks(job, exact);
+    names.addAll(early);
     names.addAll(job.assets().variables());
     return names;
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
@@ -61,7 +62,7 @@ public final class JobHints {
         .forEach(
             (name, value) ->
                 NEAR_MISS
-                    .matcher(value)
+                    .matcher(EarlyVariables.sample(value))
                     .results()
                     .forEach(
                         each ->

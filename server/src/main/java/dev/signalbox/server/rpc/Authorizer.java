@@ -22,6 +22,7 @@ final class Authorizer {
           "pool",
           "secret",
           "variable",
+          "datasource",
           "event",
           "blob",
           "token",
@@ -29,7 +30,7 @@ final class Authorizer {
           "armada-job");
 
   private static final Set<String> KINDS_WITH_FULL_NAMES =
-      Set.of("run", "job", "queue", "pool", "secret", "variable");
+      Set.of("run", "job", "queue", "pool", "secret", "variable", "datasource");
 
   private Authorizer() {}
 

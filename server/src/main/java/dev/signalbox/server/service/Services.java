@@ -12,6 +12,7 @@ import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.service.admin.AlertService;
 import dev.signalbox.server.service.admin.ClusterService;
+import dev.signalbox.server.service.admin.DataSourceService;
 import dev.signalbox.server.service.admin.LimitService;
 import dev.signalbox.server.service.admin.PoolService;
 import dev.signalbox.server.service.admin.ServerFacts;
@@ -33,6 +34,7 @@ import dev.signalbox.server.service.run.RunControl;
 import dev.signalbox.server.service.run.RunDetailService;
 import dev.signalbox.server.service.run.RunService;
 import dev.signalbox.server.service.run.SubmitService;
+import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.server.store.Store;
 import dev.signalbox.server.store.output.OutputSource;
 import java.util.concurrent.Executor;
@@ -49,6 +51,7 @@ public record Services(
     EventService events,
     ValueService secrets,
     ValueService variables,
+    DataSources sources,
     AlertService alerts,
     AssetService assets,
     FileService files,
@@ -99,6 +102,7 @@ public record Services(
         new EventService(jobs, submits, rules.limits().batchMax()),
         ValueService.ofSecrets(replica, proposals, rules.secrets()),
         ValueService.ofVariables(replica, proposals),
+        rules.dataSources(),
         new AlertService(replica, rules.alerts()),
         new AssetService(
             (caller, run) -> runs.withAssets(runs.found(caller, Role.VIEWER, run)), permits),
@@ -125,6 +129,7 @@ public record Services(
     new ChangeService(jobs.replica()).register(table);
     new RunDetailService(runs.runs(), runs).register(table);
     new JobDetailService(jobs).register(table);
+    new DataSourceService(jobs.replica(), jobs.proposals(), sources).register(table);
     new PoolService(jobs.replica(), jobs.proposals()).register(table);
     new TaskStateService(jobs.replica(), jobs.proposals()).register(table);
     new ApprovalService(runs.runs(), jobs.proposals()).register(table);

@@ -7,7 +7,6 @@ import dev.signalbox.server.cluster.MemberKey;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.service.common.Suspensions;
-import dev.signalbox.server.service.torun.ImageUrls;
 import dev.signalbox.worker.engine.argo.Workflows;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.docker.DockerEngine;
@@ -58,11 +57,8 @@ public final class Containers {
   /** For a server's own worker, which has SQL and workflows, too. */
   Suspensions addTo(Worker worker, Supervisors keepers, WorkflowRuns runs) throws IOException {
     SqlContainers sql =
-        new SqlContainers(
-            runs.sources()::connection,
-            config.sql().memory().value(),
-            config.sql().outputMax().value());
-    worker.withImageSources(new ImageUrls(runs.sources()));
+        new SqlContainers(config.sql().memory().value(), config.sql().outputMax().value());
+
     addDocker(worker, keepers, cluster(dataDir.key()), sql);
     if (config.worker().kubernetes().isEmpty()) {
       return Suspensions.NONE;

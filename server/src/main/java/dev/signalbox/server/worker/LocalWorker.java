@@ -121,8 +121,7 @@ public final class LocalWorker implements AutoCloseable {
             launcher("sql-program"),
             dataDir.defaultDatabase(),
             sqlEnvironment(dataDir),
-            config.sql().memory().value(),
-            sources::connection);
+            config.sql().memory().value());
     var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
         new Worker(context(stores, ticker), new ServerReports(server))
@@ -154,7 +153,7 @@ public final class LocalWorker implements AutoCloseable {
         ticker::later,
         () -> ThreadLocalRandom.current().nextDouble(),
         (key, bytes) -> server.thenCompose(to -> to.copies().copied(key, bytes)),
-        stores.secrets()::open,
+        secrets -> stores.sources().open(stores.secrets().open(secrets)),
         LocalWorker::compile);
   }
 

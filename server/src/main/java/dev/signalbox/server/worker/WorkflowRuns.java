@@ -2,6 +2,7 @@ package dev.signalbox.server.worker;
 
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
@@ -67,17 +68,20 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
   @Override
   public List<Integer> steps(AttemptKey key) {
     Run run = run(key);
-    return steps(run.taskSpec(run.spec().indexOf(key.task())));
+    return steps(run, run.spec().indexOf(key.task()));
   }
 
-  private List<Integer> steps(TaskSpec task) {
+  private List<Integer> steps(Run run, int index) {
+    TaskSpec task = run.taskSpec(index);
     if (!(task.action() instanceof Action.Sql sql)) {
       return List.of();
     }
     // Each step would run the setup again, and would not have the files of the step before.
     List<Integer> all =
         sql.setup().isEmpty() && task.files().artifacts().isEmpty() && !RunStage.isInChain(task)
-            ? Steps.of(sql.text(), sources.kind(sql.datasource()))
+            ? Steps.of(
+                sql.text(),
+                sources.kind(StoredSource.target(run, index, server.join().replica().values())))
             : List.of(1);
     String resumed = task.env().getOrDefault(ContainerOrder.FROM_VARIABLE, "");
     int from =
@@ -90,13 +94,15 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
   @Override
   public int plannedSteps(RunId id) {
     return server.join().replica().live(id).stream()
-        .flatMap(
+        .flatMapToInt(
             run ->
                 IntStream.range(0, run.tasks().size())
                     .filter(task -> !run.task(task).state().terminal())
-                    .mapToObj(run::taskSpec))
-        .filter(task -> Engines.isInWorkflow(task) && !task.standsForOthers())
-        .mapToInt(task -> Math.max(1, steps(task).size()))
+                    .filter(
+                        task ->
+                            Engines.isInWorkflow(run.taskSpec(task))
+                                && !run.taskSpec(task).standsForOthers())
+                    .map(task -> Math.max(1, steps(run, task).size())))
         .sum();
   }
 

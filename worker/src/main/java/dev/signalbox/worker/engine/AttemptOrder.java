@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.expression.ValueType;
@@ -28,6 +29,7 @@ import java.util.TreeSet;
  * @param policy of the task's namespace
  * @param lease under which the order was given. Once it is over the attempt must not start, even if
  *     the worker has a new lease.
+ * @param source for a SQL task; no disk and no argument list may see it
  */
 public record AttemptOrder(
     AttemptKey key,
@@ -38,7 +40,8 @@ public record AttemptOrder(
     Map<String, byte[]> files,
     Set<String> secretFiles,
     NamespacePolicy policy,
-    LeasePeriod lease) {
+    LeasePeriod lease,
+    SourceLogin source) {
   /** The variable that names the directory of its files; programs of SQL have it, too. */
   public static final String ASSETS = "SIGNALBOX_ASSETS";
 
@@ -64,7 +67,8 @@ public record AttemptOrder(
         Map.of(),
         Set.of(),
         NamespacePolicy.OPEN,
-        LeasePeriod.ENDLESS);
+        LeasePeriod.ENDLESS,
+        SourceLogin.NONE);
   }
 
   /**
@@ -75,7 +79,7 @@ public record AttemptOrder(
    */
   public AttemptOrder withFiles(Map<String, byte[]> assets, Map<String, String> secrets) {
     AttemptOrder order =
-        new AttemptOrder(key, job, task, params, output, assets, Set.of(), policy, lease);
+        new AttemptOrder(key, job, task, params, output, assets, Set.of(), policy, lease, source);
     for (Map.Entry<String, String> secret : secrets.entrySet()) {
       order =
           order.withSecretFile(secret.getKey(), secret.getValue().getBytes(StandardCharsets.UTF_8));
@@ -84,15 +88,23 @@ public record AttemptOrder(
   }
 
   public AttemptOrder withPolicy(NamespacePolicy other) {
-    return new AttemptOrder(key, job, task, params, output, files, secretFiles, other, lease);
+    return new AttemptOrder(
+        key, job, task, params, output, files, secretFiles, other, lease, source);
   }
 
   public AttemptOrder withLease(LeasePeriod other) {
-    return new AttemptOrder(key, job, task, params, output, files, secretFiles, policy, other);
+    return new AttemptOrder(
+        key, job, task, params, output, files, secretFiles, policy, other, source);
+  }
+
+  public AttemptOrder withSource(SourceLogin other) {
+    return new AttemptOrder(
+        key, job, task, params, output, files, secretFiles, policy, lease, other);
   }
 
   public AttemptOrder withTask(TaskSpec other) {
-    return new AttemptOrder(key, job, other, params, output, files, secretFiles, policy, lease);
+    return new AttemptOrder(
+        key, job, other, params, output, files, secretFiles, policy, lease, source);
   }
 
   /** The same with one more variable. */
@@ -110,7 +122,7 @@ public record AttemptOrder(
     all.put(SECRETS_PART + "/" + variable, content);
     Set<String> variables = new TreeSet<>(secretFiles);
     variables.add(variable);
-    return new AttemptOrder(key, job, task, params, output, all, variables, policy, lease);
+    return new AttemptOrder(key, job, task, params, output, all, variables, policy, lease, source);
   }
 
   /** Its files without the secrets, by their paths in the job. */
@@ -134,7 +146,8 @@ public record AttemptOrder(
     more.put(ASSETS, directory);
     Map<String, byte[]> secrets = new TreeMap<>(files);
     secrets.keySet().removeIf(path -> secretFiles.isEmpty() || path.startsWith(ASSETS_PART + "/"));
-    return new AttemptOrder(key, job, task, more, output, secrets, secretFiles, policy, lease);
+    return new AttemptOrder(
+        key, job, task, more, output, secrets, secretFiles, policy, lease, source);
   }
 
   /** The same once its files are in this directory. */
@@ -147,7 +160,7 @@ public record AttemptOrder(
     secretFiles.forEach(
         variable -> env.put(variable, directory + "/" + SECRETS_PART + "/" + variable));
     return new AttemptOrder(
-        key, job, task.withEnv(env), more, output, files, secretFiles, policy, lease);
+        key, job, task.withEnv(env), more, output, files, secretFiles, policy, lease, source);
   }
 
   /** What the attempt's environment has of its order; the task's own variables win. */

@@ -83,7 +83,6 @@ public final class Worker implements WorkerPort, AttemptListener {
   private final Set<AttemptKey> delayed = new HashSet<>();
   private final Deadlines deadlines;
   private final LeaseDeadline lease;
-  private ImageSources imageSources = ImageSources.NONE;
 
   public Worker(WorkerContext context, Reports reports) {
     this(context, reports, new LeaseDeadline());
@@ -102,11 +101,6 @@ public final class Worker implements WorkerPort, AttemptListener {
     Engine engine = made.apply(this);
     kinds.forEach(kind -> engines.put(kind, engine));
     return this;
-  }
-
-  /** Called before anything else, on a worker that knows data sources. */
-  public void withImageSources(ImageSources sources) {
-    imageSources = sources;
   }
 
   // ---- what the leader tells -----------------------------------------------------------------
@@ -192,7 +186,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       } else {
         assign(attempt, place);
         TaskSecrets secrets = context.opening().apply(attempt.secrets());
-        place.hide(attempt.key(), ImageRun.of(attempt, imageSources).secretsWith(secrets));
+        place.hide(attempt.key(), new TaskSource(attempt, secrets).masked());
         deadlines.begin(attempt.key(), timeoutMs(attempt));
         if (attempt.run().liveAttempt(attempt.task()).state() == AttemptState.RUNNING) {
           deadlines.started(attempt.key());
@@ -257,7 +251,10 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void startNow(Held attempt, LeasePeriod period) {
     Optional<String> forbidden =
-        PolicyCheck.problem(attempt.policy(), attempt.run().taskSpec(attempt.task()));
+        PolicyCheck.problem(
+            attempt.policy(),
+            attempt.run().taskSpec(attempt.task()),
+            attempt.secrets().source().policyEntries());
     if (forbidden.isPresent()) {
       // A repeated order must not end an attempt that started under an earlier policy.
       if (!startedMs.containsKey(attempt.key())) {
@@ -299,10 +296,10 @@ public final class Worker implements WorkerPort, AttemptListener {
     AttemptKey key = attempt.key();
     TaskSpec spec = run.taskSpec(attempt.task());
     TaskSecrets secrets = context.opening().apply(attempt.secrets());
-    ImageRun image = ImageRun.of(attempt, imageSources);
+    TaskSource source = new TaskSource(attempt, secrets);
     Optional<String> problem =
         files.problem().isEmpty()
-            ? secrets.problem(spec).or(image::problem)
+            ? secrets.problem(spec).or(source::problem)
             : Optional.of(files.problem());
     if (problem.isPresent()) {
       ended(key, Outcome.failed(problem.get()), 0, 0);
@@ -315,10 +312,10 @@ public final class Worker implements WorkerPort, AttemptListener {
               .withEnv(Parameters.environment(spec, params, secrets.values()));
       var output = context.files().file(key, attempt.task());
       assign(attempt, place);
-      place.hide(key, image.secretsWith(secrets));
+      place.hide(key, source.masked());
       deadlines.begin(key, timeoutMs(attempt));
       place.start(
-          image
+          source
               .applyTo(new AttemptOrder(key, run.spec().name(), task, params, output))
               .withPolicy(attempt.policy())
               .withLease(period)

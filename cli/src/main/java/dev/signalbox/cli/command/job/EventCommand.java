@@ -5,14 +5,17 @@ import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
 import dev.signalbox.cli.session.CommandGroup;
+import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.text.Cells;
+import dev.signalbox.core.job.Bounds;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,10 +63,20 @@ public final class EventCommand extends CommandGroup {
                   "An idempotency key. Resending the event with the same id does not start a job"
                       + " twice.")
           String id,
+      @Option(
+              names = {"-n", "--namespace"},
+              paramLabel = "NAME",
+              description =
+                  "Start only the jobs of this namespace. Default: all, whatever $SIGNALBOX_NAMESPACE is.")
+          @Nullable String namespace,
       @Mixin TargetOptions target) {
+    if (namespace != null && !Bounds.isName(namespace)) {
+      throw CliException.invalid("the namespace", namespace, NamespaceOption.NAME_FORM);
+    }
     SendEventRequest.Builder request =
         SendEventRequest.newBuilder()
             .setEvent(event)
+            .setNamespace(namespace == null ? "" : namespace)
             .setId(id.isEmpty() ? "cli-" + UUID.randomUUID() : id);
     for (String field : fields == null ? List.<String>of() : fields) {
       int equals = field.indexOf('=');

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -17,7 +18,7 @@ public final class ContainerKeys {
       TABLE
           .key(
               "image",
-              Type.text("text", Container::isImage, "an image name, such as python:3.13"),
+              Type.text("text", EarlyVariables::mayBeImage, "an image name, such as python:3.13"),
               "The image, such as `python:3.13`.")
           .required()
           .from(Container::image);

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Constraints;
 import dev.signalbox.core.job.JobSpec;
@@ -155,7 +156,10 @@ public final class ParameterKeys {
                   .orElse(type == Parameter.Type.LIST ? "[]" : "{}")
               : canonical(type, map.value(DEFAULT.name(), Bounds.VALUE_BYTES_MAX));
       defaults.put(name, value);
-      Optional<String> form = DEFAULT.isIn(map) ? parameter.problem(value) : Optional.empty();
+      Optional<String> form =
+          (DEFAULT.isIn(map) && !EarlyVariables.areIn(value))
+              ? parameter.problem(value)
+              : Optional.empty();
       form.ifPresent(
           valid -> DEFAULT.reject(map, "is " + Problems.quote(value) + "; it must be " + valid));
     } else if (DEFAULT.isIn(map)) {

@@ -1,13 +1,13 @@
 package dev.signalbox.server.ops.doctor;
 
 import dev.signalbox.api.v1.Check;
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.server.platform.config.DataSourceConfig;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.config.ServerConfig;
-import dev.signalbox.server.service.secret.DataSources;
 import dev.signalbox.wire.doctor.Checks;
 import dev.signalbox.wire.doctor.Probes;
 import dev.signalbox.worker.engine.process.SupervisedEngine;
@@ -91,17 +91,14 @@ record DataSourceChecks(ServerConfig config, boolean inServer) {
   }
 
   private Map<String, String> connection(DataSourceConfig source) throws IOException {
-    return Map.of(
-        DataSources.URL,
-        source.url(),
-        DataSources.USER,
-        source.user(),
-        DataSources.PASSWORD,
+    String password =
         source.password().isEmpty()
             ? ""
-            : PasswordReference.read(source.password(), System::getenv),
-        "SIGNALBOX_SQL_DRIVERS",
-        config.dataDir().resolve("drivers").toString());
+            : PasswordReference.read(source.password(), System::getenv);
+    Map<String, String> settings =
+        new TreeMap<>(SourceLogin.NONE.with(source.url(), source.user(), password).settings());
+    settings.put("SIGNALBOX_SQL_DRIVERS", config.dataDir().resolve("drivers").toString());
+    return settings;
   }
 
   /**

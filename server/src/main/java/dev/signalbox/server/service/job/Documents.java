@@ -2,10 +2,12 @@ package dev.signalbox.server.service.job;
 
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -24,6 +26,7 @@ import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.jobfile.NamespaceWriter;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.file.FileService;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,7 +74,7 @@ public final class Documents {
                       "document.assetArchive", "list its paths under \"assets\" in the job")));
       case Good good ->
           new Good(
-              rules.withChains(pinned(accepted(good.spec(), rules), document, rules.pinning())),
+              from.prepared(pinned(accepted(good.spec(), from), document, rules.pinning())),
               good.priority(),
               good.schedule(),
               good.alerts(),
@@ -89,12 +92,12 @@ public final class Documents {
     Good good = read(document, from);
     List<Problem> problems = new ArrayList<>();
     for (TaskSpec task : good.spec().tasks()) {
-      if (task.action() instanceof Action.Sql sql && SecretSeal.isSealed(sql.datasource())) {
+      if (SecretSeal.isSealed(Datasource.of(task))) {
         problems.add(
             new Problem(
                 "tasks." + task.name() + ".datasource",
                 "the URL may contain a password, which anyone could read in a registered job; use a data"
-                    + " source from the server's configuration"));
+                    + " source from the server's configuration, or: signalbox datasource set"));
       }
     }
     if (!good.schedule().isNone()) {
@@ -114,6 +117,9 @@ public final class Documents {
       }
     }
     ApiErrors.rejectIfAny(problems);
+    if (Roles.has(from.caller(), Role.EDITOR, good.spec().name())) {
+      PolicyRules.requireSources(from.state(), from.rules().pinning().engines(), good.spec());
+    }
     // What is kept says all of itself: it may be applied again from anywhere.
     String text = NamespaceWriter.write(document.getText(), good.spec().name());
     return new JobDefinition(
@@ -167,33 +173,21 @@ public final class Documents {
     return files;
   }
 
-  private static JobSpec accepted(JobSpec job, SubmissionRules rules) {
+  private static JobSpec accepted(JobSpec job, Submitter from) {
+    SubmissionRules rules = from.rules();
     List<Problem> problems = new ArrayList<>();
     List<TaskSpec> tasks = new ArrayList<>(job.tasks().size());
     for (TaskSpec task : job.tasks()) {
       String path = "tasks." + task.name();
-      switch (task.action()) {
-        case Action.Sql sql -> {
-          rules
-              .dataSources()
-              .problem(sql.datasource())
-              .ifPresent(why -> problems.add(new Problem(path + ".datasource", why)));
-          // What goes into the log holds no password that anyone could read.
-          String kept = rules.dataSources().kept(sql.datasource());
-          tasks.add(task.withAction(sql.withDatasource(kept)));
-        }
-        case Action.Fake fake -> {
-          if (!rules.limits().fakeTasks()) {
-            problems.add(
-                new Problem(path + ".fake", "this server's config does not accept fake tasks"));
-          }
-          tasks.add(task);
-        }
-        case Action.Command command -> tasks.add(task);
-        case Action.Script script -> tasks.add(task);
-        case Action.SubJob subJob -> tasks.add(task);
-        case Action.WaitFor wait -> tasks.add(task);
+      String source = Datasource.of(task);
+      from.sourceProblem(job.name(), source)
+          .ifPresent(why -> problems.add(new Problem(path + ".datasource", why)));
+      if (task.action() instanceof Action.Fake && !rules.limits().fakeTasks()) {
+        problems.add(
+            new Problem(path + ".fake", "this server's config does not accept fake tasks"));
       }
+      // What goes into the log holds no password that anyone could read.
+      tasks.add(Datasource.replace(task, rules.dataSources().kept(source)));
     }
     ApiErrors.rejectIfAny(problems);
     return job.withTasks(tasks);

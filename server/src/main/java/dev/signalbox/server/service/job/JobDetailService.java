@@ -1,20 +1,14 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.api.v1.DataSource;
-import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DiffJobRequest;
 import dev.signalbox.api.v1.GetJobRequest;
 import dev.signalbox.api.v1.JobDiff;
 import dev.signalbox.api.v1.JobServiceGrpc;
-import dev.signalbox.api.v1.ListDataSourcesRequest;
-import dev.signalbox.api.v1.ListDataSourcesResponse;
 import dev.signalbox.api.v1.PreviewScheduleRequest;
 import dev.signalbox.api.v1.SchedulePreview;
 import dev.signalbox.api.v1.TaskGraph;
-import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.job.Assets;
-import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.registry.RegisteredJob;
@@ -27,11 +21,8 @@ import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
-import dev.signalbox.server.service.common.ListQueries;
-import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.file.FileService;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -44,7 +35,6 @@ public record JobDetailService(JobService jobs) {
     table.blocking(JobServiceGrpc.getGetGraphMethod(), this::graph);
     table.blocking(JobServiceGrpc.getDiffMethod(), this::diff);
     table.blocking(JobServiceGrpc.getPreviewScheduleMethod(), this::previewSchedule);
-    table.blocking(DataSourceServiceGrpc.getListDataSourcesMethod(), this::listDataSources);
   }
 
   TaskGraph graph(Caller caller, GetJobRequest request) {
@@ -106,23 +96,5 @@ public record JobDetailService(JobService jobs) {
           .forEach(tick -> preview.addTicks(BackfillService.message(tick)));
     }
     return preview.build();
-  }
-
-  ListDataSourcesResponse listDataSources(Caller caller, ListDataSourcesRequest request) {
-    String namespace = request.getNamespace().isEmpty() ? FullName.DEFAULT : request.getNamespace();
-    Roles.require(caller, Role.VIEWER, ListQueries.namespace(namespace));
-    List<String> allowed =
-        NamespacePolicy.effective(jobs.replica().state().auth(), namespace).dataSources();
-    ListDataSourcesResponse.Builder response = ListDataSourcesResponse.newBuilder();
-    for (String name : jobs.rules().dataSources().names()) {
-      if (allowed.contains(NamespacePolicy.ANY) || allowed.contains(name)) {
-        String kind = jobs.rules().dataSources().kind(name);
-        response.addDataSources(
-            DataSource.newBuilder()
-                .setName(name)
-                .setKind(kind.equals("postgres") ? "postgresql" : kind));
-      }
-    }
-    return response.build();
   }
 }

@@ -31,10 +31,10 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
   }
 
   private boolean opensDatabaseFile(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql
-        && task.container().isNone()
-        && (sources.isFile(sql.datasource())
-            || (!sql.datasource().equals(Datasource.DEFAULT)
+    return Datasource.seesWorkerFiles(task)
+        && (sources.isFile(Datasource.of(task))
+            || (task.action() instanceof Action.Sql sql
+                && !sql.datasource().equals(Datasource.DEFAULT)
                 && Stream.of(sql.setup(), sql.text()).anyMatch(ATTACH.asPredicate())));
   }
 

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.auth.PolicyCheck;
@@ -7,15 +8,31 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.state.State;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.server.rpc.ServiceException;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Rejects a job early if its namespace's policy forbids a task. Workers check again. */
 public final class PolicyRules {
   private PolicyRules() {}
 
+  /** Checks the tasks with the data sources that they would get now. */
+  public static void requireSources(State state, DefaultEngines engines, JobSpec job) {
+    check(state.auth(), engines, job, task -> SourceLogin.expected(task, job, state.values()));
+  }
+
+  /** Checks everything but the data sources. */
   public static void require(AuthState auth, DefaultEngines engines, JobSpec job) {
+    check(auth, engines, job, _ -> SourceLogin.NONE);
+  }
+
+  private static void check(
+      AuthState auth,
+      DefaultEngines engines,
+      JobSpec job,
+      Function<TaskSpec, SourceLogin> sources) {
     NamespacePolicy policy = NamespacePolicy.effective(auth, FullName.namespace(job.name()));
     if (policy.isUnrestricted()) {
       return;
@@ -23,7 +40,9 @@ public final class PolicyRules {
     for (TaskSpec task : engines.applyTo(job, 0).tasks()) {
       // The tasks of a sub-job may belong to another namespace.
       Optional<String> problem =
-          task.parent().isEmpty() ? PolicyCheck.problem(policy, task) : Optional.empty();
+          task.parent().isEmpty()
+              ? PolicyCheck.problem(policy, task, sources.apply(task).policyEntries())
+              : Optional.empty();
       if (problem.isPresent()) {
         throw ServiceException.of(ErrorCode.Status.FORBIDDEN, problem.get());
       }

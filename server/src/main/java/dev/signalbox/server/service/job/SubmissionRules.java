@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.validation.SpecCheck;
@@ -28,9 +29,9 @@ public record SubmissionRules(
    *
    * @throws ServiceException SB-SPEC-400 if a program cannot run that way
    */
-  public JobSpec withChains(JobSpec job) {
+  public JobSpec withChains(JobSpec job, SharedValues values) {
     List<SpecCheck.Problem> problems = new ArrayList<>();
-    JobSpec expanded = new RunChains(dataSources, pinning.engines()).expand(job, problems);
+    JobSpec expanded = new RunChains(dataSources, pinning.engines(), values).expand(job, problems);
     if (!problems.isEmpty()) {
       throw ApiErrors.badSpec(problems);
     }
@@ -39,6 +40,6 @@ public record SubmissionRules(
 
   /** Decrypts what a separate worker needs to start a task. */
   public TaskSecrets open(TaskSecrets sealed) {
-    return secrets.open(sealed);
+    return dataSources.open(secrets.open(sealed));
   }
 }

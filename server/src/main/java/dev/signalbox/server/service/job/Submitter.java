@@ -1,23 +1,67 @@
 package dev.signalbox.server.service.job;
 
-import dev.signalbox.core.alert.Alerts;
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.validation.SpecCheck;
+import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.file.BlobPermits;
 import java.util.List;
+import java.util.Optional;
 
 /** Who sends job documents, and what is needed to check what they refer to. Lives for one call. */
-public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permits, Alerts alerts) {
-  public Submitter(Caller caller, SubmissionRules rules, BlobPermits permits, State state) {
-    this(caller, rules, permits, state.alerts());
-  }
+public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permits, State state) {
 
   /** The alert channels that the caller's jobs may name. */
   List<String> channels() {
     return rules.alerts().names().stream()
         .filter(
-            name -> alerts.outbox(name).map(box -> Roles.sees(caller, box.channel())).orElse(true))
+            name ->
+                state
+                    .alerts()
+                    .outbox(name)
+                    .map(box -> Roles.sees(caller, box.channel()))
+                    .orElse(true))
         .toList();
+  }
+
+  /** Roles are checked later, so errors before that must not reveal another team's data sources. */
+  public SharedValues valuesFor(String job) {
+    return Roles.sees(caller, job) ? state.values() : SharedValues.NONE;
+  }
+
+  /** What is wrong with a data source that a job names. */
+  public Optional<String> sourceProblem(String job, String given) {
+    return (given.isEmpty() || (Bounds.isName(given) && !Roles.sees(caller, job)))
+        ? Optional.empty()
+        : rules.dataSources().problem(given, FullName.namespace(job), valuesFor(job));
+  }
+
+  /** Expands TO RUN, and rejects variables that would not be replaced. */
+  public JobSpec prepared(JobSpec job) {
+    if (!state.levels().latest().has(Feature.ENVIRONMENTS)
+        && !EarlyVariables.names(job, job.params()).isEmpty()) {
+      throw new ServiceException(
+          ErrorCode.UPGRADE_REQUIRED,
+          "variables in data sources, images and defaults need feature level 4; finalize the cluster's upgrade");
+    }
+    for (String name : EarlyVariables.defaults(job, job.params()).keySet()) {
+      if (job.limits().key().contains("${params." + name + "}")) {
+        throw ApiErrors.badSpec(
+            List.of(
+                new SpecCheck.Problem(
+                    "params." + name,
+                    "a parameter in the concurrency key cannot have a variable in its default")));
+      }
+    }
+    return rules.withChains(job, valuesFor(job.name()));
   }
 }

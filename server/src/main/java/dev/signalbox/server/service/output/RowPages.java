@@ -4,9 +4,8 @@ import dev.signalbox.api.v1.FetchRequest;
 import dev.signalbox.api.v1.FetchResponse;
 import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.Response;
+import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
@@ -55,7 +54,7 @@ public final class RowPages {
     Run run = run(from);
     ArrowResponses arrow =
         new ArrowResponses(
-            task -> database(run.taskSpec(run.spec().indexOf(task))),
+            task -> database(run, run.spec().indexOf(task)),
             rows -> certainHeadBefore(run, rows, from));
     return page.toBuilder()
         .clearResponses()
@@ -106,8 +105,7 @@ public final class RowPages {
     int task = run.spec().indexOf(first.getTask());
     Head head = first.hasHead() ? first.getHead() : headBefore(run, task, first, from);
     List<Response> rows = responses.stream().filter(OneResult::hasRows).toList();
-    return new RowPage.Result(
-        first.getTask(), first.getAttempt(), database(run.taskSpec(task)), head, rows);
+    return new RowPage.Result(first.getTask(), first.getAttempt(), database(run, task), head, rows);
   }
 
   private Head headBefore(Run run, int task, Response row, Token from) {
@@ -138,7 +136,7 @@ public final class RowPages {
         .getHead();
   }
 
-  private String database(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql ? dataSources.kind(sql.datasource()) : "";
+  private String database(Run run, int task) {
+    return dataSources.kind(StoredSource.target(run, task, runs.replica().values()));
   }
 }

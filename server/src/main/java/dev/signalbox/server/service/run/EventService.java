@@ -11,13 +11,16 @@ import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Condition;
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.job.JobService;
 import java.util.ArrayList;
@@ -49,11 +52,17 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
     if (request.getId().length() > Bounds.NAME_CHARS_MAX) {
       throw ApiErrors.badRequest("id has more than " + Bounds.NAME_CHARS_MAX + " characters");
     }
+    String only = request.getNamespace();
+    if (!only.isEmpty()) {
+      Roles.require(caller, Role.RUNNER, ListQueries.namespace(only));
+    }
     SendEventResponse.Builder answer = SendEventResponse.newBuilder();
     List<RunRequest> batch = new ArrayList<>();
     long bytes = 0;
     for (RegisteredJob job : jobs.replica().jobs().listeningTo(request.getEvent())) {
-      if (!Roles.sees(caller, job.name()) || !starts(caller, job, request, answer)) {
+      if (!(only.isEmpty() || only.equals(FullName.namespace(job.name())))
+          || !Roles.sees(caller, job.name())
+          || !starts(caller, job, request, answer)) {
         continue;
       }
       RunRequest run = run(job, request);
@@ -69,11 +78,15 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
   }
 
   /** Whether the event is to start the job. If it is not, the response gets the reason. */
-  private static boolean starts(
+  private boolean starts(
       Caller caller, RegisteredJob job, SendEventRequest event, SendEventResponse.Builder answer) {
     OnEvent on = job.schedule().on();
     Map<String, String> fields =
         new TreeMap<>(on.condition().isEmpty() ? Map.of() : job.spec().params());
+    fields.replaceAll(
+        (_, text) ->
+            EarlyVariables.replace(
+                text, FullName.namespace(job.name()), jobs.replica().values()::variable));
     fields.putAll(event.getFieldsMap());
     if (!Roles.has(caller, Role.RUNNER, job.name())) {
       answer

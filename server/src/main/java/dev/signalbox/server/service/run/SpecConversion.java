@@ -51,7 +51,7 @@ final class SpecConversion {
     SpecConversion conversion = new SpecConversion(from.rules());
     return request.hasDocument()
         ? conversion.ofDocument(request, from, windows)
-        : conversion.ofSpec(request);
+        : conversion.ofSpec(request, from);
   }
 
   /**
@@ -106,11 +106,16 @@ final class SpecConversion {
     return checked(submission);
   }
 
-  private Submission ofSpec(RunRequest request) {
+  private Submission ofSpec(RunRequest request, Submitter from) {
     JobSpec spec = request.getSpec();
     header(request, spec);
     for (int i = 0; i < spec.getTasksCount() && problems.size() < SpecCheck.PROBLEMS_MAX; i++) {
       task(i, spec.getTasks(i));
+      String path = "tasks[" + i + "].datasource";
+      from.sourceProblem(
+              request.getName().isEmpty() ? spec.getName() : request.getName(),
+              spec.getTasks(i).getSql().getDatasource())
+          .ifPresent(message -> problem(path, message));
     }
     ApiErrors.rejectIfAny(problems);
     var job =
@@ -123,7 +128,7 @@ final class SpecConversion {
     return checked(
         submission(
             request,
-            rules.withChains(rules.pinning().toDatabaseFiles(job)),
+            from.prepared(rules.pinning().toDatabaseFiles(job)),
             request.getPriority(),
             cause(spec)));
   }
@@ -201,16 +206,6 @@ final class SpecConversion {
     }
     if (task.getJob().getVersion() != 0) {
       problem(path + ".job.version", "must not be set; the latest registered version runs");
-    }
-    datasource(path, task);
-  }
-
-  private void datasource(String path, TaskSpec task) {
-    if (task.hasSql()) {
-      rules
-          .dataSources()
-          .problem(datasource(task))
-          .ifPresent(message -> problem(path + ".datasource", message));
     }
   }
 

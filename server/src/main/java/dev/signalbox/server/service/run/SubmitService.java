@@ -140,16 +140,20 @@ public final class SubmitService {
 
   /** The dispatcher skips the barrier for submissions, because most carry their whole job. */
   private void awaitState(List<RunRequest> requests) {
-    if (requests.stream().anyMatch(SubmitService::readsState)
+    if (requests.stream().anyMatch(this::readsState)
         && !replica.barrier().pass(ReadBarrier.WRITE_TIMEOUT).join()) {
       throw ApiErrors.noLeader();
     }
   }
 
-  private static boolean readsState(RunRequest request) {
+  private boolean readsState(RunRequest request) {
     return !request.getJob().isEmpty()
         || !request.getRetry().isEmpty()
-        || request.getTasksCount() > 0;
+        || request.getTasksCount() > 0
+        || request.getDocument().getText().contains("datasource")
+        || request.getSpec().getTasksList().stream()
+            .map(task -> task.getSql().getDatasource())
+            .anyMatch(source -> !source.isEmpty() && !rules.dataSources().isKnown(source));
   }
 
   private Submission submission(Caller caller, RunRequest request) {
@@ -188,7 +192,7 @@ public final class SubmitService {
       Roles.requireQueue(caller, Role.RUNNER, job.queue());
     }
     Roles.requireSubJobs(caller, Role.RUNNER, job, replica.jobs()::subJobs);
-    PolicyRules.require(replica.state().auth(), rules.pinning().engines(), job);
+    PolicyRules.requireSources(replica.state(), rules.pinning().engines(), job);
     Submission started = submission.withStartedBy(Roles.author(caller, ""));
     List<String> pools = JobPools.of(job);
     if (approvedQueue.isEmpty()) {

@@ -1,23 +1,29 @@
 package dev.signalbox.server.service.secret;
 
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.access.SourceLogin;
+import dev.signalbox.core.access.StoredSource;
+import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.error.CodedIOException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.config.DataSourceConfig;
 import dev.signalbox.server.platform.config.PasswordReference;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +31,9 @@ import org.jspecify.annotations.Nullable;
  * that runs it, in its environment: it is on no disk and in no argument list.
  */
 public final class DataSources {
-  /** The child's variables, see {@code dev.signalbox.sql.database.Source}. */
-  public static final String URL = "SIGNALBOX_SQL_URL";
 
-  public static final String USER = "SIGNALBOX_SQL_USER";
-  public static final String PASSWORD = "SIGNALBOX_SQL_PASSWORD";
+  private static final Pattern REFERENCE =
+      Pattern.compile("\\$\\{\\s*(each\\b|(params|vars|tasks|secrets|run|state)\\.)");
 
   private final SortedMap<String, DataSourceConfig> named;
   private final SecretSeal seal;
@@ -48,7 +52,7 @@ public final class DataSources {
   }
 
   /** What is wrong with a data source that a submission names, in words for its sender. */
-  public Optional<String> problem(String given) {
+  public Optional<String> problem(String given, String namespace, SharedValues values) {
     if (SecretSeal.isSealed(given)) {
       return Optional.of("the URL is encrypted; send the original URL");
     }
@@ -56,15 +60,38 @@ public final class DataSources {
     if (bytes > Datasource.BYTES_MAX) {
       return Optional.of("it has " + bytes + " bytes, and the limit is " + Datasource.BYTES_MAX);
     }
-    if (Datasource.isUrl(given) || given.equals(Datasource.DEFAULT) || named.containsKey(given)) {
-      return Optional.empty();
+    if (REFERENCE.matcher(EarlyVariables.sample(given)).find()) {
+      return Optional.of("only plain variables are replaced here, as in ${vars.NAME}");
     }
-    return Optional.of(
-        "data source "
-            + Quoting.quote(given)
-            + " does not exist."
-            + Nearest.hint(given, names())
-            + " Use a name from the server's configuration, or a URL such as duckdb::memory:");
+    if (EarlyVariables.areIn(given) && !kept(given).equals(given)) {
+      return Optional.of(
+          "a URL that may contain a password cannot have variables; use: signalbox datasource set");
+    }
+    // A variable may change before a run begins.
+    boolean known =
+        EarlyVariables.areIn(given)
+            || isKnown(given)
+            || StoredSource.find(values, namespace, given).isPresent();
+    return known ? Optional.empty() : Optional.of(missing(given, namespace, values));
+  }
+
+  /** Whether it means the same in every namespace. */
+  public boolean isKnown(String given) {
+    return Datasource.isUrl(given) || given.equals(Datasource.DEFAULT) || named.containsKey(given);
+  }
+
+  private String missing(String name, String namespace, SharedValues values) {
+    Set<String> names = names();
+    values.all(SharedValue.Kind.DATA_SOURCE).stream()
+        .map(SharedValue::name)
+        .filter(each -> FullName.namespace(each).equals(namespace))
+        .forEach(each -> names.add(FullName.name(each)));
+    return "data source "
+        + Quoting.quote(name)
+        + " does not exist."
+        + Nearest.hint(name, names)
+        + " Use a URL such as duckdb::memory:, or create it with: signalbox datasource set NAME URL -n "
+        + namespace;
   }
 
   /** The configured names and the default one, sorted. */
@@ -96,7 +123,10 @@ public final class DataSources {
 
   /** Whether a data source, as {@link #kept} gave it, is a file other than the default one. */
   public boolean isFile(String kept) {
-    return Datasource.isFile(url(kept));
+    // A variable may come to name any of the configured ones.
+    return (EarlyVariables.areIn(kept) && !Datasource.isUrl(kept))
+        ? named.values().stream().anyMatch(each -> Datasource.isFile(each.url()))
+        : Datasource.isFile(url(kept));
   }
 
   /** The URL of a data source, as {@link #kept} gave it. It may contain a password. */
@@ -107,32 +137,49 @@ public final class DataSources {
   }
 
   /**
-   * How a program's child opens a data source.
-   *
-   * @param kept as {@link #kept} gave it
-   * @throws IOException if its password is not to be had; the message is for users
+   * Completes the login of a task whose secrets are decrypted, or records why it cannot connect.
    */
-  public Map<String, String> connection(String kept) throws IOException {
+  public TaskSecrets open(TaskSecrets task) {
+    if (task.source().url().isEmpty()) {
+      return task;
+    }
+    SourceLogin login;
+    try {
+      login = login(task);
+    } catch (IOException e) {
+      login = task.source().failing(String.valueOf(e.getMessage()));
+    }
+    return new TaskSecrets(task.namespace(), task.values(), login);
+  }
+
+  private SourceLogin login(TaskSecrets task) throws IOException {
+    SourceLogin source = task.source();
+    String kept = source.url();
+    if (!source.password().isEmpty()) {
+      String password = task.values().get(source.password());
+      return password == null
+          ? source.failing(TaskSecrets.missing(task.namespace(), source.password()))
+          : source.with(kept, source.user(), password);
+    }
     if (SecretSeal.isSealed(kept)) {
-      return Map.of(URL, seal.open(kept).orElseThrow(DataSources::anotherKey));
+      return source.with(seal.open(kept).orElseThrow(DataSources::anotherKey), "", "");
+    }
+    if (EarlyVariables.areIn(kept)) {
+      throw new CodedIOException(
+          ErrorCode.DATA_SOURCE_INVALID,
+          "the run has no value for a variable in " + Quoting.quote(kept));
+    }
+    if (!isKnown(kept)) {
+      throw new CodedIOException(
+          ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, missing(kept, task.namespace(), SharedValues.NONE));
     }
     DataSourceConfig config = named.get(kept);
-    if (config == null) {
-      if (!Datasource.isUrl(kept) && !kept.equals(Datasource.DEFAULT)) {
-        throw new CodedIOException(
-            ErrorCode.SQL_DATA_SOURCE_NOT_FOUND, problem(kept).orElse("no such data source"));
-      }
-      return Map.of(URL, kept);
-    }
-    Map<String, String> connection = new LinkedHashMap<>();
-    connection.put(URL, config.url());
-    if (!config.user().isEmpty()) {
-      connection.put(USER, config.user());
-    }
-    if (!config.password().isEmpty()) {
-      connection.put(PASSWORD, password(kept, config.password()));
-    }
-    return connection;
+    return config == null
+        ? source
+        : source.with(
+            config.url(),
+            config.user(),
+            config.password().isEmpty() ? "" : password(kept, config.password()));
   }
 
   private String password(String name, String reference) throws IOException {

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.torun;
 
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -18,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Replaces each SQL task that has TO RUN with its chain of tasks. */
-public record RunChains(DataSources sources, DefaultEngines engines) {
+public record RunChains(DataSources sources, DefaultEngines engines, SharedValues values) {
   /** Spares nearly all other programs the splitter. */
   private static final Pattern MAY_HAVE_RUN = Pattern.compile("(?i)[\\s/]run\\b");
 
@@ -29,7 +31,7 @@ public record RunChains(DataSources sources, DefaultEngines engines) {
     }
     List<TaskSpec> tasks = new ArrayList<>();
     for (TaskSpec task : job.tasks()) {
-      tasks.addAll(mayHaveRun(task) ? expand(task, job.queue(), problems) : List.of(task));
+      tasks.addAll(mayHaveRun(task) ? expand(task, job, problems) : List.of(task));
     }
     if (tasks.size() == job.tasks().size()) {
       return job;
@@ -50,16 +52,17 @@ public record RunChains(DataSources sources, DefaultEngines engines) {
         && MAY_HAVE_RUN.matcher(sql.text()).find();
   }
 
-  private List<TaskSpec> expand(TaskSpec task, String queue, List<Problem> problems) {
+  private List<TaskSpec> expand(TaskSpec task, JobSpec job, List<Problem> problems) {
     Action.Sql sql = (Action.Sql) task.action();
-    Dialect dialect = Dialect.named(sources.kind(sql.datasource())).orElse(Dialect.GENERIC);
+    String source = SourceLogin.expected(task, job, values).url();
+    Dialect dialect = Dialect.named(sources.kind(source)).orElse(Dialect.GENERIC);
     try {
       Optional<RunProgram> program = RunProgram.of(sql.text(), dialect);
       if (program.isEmpty()) {
         return List.of(task);
       }
-      String engine = engines.queues().getOrDefault(queue, engines.cluster());
-      ImageTasks images = new ImageTasks(task, sources.url(sql.datasource()), engine);
+      String engine = engines.queues().getOrDefault(job.queue(), engines.cluster());
+      ImageTasks images = new ImageTasks(task, sources.url(source), engine);
       return new RunChain(task, program.get(), images).tasks();
     } catch (ExtendedException e) {
       TextPosition at = TextPosition.of(sql.text(), Math.max(0, e.offset()));

@@ -5,6 +5,7 @@ import dev.signalbox.api.members.v1.Attempt;
 import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.api.members.v1.Input;
 import dev.signalbox.api.members.v1.Stop;
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.codec.ByteReader;
@@ -48,6 +49,7 @@ final class SessionMessages {
         .setNamespace(held.secrets().namespace())
         .setFiles(UnsafeByteOperations.unsafeWrap(held.files().toBytes()))
         .putAllSecrets(held.secrets().values())
+        .setSource(UnsafeByteOperations.unsafeWrap(held.secrets().source().toBytes()))
         .build();
   }
 
@@ -57,7 +59,10 @@ final class SessionMessages {
         run.key(0, run.liveAttempt(0)),
         run,
         0,
-        new TaskSecrets(held.getNamespace(), held.getSecretsMap()),
+        new TaskSecrets(
+            held.getNamespace(),
+            held.getSecretsMap(),
+            SourceLogin.fromBytes(held.getSource().toByteArray())),
         FilePlan.fromBytes(held.getFiles().toByteArray()),
         held.getPolicy().isEmpty()
             ? NamespacePolicy.OPEN

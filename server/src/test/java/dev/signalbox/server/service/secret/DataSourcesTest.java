@@ -3,6 +3,9 @@ package dev.signalbox.server.service.secret;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.access.SharedValues;
+import dev.signalbox.core.access.SourceLogin;
+import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.token.SecretSeal;
 import dev.signalbox.server.platform.config.DataSourceConfig;
 import java.io.IOException;
@@ -27,7 +30,7 @@ class DataSourcesTest {
 
   @Test
   void aNamedSourceGetsItsPasswordFromAVariableOrAFile() throws Exception {
-    assertThat(sources("env:SHOP_PASSWORD").connection("shop"))
+    assertThat(connection(sources("env:SHOP_PASSWORD"), "shop"))
         .isEqualTo(
             Map.of(
                 "SIGNALBOX_SQL_URL", "postgresql://h/shop",
@@ -35,19 +38,19 @@ class DataSourcesTest {
                 "SIGNALBOX_SQL_PASSWORD", "geheim"));
 
     Path file = Files.writeString(dir.resolve("password"), "aus der Datei\n");
-    assertThat(sources("file:" + file).connection("shop"))
+    assertThat(connection(sources("file:" + file), "shop"))
         .containsEntry("SIGNALBOX_SQL_PASSWORD", "aus der Datei");
-    assertThat(sources("").connection("shop")).doesNotContainKey("SIGNALBOX_SQL_PASSWORD");
+    assertThat(connection(sources(""), "shop")).doesNotContainKey("SIGNALBOX_SQL_PASSWORD");
   }
 
   @Test
   void aPasswordThatIsNotThereIsSaid() {
-    assertThatThrownBy(() -> sources("env:NOPE").connection("shop"))
+    assertThatThrownBy(() -> connection(sources("env:NOPE"), "shop"))
         .isInstanceOf(IOException.class)
         .hasMessage(
             "SB-SQL-403: no password for the data source \"shop\": the server has no environment"
                 + " variable NOPE.");
-    assertThatThrownBy(() -> sources("file:/nowhere").connection("shop"))
+    assertThatThrownBy(() -> connection(sources("file:/nowhere"), "shop"))
         .hasMessageStartingWith("SB-SQL-403: ")
         .hasMessageContaining("/nowhere");
   }
@@ -55,18 +58,18 @@ class DataSourcesTest {
   @Test
   void aPasswordInAUrlIsSealedAndComesBackForTheChildOnly() throws Exception {
     DataSources sources = sources("");
-    assertThat(sources.problem(SQLFLOW)).isEmpty();
+    assertThat(sources.problem(SQLFLOW, "dev", SharedValues.NONE)).isEmpty();
 
     String kept = sources.kept(SQLFLOW);
 
     assertThat(kept).startsWith("sealed:mysql:").doesNotContain("geheim");
     assertThat(SecretSeal.shown(kept)).isEqualTo("mysql:…");
-    assertThat(sources.connection(kept)).isEqualTo(Map.of("SIGNALBOX_SQL_URL", SQLFLOW));
-    assertThat(sources.problem(kept))
+    assertThat(connection(sources, kept)).isEqualTo(Map.of("SIGNALBOX_SQL_URL", SQLFLOW));
+    assertThat(sources.problem(kept, "dev", SharedValues.NONE))
         .hasValueSatisfying(s -> assertThat(s).contains("is encrypted"));
     DataSources other =
         new DataSources(new TreeMap<>(), new SecretSeal(new byte[] {1}), variable -> null);
-    assertThatThrownBy(() -> other.connection(kept)).hasMessageStartingWith("SB-SQL-403: ");
+    assertThatThrownBy(() -> connection(other, kept)).hasMessageStartingWith("SB-SQL-403: ");
   }
 
   @Test
@@ -83,17 +86,28 @@ class DataSourcesTest {
   void whatHoldsNoPasswordStaysAsItIs() throws Exception {
     for (String plain : new String[] {"default", "duckdb::memory:", "postgresql://app@h/shop"}) {
       assertThat(sources("").kept(plain)).isEqualTo(plain);
-      assertThat(sources("").connection(plain)).isEqualTo(Map.of("SIGNALBOX_SQL_URL", plain));
+      assertThat(connection(sources(""), plain)).isEqualTo(Map.of("SIGNALBOX_SQL_URL", plain));
     }
   }
 
   @Test
   void anUnknownNameIsRefusedWithTheNearest() {
-    assertThat(sources("").problem("shpo"))
+    assertThat(sources("").problem("shpo", "dev", SharedValues.NONE))
         .hasValueSatisfying(
             problem ->
                 assertThat(problem)
                     .startsWith("data source \"shpo\" does not exist. Did you mean \"shop\"?"));
-    assertThatThrownBy(() -> sources("").connection("gone")).hasMessageStartingWith("SB-SQL-404: ");
+    assertThatThrownBy(() -> connection(sources(""), "gone"))
+        .hasMessageStartingWith("SB-SQL-404: ");
+  }
+
+  private static Map<String, String> connection(DataSources sources, String given)
+      throws IOException {
+    var task = new TaskSecrets("dev", Map.of(), SourceLogin.of(given, "dev", SharedValues.NONE));
+    SourceLogin login = sources.open(task).source();
+    if (!login.problem().isEmpty()) {
+      throw new IOException(login.problem());
+    }
+    return login.settings();
   }
 }

@@ -3,6 +3,7 @@ package dev.signalbox.server.service.torun;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
@@ -10,6 +11,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.worker.session.LoginUrl;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -125,7 +127,7 @@ class RunChainTest {
           """)
   void aDataSourceBecomesOneUrl(
       String url, String user, String password, String full, String mask) {
-    var login = ImageUrls.login(url, user, password);
+    var login = LoginUrl.of(SourceLogin.NONE.with(url, user, password), true);
 
     assertThat(login.url()).isEqualTo(full);
     assertThat(login.secrets()).contains(mask, full);

@@ -7,8 +7,6 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.engine.AttemptOrder;
-import dev.signalbox.worker.engine.sql.SqlEngine;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,9 +17,9 @@ import java.util.Optional;
  * @param memoryBytesMax what a program's engine may take
  * @param outputBytesMax what is kept of its output
  */
-public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long outputBytesMax) {
+public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
   /** Of workers without a server, which get no SQL. */
-  public static final SqlContainers NONE = new SqlContainers(name -> Map.of(), 0, 0);
+  public static final SqlContainers NONE = new SqlContainers(0, 0);
 
   /** The SQL child in the image that the build makes. */
   private static final Action PROGRAM = new Action.Command(List.of("signalbox-sql"));
@@ -44,17 +42,13 @@ public record SqlContainers(SqlEngine.Sources sources, long memoryBytesMax, long
     }
     long asked = task.limits().memoryBytes();
     long memoryBytes = asked == 0 ? memoryBytesMax : Math.min(asked, memoryBytesMax);
-    try {
-      Map<String, String> connection = sources.connection(sql.datasource());
-      RetryPolicy retry = sql.retryStatement() ? task.retry() : RetryPolicy.NONE;
-      byte[] file =
-          new ContainerOrder(sql, order.params(), connection, memoryBytes, outputBytesMax, retry)
-              .toBytes();
-      return order
-          .withTask(task.withAction(PROGRAM).withLimits(task.limits().withoutMemory()))
-          .withSecretFile(ContainerOrder.VARIABLE, file);
-    } catch (IOException e) {
-      throw new CannotRunException(String.valueOf(e.getMessage()));
-    }
+    Map<String, String> connection = order.source().settings();
+    RetryPolicy retry = sql.retryStatement() ? task.retry() : RetryPolicy.NONE;
+    byte[] file =
+        new ContainerOrder(sql, order.params(), connection, memoryBytes, outputBytesMax, retry)
+            .toBytes();
+    return order
+        .withTask(task.withAction(PROGRAM).withLimits(task.limits().withoutMemory()))
+        .withSecretFile(ContainerOrder.VARIABLE, file);
   }
 }

@@ -50,14 +50,9 @@ public final class SqlEngine extends SupervisedEngine {
    * @param defaultDatabase the file of the data source {@code default}
    * @param env variables for the child itself
    * @param memoryBytesMax what a program's engine may take; the rest of the child is small
-   * @param sources tells the child how to open a data source
    */
   public record Child(
-      List<String> command,
-      Path defaultDatabase,
-      Map<String, String> env,
-      long memoryBytesMax,
-      Sources sources) {
+      List<String> command, Path defaultDatabase, Map<String, String> env, long memoryBytesMax) {
     public Child {
       command = List.copyOf(command);
       Map<String, String> all = new TreeMap<>(env);
@@ -84,16 +79,6 @@ public final class SqlEngine extends SupervisedEngine {
     }
   }
 
-  /** Where a program's child learns how to open its data source, passwords included. */
-  public interface Sources {
-    /**
-     * Settings for the child, which no disk and no argument list sees.
-     *
-     * @throws IOException if the source cannot be had; the message is for users, with its code
-     */
-    Map<String, String> connection(String datasource) throws IOException;
-  }
-
   private final Child child;
   private final long outputBytesMax;
 
@@ -109,7 +94,7 @@ public final class SqlEngine extends SupervisedEngine {
     if (!(order.task().action() instanceof Action.Sql sql)) {
       throw new IllegalArgumentException("not a SQL task: " + order.task().action().kind());
     }
-    Map<String, String> connection = child.sources().connection(sql.datasource());
+    Map<String, String> connection = order.source().settings();
     ResourceLimits limits = order.task().limits();
     RetryPolicy retry = sql.retryStatement() ? order.task().retry() : RetryPolicy.NONE;
     String asset = order.task().files().sqlFile();

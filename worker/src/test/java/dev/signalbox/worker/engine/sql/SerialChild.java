@@ -49,7 +49,7 @@ final class SerialChild {
                   + SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())))
                       .statementRetry()
                       .count());
-      case "secret" -> say(handover.connection().getOrDefault("PASSWORD", "none"));
+      case "secret" -> say(handover.connection().getOrDefault("SIGNALBOX_SQL_PASSWORD", "none"));
       case "workdir" -> say(handover.workdir());
       case "environment" -> say(String.join(" ", System.getenv().keySet()));
       case "memory" -> say(System.getenv("SIGNALBOX_SQL_OPTS"));

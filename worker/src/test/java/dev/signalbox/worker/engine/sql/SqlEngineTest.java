@@ -2,7 +2,9 @@ package dev.signalbox.worker.engine.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
@@ -63,8 +65,7 @@ final class SqlEngineTest {
                   SupervisorFixture.program(SerialChild.class),
                   directory.resolve("default.db"),
                   Map.of("FOR_ALL", "1"),
-                  512L << 20,
-                  source -> Map.of("PASSWORD", "of " + source)),
+                  512L << 20),
               supervisor,
               recorder);
       engine = opened;
@@ -83,7 +84,10 @@ final class SqlEngineTest {
 
   private AttemptKey start(TaskSpec task) {
     AttemptKey key = new AttemptKey(new RunId(++runs), task.name(), 1, 1);
-    engine().start(new AttemptOrder(key, "job", task, Map.of("day", "1"), output(key)));
+    engine()
+        .start(
+            new AttemptOrder(key, "job", task, Map.of("day", "1"), output(key))
+                .withSource(SourceLogin.NONE.with("", "", "of " + Datasource.of(task))));
     return key;
   }
 
@@ -121,7 +125,8 @@ final class SqlEngineTest {
     assertThat(run("secret")).isEqualTo("of shop");
     assertThat(run("environment"))
         .contains("FOR_ALL")
-        .doesNotContain("PASSWORD", "SIGNALBOX_RUN", "SIGNALBOX_PARAM_day");
+        .doesNotContain(
+            "PASSWORD", "SIGNALBOX_SQL_PASSWORD", "SIGNALBOX_RUN", "SIGNALBOX_PARAM_day");
     assertThat(worker().resolve("sql")).isEmptyDirectory();
   }
 

@@ -1,9 +1,7 @@
-package dev.signalbox.server.service.torun;
+package dev.signalbox.worker.session;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.server.service.secret.DataSources;
-import dev.signalbox.worker.session.ImageSources;
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -19,8 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Writes a data source as one URL, in the form that SQLFlow's images parse. */
-public record ImageUrls(DataSources sources) implements ImageSources {
+/**
+ * A data source as one URL with its password.
+ *
+ * @param secrets what must be masked in the task's output
+ */
+public record LoginUrl(String url, List<String> secrets) {
   /** Groups: user, password, host and port, path, settings. A password may contain any of @ / ?. */
   private static final Pattern GO_FORM =
       Pattern.compile("[^:]+://(?:([^:]*)(?::(.*))?@)?tcp\\(([^)]*)\\)([^?]*)(?:\\?(.*))?");
@@ -30,17 +32,14 @@ public record ImageUrls(DataSources sources) implements ImageSources {
   private static final Pattern SECRET_SETTING =
       Pattern.compile("(?i)(?:pass|pwd|secret|token|credential|key)[a-z0-9_.-]*=([^&;]+)");
 
-  @Override
-  public Login login(String datasource) throws IOException {
-    Map<String, String> connection = sources.connection(datasource);
-    return login(
-        Datasource.withoutJdbc(connection.getOrDefault(DataSources.URL, "")),
-        connection.getOrDefault(DataSources.USER, ""),
-        connection.getOrDefault(DataSources.PASSWORD, ""));
-  }
-
-  /** The configured user and password win over those of the URL. */
-  static Login login(String url, String configuredUser, String configuredPassword) {
+  /**
+   * The configured user and password win over those of the URL.
+   *
+   * @param sqlFlow writes MySQL's URLs as SQLFlow's images parse them
+   */
+  public static LoginUrl of(SourceLogin source, boolean sqlFlow) {
+    String url = Datasource.withoutJdbc(source.url());
+    String configuredPassword = source.password();
     Set<String> secrets = new TreeSet<>(List.of(configuredPassword));
     SECRET_SETTING.matcher(url).results().forEach(setting -> secrets.add(setting.group(1)));
     boolean goForm = GO_FORM.matcher(url).matches();
@@ -48,9 +47,9 @@ public record ImageUrls(DataSources sources) implements ImageSources {
     if (!parts.matches()) {
       return masking(url, secrets, Datasource.mayHoldPassword(url));
     }
-    UnaryOperator<String> plain = goForm ? UnaryOperator.identity() : ImageUrls::decode;
+    UnaryOperator<String> plain = goForm ? UnaryOperator.identity() : LoginUrl::decode;
     List<String> settings = new ArrayList<>(List.of(group(parts, 5).split("&", -1)));
-    String user = first(configuredUser, take(settings, "user"), plain.apply(group(parts, 1)));
+    String user = first(source.user(), take(settings, "user"), plain.apply(group(parts, 1)));
     String password =
         first(configuredPassword, take(settings, "password"), plain.apply(group(parts, 2)));
     secrets.addAll(List.of(password, encode(password)));
@@ -58,7 +57,7 @@ public record ImageUrls(DataSources sources) implements ImageSources {
     String query = settings.isEmpty() ? "" : "?" + String.join("&", settings);
     String kind = Datasource.kind(url);
     String written;
-    if (kind.equals("mysql") || kind.equals("mariadb")) {
+    if (sqlFlow && (kind.equals("mysql") || kind.equals("mariadb"))) {
       String host =
           group(parts, 3).matches(".*:[0-9]+") ? group(parts, 3) : group(parts, 3) + ":3306";
       written =
@@ -66,18 +65,18 @@ public record ImageUrls(DataSources sources) implements ImageSources {
     } else {
       String who = encode(user) + (password.isEmpty() ? "" : ":" + encode(password));
       written =
-          (kind.equals("postgres") ? "postgresql" : kind)
+          Map.of("postgres", "postgresql", "mariadb", "mysql").getOrDefault(kind, kind)
               + ("://" + (who.isEmpty() ? "" : who + "@") + group(parts, 3) + group(parts, 4));
     }
     return masking(written + query, secrets, false);
   }
 
-  private static Login masking(String url, Set<String> secrets, boolean mayHaveOthers) {
+  private static LoginUrl masking(String url, Set<String> secrets, boolean mayHaveOthers) {
     secrets.remove("");
     if (mayHaveOthers || !secrets.isEmpty()) {
       secrets.add(url);
     }
-    return new Login(url, List.copyOf(secrets));
+    return new LoginUrl(url, List.copyOf(secrets));
   }
 
   private static String group(Matcher parts, int number) {
@@ -95,7 +94,7 @@ public record ImageUrls(DataSources sources) implements ImageSources {
     return found.map(setting -> decode(setting.substring(name.length() + 1))).orElse("");
   }
 
-  private static String encode(String text) {
+  static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
@@ -105,5 +104,10 @@ public record ImageUrls(DataSources sources) implements ImageSources {
     } catch (IllegalArgumentException e) {
       return text; // A literal percent sign.
     }
+  }
+
+  @Override
+  public String toString() {
+    return "the URL of a data source";
   }
 }

@@ -1,0 +1,106 @@
+package dev.signalbox.core.access;
+
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * How a task connects to its data source. The state supplies what the namespace stores. A server
+ * then adds its configuration, and decrypts.
+ *
+ * @param url before that, it may be a name or encrypted; empty if the task has no data source
+ * @param password before that, the name of its secret
+ * @param policyEntries the namespace's policy must allow one of them
+ * @param problem why the task cannot connect, with its code; empty if it can
+ */
+public record SourceLogin(
+    String url, String user, String password, List<String> policyEntries, String problem) {
+  public static final SourceLogin NONE = new SourceLogin("", "", "", List.of(), "");
+
+  public SourceLogin {
+    policyEntries = List.copyOf(policyEntries);
+  }
+
+  /** Looks up a name or URL, whose variables have been replaced. */
+  public static SourceLogin of(String given, String namespace, SharedValues values) {
+    if (given.isEmpty()) {
+      return NONE;
+    }
+    StoredSource stored = StoredSource.find(values, namespace, given).orElse(null);
+    return stored == null
+        ? new SourceLogin(given, "", "", List.of(PolicyCheck.dataSource(given)), "")
+        : of(given, stored);
+  }
+
+  public static SourceLogin of(String name, StoredSource stored) {
+    String kind = PolicyCheck.dataSource(stored.url());
+    return new SourceLogin(
+        stored.url(),
+        stored.user(),
+        stored.passwordSecret(),
+        stored.byClusterAdmin() ? List.of(name, kind) : List.of(kind),
+        "");
+  }
+
+  /** What the task would get in a run that began now; none if a variable is missing. */
+  public static SourceLogin expected(TaskSpec task, JobSpec job, SharedValues values) {
+    String namespace = FullName.namespace(job.name());
+    String given = Datasource.of(task);
+    if (EarlyVariables.areIn(given)) {
+      given =
+          Datasource.of(
+              Datasource.replace(task, EarlyVariables.replace(given, namespace, values::variable)));
+    }
+    return EarlyVariables.areIn(given) ? NONE : of(given, namespace, values);
+  }
+
+  public SourceLogin with(String otherUrl, String otherUser, String otherPassword) {
+    return new SourceLogin(otherUrl, otherUser, otherPassword, policyEntries, "");
+  }
+
+  public SourceLogin failing(String why) {
+    return new SourceLogin("", "", "", policyEntries, why);
+  }
+
+  /** For the SQL process: see {@code dev.signalbox.sql.database.Source}. */
+  public Map<String, String> settings() {
+    Map<String, String> all =
+        new TreeMap<>(
+            Map.of(
+                "SIGNALBOX_SQL_URL",
+                url,
+                "SIGNALBOX_SQL_USER",
+                user,
+                "SIGNALBOX_SQL_PASSWORD",
+                password));
+    all.values().removeIf(String::isEmpty);
+    return all;
+  }
+
+  public byte[] toBytes() {
+    ByteWriter out = new ByteWriter(64);
+    out.string(url).string(user).string(password).strings(policyEntries, policyEntries.size());
+    return out.string(problem).toByteArray();
+  }
+
+  public static SourceLogin fromBytes(byte[] bytes) {
+    ByteReader in = new ByteReader(bytes);
+    return bytes.length == 0
+        ? NONE
+        : new SourceLogin(in.string(), in.string(), in.string(), in.strings(), in.string());
+  }
+
+  /** Without the password. */
+  @Override
+  public String toString() {
+    return "the login of " + policyEntries;
+  }
+}

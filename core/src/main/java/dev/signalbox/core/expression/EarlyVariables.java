@@ -1,0 +1,118 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Variables in data sources, images and parameter defaults. They are replaced when a run begins,
+ * because they decide where its tasks run.
+ */
+public final class EarlyVariables {
+  /**
+   * A hidden variable of the runs whose defaults are replaced. Runs of earlier feature levels lack
+   * it.
+   */
+  public static final String IN_DEFAULTS = ValueType.key(Parameters.variable(""));
+
+  private static final Pattern REFERENCE =
+      Pattern.compile("\\$\\{(" + Parameters.OF_NAMESPACE + ")}");
+
+  private EarlyVariables() {}
+
+  public static boolean areIn(String text) {
+    return text.contains("${") && REFERENCE.matcher(text).find();
+  }
+
+  /** The names of the variables in a text, without the namespace. */
+  public static Stream<String> names(String text) {
+    return REFERENCE
+        .matcher(text)
+        .results()
+        .map(found -> Parameters.nameOfVariable(found.group(1)));
+  }
+
+  /** The names of those that a run with these effective parameters needs. */
+  public static Set<String> names(JobSpec job, Map<String, String> params) {
+    Set<String> names = new TreeSet<>();
+    defaults(job, params).values().forEach(text -> names(text).forEach(names::add));
+    for (TaskSpec task : job.tasks()) {
+      if (task.parent().isEmpty() && areUsedBy(task)) {
+        names(Datasource.of(task) + " " + task.container().image()).forEach(names::add);
+      }
+    }
+    return names;
+  }
+
+  public static boolean areUsedBy(TaskSpec task) {
+    return areIn(Datasource.of(task)) || areIn(task.container().image());
+  }
+
+  /**
+   * The defaults that have variables and are in effect. Forms send an unchanged default as a value.
+   */
+  public static Map<String, String> defaults(JobSpec job, Map<String, String> params) {
+    Map<String, String> found = new TreeMap<>();
+    job.params()
+        .forEach(
+            (name, text) -> {
+              if (areIn(text) && text.equals(params.get(name))) {
+                found.put(name, text);
+              }
+            });
+    return found;
+  }
+
+  /** The text with a word in place of each variable, for checks that cannot know the values. */
+  public static String sample(String text) {
+    return REFERENCE.matcher(text).replaceAll("x");
+  }
+
+  /** Whether the text can name an image once its variables are replaced. */
+  public static boolean mayBeImage(String text) {
+    return Container.isImage(sample(text.replaceFirst("@(sha256:)?(?=\\$\\{)", ":")));
+  }
+
+  /**
+   * The text with a run's variables. It stays as it is if one is missing, or if they are far too
+   * long.
+   */
+  public static String replace(String text, Map<String, String> params) {
+    try {
+      return new Substitution(REFERENCE, params, Map.of()).in(text);
+    } catch (Parameters.UnknownParameterException e) {
+      return text;
+    }
+  }
+
+  /** The same with the current variables of a namespace, which are looked up by full name. */
+  public static String replace(
+      String text, String namespace, Function<String, Optional<String>> variables) {
+    Map<String, String> found = new TreeMap<>();
+    names(text)
+        .forEach(
+            name ->
+                variables
+                    .apply(FullName.in(namespace, name))
+                    .ifPresent(value -> found.put(Parameters.variable(name), value)));
+    return replace(text, found);
+  }
+
+  /** The task with a run's variables in its data source and image. */
+  public static TaskSpec replace(TaskSpec task, Map<String, String> params) {
+    return areUsedBy(task)
+        ? Datasource.replace(task, replace(Datasource.of(task), params))
+            .withContainer(task.container().withImage(replace(task.container().image(), params)))
+        : task;
+  }
+}

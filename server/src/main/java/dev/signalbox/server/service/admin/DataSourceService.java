@@ -1,0 +1,183 @@
+package dev.signalbox.server.service.admin;
+
+import dev.signalbox.api.v1.DataSource;
+import dev.signalbox.api.v1.DataSourceServiceGrpc;
+import dev.signalbox.api.v1.DeleteDataSourceRequest;
+import dev.signalbox.api.v1.ListDataSourcesRequest;
+import dev.signalbox.api.v1.ListDataSourcesResponse;
+import dev.signalbox.api.v1.SetDataSourceRequest;
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.access.SharedValue.Kind;
+import dev.signalbox.core.access.SourceLogin;
+import dev.signalbox.core.access.StoredSource;
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.auth.Role;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.server.raft.replica.Proposals;
+import dev.signalbox.server.raft.replica.ReplicatedState;
+import dev.signalbox.server.rpc.ApiErrors;
+import dev.signalbox.server.rpc.Caller;
+import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.rpc.ServiceException;
+import dev.signalbox.server.service.common.ListQueries;
+import dev.signalbox.server.service.common.Roles;
+import dev.signalbox.server.service.common.RunMessages;
+import dev.signalbox.server.service.secret.DataSources;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The data sources of namespaces. All calls may wait for other servers. */
+public record DataSourceService(
+    ReplicatedState replica, Proposals proposals, DataSources configured) {
+  public void register(OperationTable table) {
+    table.blocking(DataSourceServiceGrpc.getListDataSourcesMethod(), this::list);
+    table.blocking(DataSourceServiceGrpc.getSetDataSourceMethod(), this::set);
+    table.blocking(DataSourceServiceGrpc.getDeleteDataSourceMethod(), this::delete);
+  }
+
+  ListDataSourcesResponse list(Caller caller, ListDataSourcesRequest request) {
+    String namespace = request.getNamespace().isEmpty() ? FullName.DEFAULT : request.getNamespace();
+    Roles.require(caller, Role.VIEWER, ListQueries.namespace(namespace));
+    Map<String, DataSource> all = new TreeMap<>();
+    for (String name : configured.names()) {
+      if (PolicyCheck.allowsSource(policy(namespace), List.of(name))) {
+        all.put(name, DataSource.newBuilder().setName(name).setKind(kind(name)).build());
+      }
+    }
+    for (SharedValue value : replica.values().all(Kind.DATA_SOURCE)) {
+      if (FullName.namespace(value.name()).equals(namespace)) {
+        all.put(FullName.name(value.name()), message(value));
+      }
+    }
+    return ListDataSourcesResponse.newBuilder().addAllDataSources(all.values()).build();
+  }
+
+  DataSource set(Caller caller, SetDataSourceRequest request) {
+    String name = editable(caller, request.getName());
+    if (configured.isKnown(FullName.name(name))) {
+      // A namespace that lacked its own would silently get the shared database.
+      throw invalid(
+          "all namespaces share the data source "
+              + Quoting.quote(FullName.name(name))
+              + " of the server; choose another name");
+    }
+    boolean admin = caller.grants().allowsEverywhere(Role.ADMIN);
+    var source =
+        new StoredSource(request.getUrl(), request.getUser(), request.getPasswordSecret(), admin);
+    validate(source);
+    Optional<String> forbidden = forbidden(name, source);
+    if (forbidden.isPresent() && !admin) {
+      throw new ServiceException(
+          ErrorCode.POLICY_DENIED, ErrorCode.Status.FORBIDDEN, forbidden.get());
+    }
+    String author = Roles.author(caller, request.getAuthor());
+    change(new Command.ShareValue(Kind.DATA_SOURCE, name, source.text(), author));
+    return message(
+        new SharedValue(Kind.DATA_SOURCE, name, source.text(), author, System.currentTimeMillis()));
+  }
+
+  DataSource delete(Caller caller, DeleteDataSourceRequest request) {
+    String name = editable(caller, request.getName());
+    change(new Command.ShareValue(Kind.DATA_SOURCE, name, null, ""));
+    return named(name).build();
+  }
+
+  private static String editable(Caller caller, String given) {
+    String name = FullName.in(FullName.DEFAULT, given);
+    if (!FullName.is(name)) {
+      // Not quoted, because it may be a URL with a password.
+      throw invalid("write the name as NAME or NAMESPACE/NAME, with letters, digits, _ - and .");
+    }
+    Roles.require(caller, Role.EDITOR, name);
+    return name;
+  }
+
+  private static void validate(StoredSource source) {
+    String url = source.url();
+    if (!Datasource.isPlainUrl(url)) {
+      throw invalid(
+          "give a URL such as postgresql://USER@HOST:5432/DATABASE, of at most 1024 bytes, without variables or a password; put the password into a secret, and use --password-secret");
+    }
+    if (Datasource.isFile(url) && !Datasource.path(url).startsWith("/")) {
+      throw invalid("the path of a database file must be absolute, as in duckdb:/data/dev.duckdb");
+    }
+    if (!source.user().matches("\\P{Cntrl}{0,256}")) {
+      throw invalid("the user must be one line of at most 256 characters");
+    }
+    if (!source.passwordSecret().isEmpty() && !Bounds.isName(source.passwordSecret())) {
+      throw invalid("name a secret of the data source's own namespace, without the namespace");
+    }
+  }
+
+  private Optional<String> forbidden(String name, StoredSource source) {
+    List<String> entries = SourceLogin.of(FullName.name(name), source).policyEntries();
+    return PolicyCheck.allowsSource(policy(FullName.namespace(name)), entries)
+        ? Optional.empty()
+        : Optional.of(
+            "the policy of namespace %s does not allow the data source %s. See: signalbox namespace policy get %1$s"
+                .formatted(FullName.namespace(name), Quoting.quote(entries.getFirst())));
+  }
+
+  private void change(Command.ShareValue command) {
+    if (proposals.propose(command).toCompletableFuture().join()
+        instanceof Decision.Rejected rejected) {
+      throw rejected.reason() == Decision.Reason.UNKNOWN_VALUE
+          ? new ServiceException(
+              ErrorCode.DATA_SOURCE_NOT_FOUND,
+              "namespace %s has no data source %s of its own"
+                  .formatted(
+                      FullName.namespace(command.name()),
+                      Quoting.quote(FullName.name(command.name()))))
+          : ApiErrors.rejected(rejected);
+    }
+  }
+
+  private DataSource message(SharedValue value) {
+    StoredSource source = StoredSource.of(value);
+    String namespace = FullName.namespace(value.name());
+    String secret = source.passwordSecret();
+    boolean complete =
+        secret.isEmpty()
+            || replica.values().get(Kind.SECRET, FullName.in(namespace, secret)).isPresent();
+    return named(value.name())
+        .setKind(kind(source.url()))
+        .setUrl(source.url())
+        .setUser(source.user())
+        .setPasswordSecret(secret)
+        .setAuthor(value.author())
+        .setTime(RunMessages.time(value.timeMs()))
+        .setProblem(
+            forbidden(value.name(), source)
+                .orElse(complete ? "" : TaskSecrets.missing(namespace, secret)))
+        .build();
+  }
+
+  private static DataSource.Builder named(String fullName) {
+    return DataSource.newBuilder()
+        .setNamespace(FullName.namespace(fullName))
+        .setName(FullName.name(fullName));
+  }
+
+  private String kind(String source) {
+    String kind = configured.kind(source);
+    return kind.equals("postgres") ? "postgresql" : kind;
+  }
+
+  private NamespacePolicy policy(String namespace) {
+    return NamespacePolicy.effective(replica.state().auth(), namespace);
+  }
+
+  private static ServiceException invalid(String why) {
+    return new ServiceException(ErrorCode.DATA_SOURCE_INVALID, why);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.signalbox.worker.session;
+
+import dev.signalbox.core.access.SourceLogin;
+import dev.signalbox.core.access.TaskSecrets;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.validation.Engines;
+import dev.signalbox.worker.engine.AttemptOrder;
+import dev.signalbox.worker.session.WorkerPort.Held;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Gives an attempt its data source: a SQL task as settings, and any other task as a URL in its
+ * environment.
+ *
+ * @param secrets decrypted
+ */
+record TaskSource(Held attempt, TaskSecrets secrets) {
+  private TaskSpec task() {
+    return attempt.run().taskSpec(attempt.task());
+  }
+
+  private boolean isToRun() {
+    return task().env().containsKey(RunStage.SOURCE_TASK_VARIABLE);
+  }
+
+  private boolean getsUrl() {
+    return !(task().action() instanceof Action.Sql) && !secrets.source().url().isEmpty();
+  }
+
+  /** Why the attempt cannot start. */
+  Optional<String> problem() {
+    SourceLogin source = secrets.source();
+    if (!source.problem().isEmpty()) {
+      return Optional.of(source.problem());
+    }
+    if (isToRun()) {
+      return toRunProblem();
+    }
+    if (!getsUrl()) {
+      return Optional.empty();
+    }
+    if (!Datasource.isFile(source.url())) {
+      return (source.password().isEmpty() || source.url().matches("(?is)(jdbc:)?[^:]+://.*"))
+          ? Optional.empty()
+          : Optional.of(
+              ErrorCode.DATA_SOURCE_INVALID.message(
+                  "only a URL of the form KIND://HOST/… can carry the password to a task that is not SQL"));
+    }
+    String path = Datasource.path(source.url());
+    boolean reachable =
+        !Engines.isInContainer(task())
+            || !path.startsWith("/")
+            || task().container().mounts().stream()
+                .anyMatch(mount -> Path.of(path).startsWith(mount.split(":", -1)[1]));
+    return reachable
+        ? Optional.empty()
+        : Optional.of(
+            ErrorCode.DATA_SOURCE_INVALID.message(
+                "the container cannot open the database file "
+                    + path
+                    + "; mount its directory at the same path, or use a database server"));
+  }
+
+  private Optional<String> toRunProblem() {
+    Optional<TaskSpec> program = TaskSecrets.programOf(attempt.run(), attempt.task());
+    if (program.isEmpty()) {
+      return Optional.of(
+          ErrorCode.TO_RUN_INVALID.message(
+              "this task must be a container, in a run with the SQL task "
+                  + Quoting.quote(task().env().getOrDefault(RunStage.SOURCE_TASK_VARIABLE, ""))
+                  + ". Retry that task, or add --downstream"));
+    }
+    SourceLogin source = secrets.source();
+    return PolicyCheck.problem(attempt.policy(), program.get(), source.policyEntries())
+        .or(
+            () ->
+                List.of(Datasource.DEFAULT, "duckdb", "sqlite")
+                        .contains(Datasource.kind(source.url()))
+                    ? Optional.of(
+                        ErrorCode.TO_RUN_INVALID.message(
+                            "the data source is no longer a database server; apply the job again"))
+                    : Optional.empty());
+  }
+
+  /**
+   * Everything to mask in the attempt's output. The SQL process hides its own password, and not in
+   * rows.
+   */
+  List<String> masked() {
+    if (!getsUrl()) {
+      return secrets.valuesOf(Parameters.secrets(task()));
+    }
+    // The URL may have a former value of the secret.
+    return Stream.concat(
+            secrets.values().values().stream()
+                .flatMap(value -> Stream.of(value, LoginUrl.encode(value))),
+            LoginUrl.of(secrets.source(), isToRun()).secrets().stream())
+        .distinct()
+        .toList();
+  }
+
+  AttemptOrder applyTo(AttemptOrder order) {
+    TaskSpec task = order.task();
+    AttemptOrder runnable =
+        (!task.container().isNone() && task.action().equals(RunStage.IMAGE_COMMAND))
+            ? order.withTask(task.withAction(new Action.Command(List.of())))
+            : order;
+    return getsUrl()
+        ? runnable.withVariable(
+            isToRun() ? "SQLFLOW_DATASOURCE" : "SIGNALBOX_DATASOURCE", url(task.workdir()))
+        : runnable.withSource(secrets.source());
+  }
+
+  private String url(String workdir) {
+    String url = secrets.source().url();
+    return Datasource.isFile(url)
+        ? Datasource.kind(url) + ":" + Path.of(workdir).resolve(Datasource.path(url))
+        : LoginUrl.of(secrets.source(), isToRun()).url();
+  }
+}
