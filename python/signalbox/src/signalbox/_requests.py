@@ -202,6 +202,12 @@ def _as_name(text: str, otherwise: str) -> str:
 def _declared_assets(text: str, directory: Path) -> Assets:
     """The files that a job file names. The server reports what is wrong with the text."""
     declared = _parse(text).get("assets") if _ASSETS_KEY.search(text) else None
+    if isinstance(declared, dict) and isinstance(declared.get("paths"), list):
+        raise InvalidRequest(
+            "SB-REQUEST-400",
+            "the Python client does not read `assets: {root, paths}`; register the job with"
+            " `signalbox job apply`, and start it with run_job()",
+        )
     if isinstance(declared, str):
         declared = [declared]
     if not isinstance(declared, list):

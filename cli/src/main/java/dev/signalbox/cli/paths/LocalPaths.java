@@ -31,6 +31,8 @@ public final class LocalPaths {
   private final Optional<Path> home;
   private final Set<String> assets;
   private final boolean hasJobFile;
+  private boolean isProject;
+  private boolean runsHere;
 
   private List<PathPattern> artifacts = List.of();
 
@@ -47,6 +49,12 @@ public final class LocalPaths {
     this.home = home;
     this.assets = assets;
     this.hasJobFile = hasJobFile;
+  }
+
+  /** A project runs in a copy even on this machine, but there its absolute paths are valid. */
+  public void setProject(boolean onThisMachine) {
+    isProject = true;
+    runsHere = onThisMachine;
   }
 
   /** The existing files below the directory that a SQL program reads. */
@@ -199,6 +207,8 @@ public final class LocalPaths {
           task,
           path,
           "is on this machine only, and only files below " + directory + " can be assets");
+    } else if (!isAsset(name) && isProject) {
+      warn(task, path, "is not sent with the job; check \"paths\", \"exclude\" and .gitignore");
     } else if (!isAsset(name)) {
       String advice = hasJobFile ? "assets: [" + name + "]" : "--asset " + name;
       warn(task, path, "is on this machine only; send it with " + advice);
@@ -223,7 +233,7 @@ public final class LocalPaths {
                     Stream.concat(Stream.of(directory), home.stream())
                         .anyMatch(own -> own.getNameCount() > 0 && file.startsWith(own)))
             .isPresent();
-    if (personal && task.runsOn().isEmpty()) {
+    if (personal && !runsHere && task.runsOn().isEmpty()) {
       warn(
           task,
           path,

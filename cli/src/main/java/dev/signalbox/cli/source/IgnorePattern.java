@@ -40,9 +40,11 @@ final class IgnorePattern {
     if (!glob.contains("/")) {
       names.add(Part.star());
     }
-    for (String name : glob.replaceFirst("^/", "").split("/", -1)) {
-      List<Part<Integer>> parts = parseName(name);
-      names.add(name.matches("\\*{2,}") ? Part.star() : Part.one(bytes -> matchAll(parts, bytes)));
+    CharBuffer in = CharBuffer.wrap(glob.replaceFirst("^/", "") + "/");
+    while (in.hasRemaining()) {
+      List<Part<Integer>> parts = parseName(in);
+      boolean anyDepth = parts.size() > 1 && parts.stream().allMatch(Part::isStar);
+      names.add(anyDepth ? Part.star() : Part.one(bytes -> matchAll(parts, bytes)));
     }
     if (names.getLast().isStar()) {
       // "a/**" matches what is inside the directory, but not the directory.
@@ -83,12 +85,15 @@ final class IgnorePattern {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
   }
 
-  /** An incomplete escape or class matches nothing. */
-  private static List<Part<Integer>> parseName(String name) {
+  /** Reads up to the next slash outside a class. An incomplete escape or class matches nothing. */
+  private static List<Part<Integer>> parseName(CharBuffer in) {
     List<Part<Integer>> parts = new ArrayList<>();
-    CharBuffer in = CharBuffer.wrap(name);
+
     while (in.hasRemaining()) {
       char next = in.get();
+      if (next == '/') {
+        break;
+      }
       parts.add(
           switch (next) {
             case '*' -> Part.star();

@@ -45,6 +45,8 @@ public record JobDirectory(List<String> jobs, List<String> skipped) {
           boolean isJob =
               kind == YamlKind.JOB || (kind == YamlKind.UNCLEAR && !rules.ignores(name));
           (isJob ? jobs : skipped).add(prefix + name);
+        } else if (kind == YamlKind.JOB) {
+          skipped.add(prefix + name + " (an asset)");
         }
       }
     } catch (IOException | UncheckedIOException e) {

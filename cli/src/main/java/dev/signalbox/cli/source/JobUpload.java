@@ -77,9 +77,11 @@ final class JobUpload {
     if (!destination.seesFiles() || assets.isProject()) {
       Optional<Path> home =
           Optional.of(context.variable("HOME", "")).filter(text -> !text.isEmpty()).map(Path::of);
-      new LocalPaths(directory, home, assets.names(), !file.isEmpty())
-          .warnings(job)
-          .forEach(warning -> session.link().notice(prefix + warning));
+      LocalPaths paths = new LocalPaths(directory, home, assets.names(), !file.isEmpty());
+      if (assets.isProject()) {
+        paths.setProject(!hasOtherMachines());
+      }
+      paths.warnings(job).forEach(warning -> session.link().notice(prefix + warning));
     } else if (!destination.worker().isEmpty() && !file.isEmpty()) {
       String warning = ofOneMachine(job, directory);
       if (said.add(warning)) {

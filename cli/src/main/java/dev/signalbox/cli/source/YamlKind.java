@@ -42,6 +42,10 @@ enum YamlKind {
           "seeds",
           "snapshots",
           "packages",
+          "macros",
+          "metrics",
+          "exposures",
+          "unit_tests",
           "services",
           "apiVersion",
           "channels",
@@ -106,7 +110,21 @@ enum YamlKind {
         map.entries().isEmpty()
             || keys.stream().anyMatch(key -> resembles(key, SETTINGS))
             || hasTask(map, 3);
-    return ofKeys(keys).orElse(resemblesJob ? UNCLEAR : OTHER);
+    // Tasks that have lost their "tasks" line may have names such as "models".
+    boolean hasLooseTask =
+        entries(map)
+            .flatMap(
+                entry ->
+                    entry.value() instanceof YamlNode.Mapping task
+                        ? task.entries().stream()
+                        : Stream.empty())
+            .anyMatch(
+                key ->
+                    key.key().text().equals("needs")
+                        || (JOB_KEYS.contains(key.key().text()) && !key.value().text().isEmpty()));
+    return ofKeys(keys)
+        .filter(kind -> kind == JOB || !hasLooseTask)
+        .orElse((resemblesJob || hasLooseTask) ? UNCLEAR : OTHER);
   }
 
   private static Optional<YamlKind> ofKeys(List<String> keys) {

@@ -31,10 +31,16 @@ public record ProjectAssets(String root, List<YamlNode> paths, List<String> excl
       return Optional.empty();
     }
     Fields fields = JobKeys.PROJECT.open(job, JobKeys.ASSETS);
-    List<YamlNode> paths = JobKeys.PATHS.node(fields).map(YamlNode::items).orElse(List.of());
+    List<YamlNode> paths =
+        JobKeys.PATHS
+            .node(fields)
+            .filter(YamlNode.Sequence.class::isInstance)
+            .map(YamlNode::items)
+            .orElse(List.of());
     if (paths.isEmpty() && !fields.hasUnknown()) {
       fields.report(
-          ErrorCode.JOB_MISSING_KEY, "needs \"paths\", such as [etl/], or [.] for all files");
+          ErrorCode.JOB_MISSING_KEY,
+          "needs a list of \"paths\", such as [etl/], or [.] for all files");
     }
     return Optional.of(
         new ProjectAssets(JobKeys.ROOT.get(fields), paths, JobKeys.EXCLUDE.get(fields)));

@@ -26,20 +26,15 @@ public final class Retention implements AutoCloseable {
     boolean expire(long endedBeforeMs) throws IOException, InterruptedException;
   }
 
-  /** Deletes the blobs that were last used before a time. */
-  public interface BlobExpiry {
-    void expire(long usedBeforeMs) throws IOException;
-  }
-
   private final Ticker ticker = new Ticker("signalbox-retention");
   private final Path file;
   private final long keptMs;
   private final Expiry expiry;
-  private final BlobExpiry blobs;
+
   private final RetentionClock clock;
 
-  public Retention(Path file, Duration kept, Expiry expiry, BlobExpiry blobs) throws IOException {
-    this.blobs = blobs;
+  public Retention(Path file, Duration kept, Expiry expiry) throws IOException {
+
     this.file = file;
     this.keptMs = kept.toMillis();
     this.expiry = expiry;
@@ -57,9 +52,7 @@ public final class Retention implements AutoCloseable {
     while (more) {
       more = expiry.expire(now.getAsLong() - keptMs);
     }
-    if (now.isPresent()) {
-      blobs.expire(now.getAsLong() - keptMs);
-    }
+
     Seen seen = clock.seen();
     String text = seen.doubtedUntilMs() + " " + seen.lastMs() + "\n";
     Disk.replace(file, text.getBytes(StandardCharsets.UTF_8), false);

@@ -1,5 +1,7 @@
 package dev.signalbox.server.store;
 
+import dev.signalbox.core.registry.JobRetention;
+import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.server.cluster.Cluster;
 import dev.signalbox.server.platform.DataDir;
@@ -13,11 +15,12 @@ import dev.signalbox.server.store.blob.BlobUpkeep;
 import dev.signalbox.server.store.blob.ClusterBlobs;
 import dev.signalbox.server.store.blob.MemberBlobCalls;
 import dev.signalbox.server.store.history.ClusterHistory;
-import dev.signalbox.server.store.history.History;
 import dev.signalbox.server.store.history.HistoryArchive;
 import dev.signalbox.server.store.output.ClusterOutput;
 import dev.signalbox.server.store.output.OutputStore;
 import java.io.IOException;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Builds the storage layer: finished runs, outputs and blobs, with their copies and retention. */
 public final class Store {
@@ -88,13 +91,10 @@ public final class Store {
         .again(
             () -> outputs.lookAgain() ? OUTPUT_ROUND_MS : Ticker.aligned(ServerContext.IDLE_MS),
             OUTPUT_ROUND_MS);
-    History.Dropping dropping = runs -> outputs.delete(runs, replica.oldestLive());
+
     var retention =
         new Retention(
-            context.dataDir().root().resolve("clock"),
-            context.config().retention(),
-            before -> archive.expire(before, dropping),
-            blobUpkeep::expire);
+            context.dataDir().root().resolve("clock"), context.config().retention(), this::expire);
     context.closing().add("retention", retention);
     retention.begin();
     long roundMs = ServerContext.ROUND_MS;
@@ -102,5 +102,26 @@ public final class Store {
     var earlier = new EarlierRuns(replica, history, outputs, archive, blobUpkeep);
     context.newTicker("earlier-runs").again(earlier::fetch, roundMs);
     context.newTicker("blobs").again(blobUpkeep::fetchForJobs, roundMs);
+  }
+
+  private boolean expire(long beforeMs) throws IOException, InterruptedException {
+    // A stale state may lack a job's retention. But with full disks, there may be no leader until
+    // runs are deleted.
+    boolean diskFull =
+        context.dataDir().root().toFile().getUsableSpace() < context.config().diskFreeMin().value();
+    if (!replica.barrier().await() && !diskFull) {
+      return false;
+    }
+    Map<String, JobRetention> jobs =
+        replica.jobs().all().stream()
+            .filter(job -> !job.metadata().retention().isNone())
+            .collect(Collectors.toMap(RegisteredJob::name, job -> job.metadata().retention()));
+    long nowMs = beforeMs + context.config().retention().toMillis();
+    boolean more =
+        archive.expire(beforeMs, jobs, nowMs, runs -> outputs.delete(runs, replica.oldestLive()));
+    if (!more) {
+      blobUpkeep.expire(beforeMs, archive.retainedBlobs());
+    }
+    return more;
   }
 }

@@ -15,6 +15,7 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobAlerts;
 import dev.signalbox.core.registry.JobMetadata;
+import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.registry.OnEvent;
 import dev.signalbox.core.registry.Window;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -24,6 +25,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The top-level keys of a job file. */
 public final class JobKeys {
@@ -84,6 +86,18 @@ public final class JobKeys {
               line -> !line.isNull() && line.text().lines().count() == 1,
               "a list of .gitignore patterns, such as [tests/, \"*.md\"]"),
           "More files to leave out, as `.gitignore` patterns relative to `root`. `\"!PATTERN\"` sends files that git ignores.");
+
+  private static final KeyTable<Void> RETENTION_LIMITS = new KeyTable<>("retention");
+  private static final Key<Void, Integer> RETAINED_RUNS =
+      RETENTION_LIMITS
+          .key(
+              "runs",
+              Type.integer(1, JobRetention.RUNS_MAX),
+              "How many of the latest finished runs to keep.")
+          .byDefault(JobRetention.RUNS_MAX);
+  private static final Key<Void, Long> RETAINED_AGE =
+      RETENTION_LIMITS.key(
+          "age", DURATION, "How long to keep each of them after it ends. Default: no limit.");
 
   public static final Key<Job, String> NAMESPACE =
       TABLE
@@ -201,6 +215,11 @@ public final class JobKeys {
           "alerts",
           AlertKeys.TYPE,
           "The [alert channels](../guides/alerts.md) to notify, and for which events.");
+  private static final Key<Job, Object> RETENTION =
+      TABLE.key(
+          "retention",
+          RETENTION_LIMITS.type(),
+          "The runs of a registered job to [keep beyond the cluster's retention](../operations/retention.md), such as `{runs: 24}`.");
   public static final Key<Job, Object> ASSETS =
       TABLE
           .key(
@@ -240,7 +259,26 @@ public final class JobKeys {
     if (tags.size() > TAGS_MAX) {
       TAGS.reject(job, "has more than " + TAGS_MAX + " items");
     }
-    return new JobMetadata(DESCRIPTION.get(job).strip(), OWNER.get(job).strip(), tags);
+    return new JobMetadata(
+        DESCRIPTION.get(job).strip(), OWNER.get(job).strip(), tags, retention(job));
+  }
+
+  private static JobRetention retention(Fields job) {
+    if (!RETENTION.isIn(job)) {
+      return JobRetention.NONE;
+    }
+    Fields limits = RETENTION_LIMITS.open(job, RETENTION);
+    if (limits.isMap()
+        && !limits.hasUnknown()
+        && !RETAINED_RUNS.isIn(limits)
+        && !RETAINED_AGE.isIn(limits)) {
+      RETENTION.reject(job, "needs \"runs\" or \"age\", as in {runs: 24}");
+    }
+    Optional<Long> ageMs = RETAINED_AGE.find(limits);
+    if (ageMs.equals(Optional.of(0L))) {
+      RETAINED_AGE.reject(limits, "must be more than 0");
+    }
+    return new JobRetention(RETAINED_RUNS.get(limits), ageMs.orElse(0L));
   }
 
   private static boolean isRoot(String text) {

@@ -114,7 +114,7 @@ public final class AuditLog implements AutoCloseable {
     if (started || closed || !enabled()) {
       return;
     }
-    Retention retention = new Retention(dir.resolve("clock"), CLOCK_DOUBT, this::expire, _ -> {});
+    Retention retention = new Retention(dir.resolve("clock"), CLOCK_DOUBT, this::expire);
     started = true;
     Ticker ticker = new Ticker("signalbox-audit");
     threads.add("audit retention", retention);

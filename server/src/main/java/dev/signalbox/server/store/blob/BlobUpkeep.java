@@ -85,14 +85,15 @@ public final class BlobUpkeep {
     }
   }
 
-  /** Deletes what was last used before the time. */
-  public void expire(long beforeMs) throws IOException {
+  /** Deletes what was last used before the time, except the blobs of retained runs. */
+  public void expire(long beforeMs, Set<Blob> retained) throws IOException {
     blobs.forgetFinished();
     List<Path> candidates = store.unusedSince(beforeMs);
     // An old state may lack the job that refers to a blob.
     boolean deletes = !candidates.isEmpty() && replica.barrier().await();
     Set<Blob> used = new HashSet<>();
     if (deletes) {
+      used.addAll(retained);
       replica.copyState().forEachBlob(used::add);
     }
     // After the state, so that a run that ends in between is in one of the two.

@@ -159,6 +159,11 @@ public final class History implements AutoCloseable {
     return sealed + writer.runs();
   }
 
+  /** No read shows the runs that ended before this time. */
+  long hiddenBeforeMs() {
+    return segments.view().catalog().hiddenBeforeMs();
+  }
+
   /** The run with its body. */
   public Optional<FinishedRun> find(long id) {
     Catalog catalog = segments.view().catalog();

@@ -1,6 +1,8 @@
 package dev.signalbox.server.store.history;
 
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.registry.JobRetention;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -13,9 +15,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +32,18 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchive.class);
   private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
 
+  private static final int COPIED_AT_ONCE = 50;
+
   private final History history;
+  private final RetainedRuns retained;
+
+  /**
+   * Keeps restored runs from arriving between the selection of retained runs and the expiry of the
+   * rest.
+   */
+  private final Object expiring = new Object();
+
+  private volatile RetainedSet selected = RetainedSet.NONE;
   private final RunAssets assets;
 
   /** Is there as long as runs may be missing that are young enough to be asked for. */
@@ -38,6 +57,10 @@ public final class HistoryArchive implements Archive, AutoCloseable {
     this.history = History.open(dir, config);
     this.assets = new RunAssets(dir.resolveSibling("history-assets"));
     this.gap = dir.resolveSibling(DataDir.HISTORY_GAP);
+    this.retained = new RetainedRuns(dir.resolve("retained.db"), history);
+    if (!retained.load()) {
+      Files.writeString(gap, "");
+    }
     this.lacksRuns = Files.exists(gap);
   }
 
@@ -60,7 +83,10 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   @Override
   public Optional<Run> find(RunId run) {
-    return history.find(run.value()).map(row -> RunCodec.decode(row.body()));
+    return history
+        .find(run.value())
+        .or(() -> retained.find(run.value()))
+        .map(row -> RunCodec.decode(row.body()));
   }
 
   @Override
@@ -70,12 +96,19 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   @Override
   public List<RunId> ids(long beforeId, int limit) {
-    return history.ids(beforeId, limit).stream().map(RunId::new).toList();
+    return Stream.concat(
+            history.ids(beforeId, limit).stream(),
+            retained.ids().headSet(beforeId, false).descendingSet().stream().limit(limit))
+        .distinct()
+        .sorted(Comparator.reverseOrder())
+        .limit(limit)
+        .map(RunId::new)
+        .toList();
   }
 
   @Override
   public RunSet snapshot() {
-    return history.snapshot();
+    return retained.snapshot();
   }
 
   /** See {@link History#indexNext}. */
@@ -85,7 +118,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   @Override
   public long count() {
-    return history.count();
+    return history.count() + retained.count();
   }
 
   @Override
@@ -132,10 +165,16 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   /** Takes in runs that were missing. */
   public void restore(List<Run> ended) throws IOException {
-    ended.forEach(assets::add);
-    assets.flush();
     try {
-      history.restore(ended.stream().map(HistoryArchive::row).toList());
+      synchronized (expiring) {
+        ended.forEach(assets::add);
+        assets.flush();
+        // Another server has retained the old ones, and the history would hide them at once.
+        long beforeMs = history.hiddenBeforeMs();
+        List<FinishedRun> rows = ended.stream().map(HistoryArchive::row).toList();
+        retained.add(rows.stream().filter(row -> row.endedMs() < beforeMs).toList());
+        history.restore(rows.stream().filter(row -> row.endedMs() >= beforeMs).toList());
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("the writing of the history was interrupted");
@@ -157,13 +196,48 @@ public final class HistoryArchive implements Archive, AutoCloseable {
    */
   public boolean expire(long endedBeforeMs, History.Dropping dropping)
       throws IOException, InterruptedException {
+    return expire(endedBeforeMs, Map.of(), endedBeforeMs, dropping);
+  }
+
+  /** The same, but keeps the runs that the retention of these jobs protects now. */
+  public boolean expire(
+      long endedBeforeMs, Map<String, JobRetention> jobs, long nowMs, History.Dropping dropping)
+      throws IOException, InterruptedException {
     dropGap(endedBeforeMs);
-    boolean more = history.expire(endedBeforeMs, dropping);
-    // Afterwards, because deleting runs frees the space that writing assets may need.
-    if (!more) {
-      assets.expire(endedBeforeMs);
+    synchronized (expiring) {
+      selected = selected.next(this, jobs, nowMs);
+      updateRetained(endedBeforeMs, dropping);
+      boolean more =
+          history.expire(
+              endedBeforeMs,
+              ids ->
+                  dropping.expired(
+                      Arrays.stream(ids).filter(id -> !selected.contains(id)).toArray()));
+      // Afterwards, because deleting runs frees the space that writing assets may need.
+      if (!more) {
+        assets.expire(endedBeforeMs, selected.assets());
+      }
+      return more;
     }
-    return more;
+  }
+
+  private void updateRetained(long endedBeforeMs, History.Dropping dropping) throws IOException {
+    long[] released =
+        retained.endedBefore(endedBeforeMs).filter(id -> !selected.contains(id)).toArray();
+    if (released.length > 0) {
+      dropping.expired(released);
+      retained.delete(released);
+    }
+    Stream<Long> due =
+        selected.endedBefore(endedBeforeMs).filter(id -> !retained.ids().contains(id));
+    for (List<Long> batch : due.gather(Gatherers.windowFixed(COPIED_AT_ONCE)).toList()) {
+      retained.add(batch.stream().map(history::find).flatMap(Optional::stream).toList());
+    }
+  }
+
+  /** The blobs of the runs that the last expiry has protected. */
+  public Set<Blob> retainedBlobs() {
+    return selected.blobs();
   }
 
   private synchronized void dropGap(long endedBeforeMs) throws IOException {
@@ -186,6 +260,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
 
   @Override
   public void close() {
+    retained.close();
     history.close();
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
@@ -78,13 +79,14 @@ final class RunAssets {
     }
   }
 
-  /** Deletes the assets that no run has used since the time. */
-  synchronized void expire(long beforeMs) throws IOException {
+  /** Deletes the assets that no run has used since the time, except those with these ids. */
+  synchronized void expire(long beforeMs, Set<String> retained) throws IOException {
     flush();
     if (Files.isDirectory(directory)) {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
         for (Path file : files) {
-          if (Files.getLastModifiedTime(file).toMillis() < beforeMs) {
+          if (Files.getLastModifiedTime(file).toMillis() < beforeMs
+              && !retained.contains(file.getFileName().toString())) {
             Files.delete(file);
           }
         }

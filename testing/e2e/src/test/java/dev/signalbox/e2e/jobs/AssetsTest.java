@@ -49,8 +49,8 @@ class AssetsTest {
   void whatTheDocumentShowsWorks() throws Exception {
     String text = Files.readString(Launcher.root().resolve("docs/guides/assets.md"));
     List<String> all = BLOCK.matcher(text).results().map(block -> block.group(1)).toList();
-    assertThat(all).hasSize(8);
-    List<String> blocks = all.subList(4, 8);
+    assertThat(all).hasSize(9);
+    List<String> blocks = all.subList(5, 9);
     Files.writeString(work.resolve("report.yaml"), blocks.get(1));
     Files.writeString(work.resolve("query.sql.j2"), blocks.get(0));
     Shell.Result run = shell("signalbox run report.yaml");
@@ -66,7 +66,7 @@ class AssetsTest {
     assertThat(shell("signalbox run alone.yaml").output()).contains("logo.png", "query.sql");
 
     Files.writeString(work.resolve("nightly.yaml"), all.get(0));
-    Files.writeString(work.resolve("dump.yaml"), all.get(2));
+    Files.writeString(work.resolve("dump.yaml"), all.get(3));
     String files =
         """
         printf '#!/bin/sh\\ncat $1' >backup.sh; chmod +x backup.sh; mkdir data
@@ -74,6 +74,19 @@ class AssetsTest {
         """;
     assertThat(shell(files + "signalbox run nightly.yaml; signalbox run dump.yaml").output())
         .contains("orders\n", "42\n");
+    checkProject(all.get(1));
+  }
+
+  private void checkProject(String job) throws Exception {
+    shell(
+            "mkdir -p p/jobs p/etl; cd p; echo .env >.gitignore; touch requirements.txt etl/.env etl/a.md; echo '{% if' >etl/page.j2")
+        .orThrow();
+    Files.writeString(work.resolve("p/jobs/project.yaml"), job);
+    assertThat(shell("signalbox job apply p && signalbox run project").output())
+        .contains("page.j2\n")
+        .doesNotContain(".env", "a.md");
+    assertThat(shell("signalbox job get project --into copy; signalbox job plan copy").output())
+        .contains("1 unchanged");
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
+import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,5 +53,45 @@ class RetentionTest {
           .extracting(run -> run.getId())
           .containsExactly(live.getId());
     }
+  }
+
+  @Test
+  void aJobKeepsItsLatestRunWithAllThatARetryNeeds() throws Exception {
+    Files.writeString(temp.resolve("small"), "small asset\n");
+    Files.writeString(temp.resolve("archived.j2"), "archived asset\n");
+    Path job =
+        Files.writeString(
+            temp.resolve("monthly.yaml"),
+            """
+    retention: {runs: 1}
+    assets: {paths: [small, archived.j2]}
+    tasks:
+      a: {script: echo extracted | tee rows, artifacts: rows}
+      b: {needs: a, script: test -e %s/fixed && cat rows small archived.j2}
+    """
+                .formatted(temp));
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--retention", "3s")) {
+      ClusterClient cli = ClusterClient.of(server);
+      cli.succeeds("job", "apply", job.toString());
+      assertThat(cli.run("run", "monthly").exitCode()).isEqualTo(1);
+      awaitExpiryOfANewRun(server);
+      Files.createFile(temp.resolve("fixed"));
+      assertThat(cli.succeeds("retry", "r1", "--failed"))
+          .contains("extracted", "small asset", "archived asset");
+      awaitExpiryOfANewRun(server);
+      assertThat(cli.succeeds("logs", "r1")).contains("extracted");
+      cli.succeeds("job", "delete", "monthly");
+      Await.until(
+          "no run is left",
+          () -> server.api().list(ListRequest.getDefaultInstance()).getRunsCount() == 0);
+      assertThat(outputs(server)).isZero();
+    }
+  }
+
+  private static void awaitExpiryOfANewRun(ServerProcess server) throws Exception {
+    String token = server.api().run(Client.script("other", "true")).getToken();
+    GetRequest status = GetRequest.newBuilder().setRun(token).build();
+    Await.until(
+        "the run expires", () -> server.api().status(status).getCode() == JobStatus.Code.UNKNOWN);
   }
 }

@@ -1,0 +1,136 @@
+package dev.signalbox.server.store.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobRetention;
+import dev.signalbox.core.run.Origin;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunId;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.server.raft.search.NewestRuns;
+import dev.signalbox.server.raft.search.RunFilter;
+import dev.signalbox.server.raft.search.RunRow;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Run N ends at time N. Every fifth belongs to the monthly job. */
+class RetainedRunsTest {
+  @TempDir Path temp;
+  private final Set<Long> dropped = new TreeSet<>();
+
+  private HistoryArchive open(int segmentRuns) throws IOException {
+    return new HistoryArchive(
+        temp.resolve("history"), new HistoryConfig(segmentRuns, 100, 1 << 20, 4, 1));
+  }
+
+  private static Assets assets(long id) {
+    return Assets.of(Map.of("file" + id, new byte[1]));
+  }
+
+  private static Run run(long id) {
+    JobSpec spec =
+        JobSpec.of(id % 5 == 0 ? "monthly" : "other", TaskSpec.of("t", new Action.Fake("succeed")))
+            .withAssets(assets(id));
+    return Run.submitted(new RunId(id), Submission.of(spec).withOrigin(Origin.ofVersion(1)), id, id)
+        .ended(RunState.CANCELLED, "", id);
+  }
+
+  private static void append(HistoryArchive archive, long first, long last) throws IOException {
+    LongStream.rangeClosed(first, last).forEach(id -> archive.append(id, List.of(run(id))));
+    archive.flush();
+  }
+
+  private void expire(HistoryArchive archive, long nowMs, int runs, long ageMs) throws Exception {
+    Map<String, JobRetention> jobs =
+        runs == 0 ? Map.of() : Map.of("monthly", new JobRetention(runs, ageMs));
+    boolean more = true;
+    while (more) {
+      more = archive.expire(nowMs, jobs, nowMs, ids -> Arrays.stream(ids).forEach(dropped::add));
+    }
+  }
+
+  private void assertHas(HistoryArchive archive, Long... ids) {
+    assertThat(archive.ids(Long.MAX_VALUE, 100)).map(RunId::value).containsExactly(ids);
+    NewestRuns listed = new NewestRuns(Long.MAX_VALUE, 100);
+    archive.snapshot().collect(RunFilter.ALL, listed);
+    assertThat(listed.rows()).map(RunRow::id).containsExactly(ids);
+    assertThat(archive.count()).isEqualTo(ids.length);
+    for (long id : ids) {
+      assertThat(archive.find(new RunId(id))).isPresent();
+      assertThat(archive.findAssets(assets(id).reference()).isWhole()).isTrue();
+      assertThat(dropped).doesNotContain(id);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 100})
+  void theLatestRunsOutliveTheirSegments(int segmentRuns) throws Exception {
+    try (HistoryArchive archive = open(segmentRuns)) {
+      append(archive, 1, 21);
+      expire(archive, 20, 3, 0);
+      assertHas(archive, 21L, 20L, 15L, 10L);
+    }
+    try (HistoryArchive archive = open(segmentRuns)) {
+      assertHas(archive, 21L, 20L, 15L, 10L);
+      append(archive, 22, 26);
+      expire(archive, 30, 3, 0);
+      assertHas(archive, 25L, 20L, 15L);
+      expire(archive, 30, 3, 10);
+      assertHas(archive, 25L, 20L);
+      expire(archive, Long.MAX_VALUE, 1, 0);
+      assertHas(archive, 25L);
+      assertThat(temp.resolve("history-assets").toFile().list()).hasSize(1);
+      assertThat(temp.resolve("history").toFile().list((_, name) -> name.matches("\\d+\\.db")))
+          .hasSize(1);
+      expire(archive, Long.MAX_VALUE, 0, 0);
+      assertHas(archive);
+      assertThat(dropped).hasSize(26);
+    }
+  }
+
+  @Test
+  void anInterruptedExpiryCountsNoRunTwice() throws Exception {
+    try (HistoryArchive archive = open(100)) {
+      append(archive, 5, 6);
+      assertThatThrownBy(
+              () ->
+                  archive.expire(
+                      9,
+                      Map.of("monthly", new JobRetention(1, 0)),
+                      9,
+                      _ -> {
+                        throw new IOException("crash");
+                      }))
+          .hasMessage("crash");
+    }
+    try (HistoryArchive archive = open(100)) {
+      assertHas(archive, 6L, 5L);
+    }
+  }
+
+  @Test
+  void aNewServerKeepsTheOldRunsThatItCopies() throws Exception {
+    try (HistoryArchive archive = open(100)) {
+      expire(archive, 20, 2, 0);
+      archive.restore(List.of(run(21), run(10), run(6), run(5)));
+      expire(archive, 20, 2, 0);
+      assertHas(archive, 21L, 10L, 5L);
+    }
+  }
+}
