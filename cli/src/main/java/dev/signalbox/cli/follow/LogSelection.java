@@ -118,7 +118,7 @@ public final class LogSelection {
   private List<Task> tasks() {
     String name = options.filter().getTask();
     return run.getTasksList().stream()
-        .filter(task -> name.isEmpty() || task.getName().equals(name))
+        .filter(task -> name.isEmpty() ? task.getChildOf().isEmpty() : task.getName().equals(name))
         .sorted(Comparator.comparingLong(LogSelection::startMs))
         .toList();
   }

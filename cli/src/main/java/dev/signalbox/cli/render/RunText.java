@@ -79,7 +79,11 @@ public final class RunText {
     Map<String, Task> tasks = new LinkedHashMap<>();
     run.getTasksList().forEach(task -> tasks.put(task.getName(), task));
     Map<String, List<String>> needs = new LinkedHashMap<>();
-    tasks.forEach((name, task) -> needs.put(name, task.getNeedsList()));
+    tasks.forEach(
+        (name, task) ->
+            needs.put(
+                name,
+                task.getChildOf().isEmpty() ? task.getNeedsList() : List.of(task.getChildOf())));
     Table table = new Table("TASK", "STATE", "ALSO AFTER", "MESSAGE");
     for (TaskTree.Line line : TaskTree.of(needs)) {
       Task task = Objects.requireNonNull(tasks.get(line.task()));
@@ -222,15 +226,32 @@ public final class RunText {
       facts.append(' ').append(run.getBackfill());
       facts.append(" for ").append(run.getParamsOrDefault("tick", ""));
     }
+    if (!run.getCommit().isEmpty()) {
+      facts.append("; commit ").append(run.getCommit(), 0, Math.min(10, run.getCommit().length()));
+    }
     if (!run.getStartedBy().isEmpty()) {
       facts.append("; started by ").append(Cells.printable(run.getStartedBy()));
     }
     return facts.toString();
   }
 
+  /** The API lists child tasks last. */
+  private static List<Task> withChildrenInPlace(Run run) {
+    return run.getTasksList().stream()
+        .collect(
+            Collectors.groupingBy(
+                task -> task.getChildOf().isEmpty() ? task.getName() : task.getChildOf(),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+
   private Table tasks(Run run) {
     Table table = new Table("TASK", "STATE", "ATTEMPT", "EXIT", "TOOK", "MESSAGE");
-    for (Task task : run.getTasksList()) {
+    for (Task task : withChildrenInPlace(run)) {
       if (task.getAttemptsCount() == 0) {
         table.row(
             task.getName(),

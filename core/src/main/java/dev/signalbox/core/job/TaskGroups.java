@@ -86,7 +86,8 @@ public final class TaskGroups {
   public static String kind(JobSpec job, TaskSpec task) {
     boolean hasItems = task.fanOut().standsForOthers(task.name()) && !task.needs().isEmpty();
     int item = hasItems ? job.indexOf(task.needs().getFirst()) : -1;
-    return (item < 0 ? task : job.tasks().get(item)).action().kind();
+    TaskSpec acting = item < 0 ? task : job.tasks().get(item);
+    return PythonTask.of(acting).map(PythonTask::kind).orElse(acting.action().kind());
   }
 
   /** The outermost for-each task or nested job; empty if there is none. */

@@ -79,6 +79,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> DATASOURCE =
       of(17, Feature.ENVIRONMENTS, "", ByteReader::string, (name, out) -> out.string(name));
 
+  /** Its command is an encoded {@link PythonTask}. */
+  public static final TaskOption<Boolean> PYTHON = flag(18, Feature.PYTHON_TASKS);
+
   private static final List<TaskOption<?>> ALL =
       List.of(
           FILES,
@@ -97,7 +100,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           APPROVAL,
           STATE,
           TYPED_ITEMS,
-          DATASOURCE);
+          DATASOURCE,
+          PYTHON);
   private static final List<Extensions.Field> FIELDS =
       ALL.stream().map(option -> option.field).toList();
 

@@ -40,7 +40,7 @@ public final class EarlierResults {
   private final Set<String> added = new TreeSet<>();
   private final Set<String> expanded = new TreeSet<>();
   private final Set<String> finished = new TreeSet<>();
-  private final Map<String, String> statements = new TreeMap<>();
+  private final Map<String, String> checkpoints = new TreeMap<>();
   private final Map<String, String> params;
   private final Map<String, String> items = new TreeMap<>();
   private final Set<String> leftOut = new TreeSet<>();
@@ -127,10 +127,12 @@ public final class EarlierResults {
             spec.name(),
             new Reuse.Result(
                 Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Map.of(), null));
+      } else if (spec.get(TaskOption.PYTHON) && !ChildTasks.done(run, task).isEmpty()) {
+        checkpoints.put(spec.name(), String.join(",", ChildTasks.done(run, task)));
       } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
         Optional.ofNullable(run.values(task).get(ContainerOrder.RESUME_VALUE))
             .or(() -> Optional.ofNullable(spec.env().get(ContainerOrder.FROM_VARIABLE)))
-            .ifPresent(statement -> statements.put(spec.name(), statement));
+            .ifPresent(statement -> checkpoints.put(spec.name(), statement));
       }
     }
   }
@@ -252,10 +254,10 @@ public final class EarlierResults {
     return finished.contains(task) || results.containsKey(task);
   }
 
-  /** The statement at which a SQL program on Argo failed, unless the program has changed. */
-  Optional<String> statementFor(TaskSpec task) {
+  /** Where a dbt task, or a SQL program on Argo, continues, unless its action has changed. */
+  Optional<String> checkpointFor(TaskSpec task) {
     return spec(task.name())
         .filter(before -> before.action().equals(task.action()))
-        .map(_ -> statements.get(task.name()));
+        .map(_ -> checkpoints.get(task.name()));
   }
 }

@@ -65,7 +65,7 @@ public final class RetryPlanner {
 
   private final Map<String, Reuse.Result> results = new TreeMap<>();
   private final Set<String> added = new TreeSet<>();
-  private final Map<String, String> statements = new TreeMap<>();
+  private final Map<String, String> checkpoints = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
   private final Set<String> taken = new TreeSet<>();
   private final BitSet decided = new BitSet();
@@ -240,7 +240,7 @@ public final class RetryPlanner {
   private Reuse.Result run(int task, Optional<Reuse.Result> recorded, boolean isChosen) {
     TaskSpec spec = trial.taskSpec(task);
     if (chosen.isEmpty() && !stale.get(task)) {
-      earlier.statementFor(spec).ifPresent(statement -> statements.put(spec.name(), statement));
+      earlier.checkpointFor(spec).ifPresent(statement -> checkpoints.put(spec.name(), statement));
     }
     // A new task does not undo the successes that follow it.
     boolean onlyRepeated =
@@ -333,7 +333,7 @@ public final class RetryPlanner {
   private Plan result(JobSpec job) {
 
     return new Plan(
-        new Reuse(results, forced(job), added, statements),
+        new Reuse(results, forced(job), added, checkpoints),
         work(running::get),
         work(task -> isReused(trial.taskSpec(task))),
         work(task -> blocked.get(task) && !running.get(task) && isOwed(trial.taskSpec(task))),

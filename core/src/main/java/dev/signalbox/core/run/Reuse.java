@@ -5,6 +5,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.sql.ContainerOrder;
@@ -84,7 +85,7 @@ public final class Reuse {
   private final Map<String, Result> results;
   private final Set<String> forced;
   private final Set<String> added;
-  private final Map<String, String> statements;
+  private final Map<String, String> checkpoints;
   private final long valuesBytes;
 
   /**
@@ -93,17 +94,18 @@ public final class Reuse {
    *
    * @param forced tasks that start even if a dependency is left out
    * @param added tasks that the first run's job did not have
-   * @param statements for SQL programs on Argo, the statement to continue from
+   * @param checkpoints where a task continues: the statement of a SQL program on Argo, or the
+   *     fingerprints of the child tasks that have succeeded
    */
   Reuse(
       Map<String, Result> results,
       Set<String> forced,
       Set<String> added,
-      Map<String, String> statements) {
+      Map<String, String> checkpoints) {
     this.results = results;
     this.forced = forced;
     this.added = added;
-    this.statements = statements;
+    this.checkpoints = checkpoints;
     valuesBytes = results.values().stream().mapToLong(each -> Tasks.bytes(each.values())).sum();
   }
 
@@ -125,6 +127,11 @@ public final class Reuse {
     return Collections.unmodifiableMap(results);
   }
 
+  List<String> fingerprints(String task) {
+    String joined = checkpoints.get(task);
+    return joined == null ? List.of() : List.of(joined.split(",", -1));
+  }
+
   Set<String> added() {
     return Collections.unmodifiableSet(added);
   }
@@ -134,9 +141,9 @@ public final class Reuse {
     return valuesBytes;
   }
 
-  /** Applies the forced starts and the statements to the tasks from this index on. */
+  /** Applies the forced starts and the checkpoints to the tasks from this index on. */
   JobSpec applyTo(JobSpec job, int from) {
-    if (forced.isEmpty() && statements.isEmpty()) {
+    if (forced.isEmpty() && checkpoints.isEmpty()) {
       return job;
     }
     List<TaskSpec> tasks = new ArrayList<>(job.tasks());
@@ -153,8 +160,8 @@ public final class Reuse {
           task.withWhen(
               task.when().needsSuccess() ? TriggerRule.NONE_FAILED : TriggerRule.ALL_DONE);
     }
-    String statement = statements.get(task.name());
-    if (statement == null) {
+    String statement = checkpoints.get(task.name());
+    if (statement == null || task.get(TaskOption.PYTHON)) {
       return changed;
     }
     Map<String, String> env = new TreeMap<>(task.env());
@@ -177,7 +184,7 @@ public final class Reuse {
             artifacts.write(out);
           }
         });
-    out.strings(forced, forced.size()).strings(added, added.size()).map(statements);
+    out.strings(forced, forced.size()).strings(added, added.size()).map(checkpoints);
   }
 
   static Reuse read(ByteReader in) {
@@ -206,12 +213,12 @@ public final class Reuse {
         && results.equals(reuse.results)
         && forced.equals(reuse.forced)
         && added.equals(reuse.added)
-        && statements.equals(reuse.statements);
+        && checkpoints.equals(reuse.checkpoints);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(results, forced, added, statements);
+    return Objects.hash(results, forced, added, checkpoints);
   }
 
   @Override

@@ -229,7 +229,9 @@ public record Run(
         state,
         stop,
         message,
-        Tasks.of(List.of(new Task(now.state(), "", 0, Adoption.attempts(now)))),
+        Tasks.of(
+            List.of(
+                new Task(now.state(), "", 0, Adoption.attempts(now)).withChildren(now.children()))),
         List.of());
   }
 

@@ -68,6 +68,7 @@ public final class RunCodec {
   private static final Extensions.Field STORED = new Extensions.Field(1, Feature.TASK_STATE);
 
   private static final Extensions.Field ABSORBS = new Extensions.Field(2, Feature.CONTROL_FLOW);
+  private static final Extensions.Field CHILDREN = new Extensions.Field(3, Feature.PYTHON_TASKS);
 
   private RunCodec() {}
 
@@ -281,11 +282,8 @@ public final class RunCodec {
   }
 
   private static void writeTask(Task task, ByteWriter out) {
-    if (!task.stored().isEmpty()) {
-      new Extensions().put(STORED, value -> value.map(task.stored())).write(out);
-    } else if (task.absorbsFailures()) {
-      // It never had an attempt, so it has read no state.
-      new Extensions().put(ABSORBS, _ -> {}).write(out);
+    if (!task.stored().isEmpty() || task.absorbsFailures() || !task.children().isEmpty()) {
+      writeTaskFields(task, out);
     }
     out.u8(task.state().ordinal()).string(task.message()).varint(task.notBeforeMs());
     out.varint(task.attempts().size());
@@ -300,8 +298,22 @@ public final class RunCodec {
     }
   }
 
+  private static void writeTaskFields(Task task, ByteWriter out) {
+    Extensions fields = new Extensions();
+    if (!task.stored().isEmpty()) {
+      fields.put(STORED, value -> value.map(task.stored()));
+    }
+    if (task.absorbsFailures()) {
+      fields.put(ABSORBS, _ -> {});
+    }
+    if (!task.children().isEmpty()) {
+      fields.put(CHILDREN, value -> ChildTask.write(task.children(), value));
+    }
+    fields.write(out);
+  }
+
   private static Task readTask(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(STORED, ABSORBS));
+    Extensions fields = Extensions.read(in, List.of(STORED, ABSORBS, CHILDREN));
     Map<String, String> stored = fields.get(STORED).map(ByteReader::map).orElse(Map.of());
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();
@@ -318,7 +330,14 @@ public final class RunCodec {
     for (int i = 0; i < count; i++) {
       attempts.add(readAttempt(in));
     }
-    return new Task(state, message, notBeforeMs, attempts, stored, fields.get(ABSORBS).isPresent());
+    return new Task(
+        state,
+        message,
+        notBeforeMs,
+        attempts,
+        stored,
+        fields.get(ABSORBS).isPresent(),
+        fields.get(CHILDREN).map(ChildTask::read).orElse(List.of()));
   }
 
   private static Attempt readAttempt(ByteReader in) {

@@ -1,6 +1,7 @@
 package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.JobSpec;
+import java.util.List;
 import java.util.Map;
 
 /** What has happened to one run. Tasks are named by their index. */
@@ -42,6 +43,9 @@ public sealed interface RunEvent {
 
   /** The next attempt of the task gets this state from earlier runs. */
   record StateRead(RunId run, int task, Map<String, String> values) implements RunEvent {}
+
+  /** The task now has these child tasks. */
+  record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}
 
   record AttemptAssigned(RunId run, int task, WorkerId worker, long fence, long timeMs)
       implements RunEvent {}

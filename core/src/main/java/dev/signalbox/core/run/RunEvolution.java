@@ -22,6 +22,7 @@ public final class RunEvolution {
       case RunEvent.TaskReady e -> e.task();
       case RunEvent.TaskDue e -> e.task();
       case RunEvent.StateRead e -> e.task();
+      case RunEvent.ChildrenChanged e -> e.task();
       case RunEvent.TaskEnded e -> e.task();
       case RunEvent.AttemptAssigned e -> e.task();
       case RunEvent.AttemptWaiting e -> e.task();
@@ -51,6 +52,8 @@ public final class RunEvolution {
               run.task(e.task()).ended(e.state(), e.message()).absorbing(e.absorbsFailures()),
               Change.of(e.task(), e.state(), e.timeMs()));
       case RunEvent.StateRead e -> run.with(e.task(), run.task(e.task()).withStored(e.values()));
+      case RunEvent.ChildrenChanged e ->
+          run.with(e.task(), run.task(e.task()).withChildren(e.children()));
       case RunEvent.AttemptAssigned e -> assigned(run, e);
       case RunEvent.AttemptWaiting e -> {
         Task task = run.task(e.task());

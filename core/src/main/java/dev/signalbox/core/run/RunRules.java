@@ -109,6 +109,13 @@ public final class RunRules {
     }
   }
 
+  public void childrenReported(int task, List<ChildTask> reported) {
+    List<ChildTask> all = ChildTasks.merged(run, task, reported);
+    if (!all.equals(run.task(task).children())) {
+      emit(new RunEvent.ChildrenChanged(run.id(), task, all));
+    }
+  }
+
   /** Leaves the pod of the live attempt to the next one, which is due at once. */
   public void handOver(int task) {
     Outcome outcome = Adoption.handedOver(run.liveAttempt(task).worker());

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param stored its state from earlier runs, as read for its last attempt
  * @param absorbsFailures its trigger rule skipped it for another reason than a failure, so upstream
  *     failures do not count for later tasks
+ * @param children what its attempts have reported, the latest of each name
  */
 public record Task(
     TaskState state,
@@ -23,7 +24,8 @@ public record Task(
     long notBeforeMs,
     List<Attempt> attempts,
     Map<String, String> stored,
-    boolean absorbsFailures) {
+    boolean absorbsFailures,
+    List<ChildTask> children) {
   /** Shared by all tasks that wait, of which there may be millions. */
   public static final Task WAITING = new Task(TaskState.WAITING, "", 0, List.of());
 
@@ -33,27 +35,23 @@ public record Task(
   public Task {
     attempts = List.copyOf(attempts);
     stored = Bounds.copy(stored);
+    children = List.copyOf(children);
   }
 
   public Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
-    this(state, message, notBeforeMs, attempts, Map.of());
+    this(state, message, notBeforeMs, attempts, Map.of(), false, List.of());
   }
 
-  Task(
-      TaskState state,
-      String message,
-      long notBeforeMs,
-      List<Attempt> attempts,
-      Map<String, String> stored) {
-    this(state, message, notBeforeMs, attempts, stored, false);
+  Task withChildren(List<ChildTask> others) {
+    return new Task(state, message, notBeforeMs, attempts, stored, absorbsFailures, others);
   }
 
   Task absorbing(boolean absorbs) {
-    return absorbs ? new Task(state, message, notBeforeMs, attempts, stored, true) : this;
+    return absorbs ? new Task(state, message, notBeforeMs, attempts, stored, true, children) : this;
   }
 
   Task withStored(Map<String, String> values) {
-    return new Task(state, message, notBeforeMs, attempts, values);
+    return new Task(state, message, notBeforeMs, attempts, values, false, children);
   }
 
   public Optional<Attempt> last() {
@@ -68,25 +66,25 @@ public record Task(
   public Task ready(long notBefore) {
     return attempts.isEmpty() && notBefore == 0
         ? READY
-        : new Task(TaskState.READY, message, notBefore, attempts);
+        : new Task(TaskState.READY, message, notBefore, attempts, Map.of(), false, children);
   }
 
   public Task assigned(Attempt attempt) {
     List<Attempt> all = new ArrayList<>(attempts);
     all.add(attempt);
-    return new Task(TaskState.RUNNING, "", 0, all, stored);
+    return new Task(TaskState.RUNNING, "", 0, all, stored, false, children);
   }
 
   public Task withLast(Attempt attempt) {
     if (attempts.size() == 1) {
-      return new Task(state, message, notBeforeMs, List.of(attempt), stored);
+      return new Task(state, message, notBeforeMs, List.of(attempt), stored, false, children);
     }
     List<Attempt> all = new ArrayList<>(attempts);
     all.set(all.size() - 1, attempt);
-    return new Task(state, message, notBeforeMs, all, stored);
+    return new Task(state, message, notBeforeMs, all, stored, false, children);
   }
 
   public Task ended(TaskState end, String why) {
-    return new Task(end, why, 0, attempts, stored);
+    return new Task(end, why, 0, attempts, stored, false, children);
   }
 }

@@ -11,6 +11,7 @@ import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.NamespaceLine;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
@@ -114,6 +115,13 @@ public sealed interface Command {
   record ReportWaiting(AttemptKey key, String why) implements Command {
     public ReportWaiting {
       why = Bounds.message(why);
+    }
+  }
+
+  /** A worker reports the child tasks of a live attempt that have changed. */
+  record ReportChildren(AttemptKey key, List<ChildTask> children) implements Command {
+    public ReportChildren {
+      children = List.copyOf(children);
     }
   }
 

@@ -10,6 +10,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobCodec;
 import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StateKey;
@@ -75,6 +76,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int SET_POOL = 41;
   private static final int ANSWER_APPROVAL = 42;
   private static final int SET_TASK_STATE = 43;
+  private static final int CHILDREN = 44;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -206,6 +208,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.WeighNamespace c -> out.u8(WEIGH_NAMESPACE).string(c.name()).varint(c.weight());
       case Command.SetPool c ->
           out.uses(Feature.POOLS).u8(SET_POOL).string(c.name()).zigzag(c.slots());
+      case Command.ReportChildren c -> writeChildren(c, out);
       case Command.AnswerApproval c -> writeAnswer(c, out);
       case Command.SetTaskState c -> writeTaskState(c, out);
       case Command.SetQueue c -> out.u8(SET_QUEUE).string(c.name()).varint(c.concurrency());
@@ -219,6 +222,10 @@ public record Entry(long timeMs, List<Command> commands) {
 
   private static void writeDrain(Command.DrainWorker c, ByteWriter out) {
     out.uses(Feature.WORKER_POLICY).u8(DRAIN_WORKER).string(c.worker().value()).bool(c.drained());
+  }
+
+  private static void writeChildren(Command.ReportChildren c, ByteWriter out) {
+    ChildTask.write(c.children(), writeKey(c.key(), out.uses(Feature.PYTHON_TASKS).u8(CHILDREN)));
   }
 
   private static void writeAnswer(Command.AnswerApproval c, ByteWriter out) {
@@ -304,6 +311,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case ASSIGN -> readAssignment(in);
       case FILL -> new Command.FillSlots(readIds(in));
       case FILL_EXCEPT -> new Command.FillSlotsExcept(readIds(in));
+      case CHILDREN -> new Command.ReportChildren(readKey(in), ChildTask.read(in));
       case WAITING -> new Command.ReportWaiting(readKey(in), in.string());
       case STARTED -> new Command.ReportStarted(readKey(in), in.varint());
       case ENDED ->

@@ -38,7 +38,7 @@ final class LiveRuns {
 
   /** The run is like this after an event, and goes if it has ended. */
   void change(Run before, Run after, RunEvent event) {
-    if (event instanceof RunEvent.TasksMade) {
+    if (event instanceof RunEvent.TasksMade || event instanceof RunEvent.ChildrenChanged) {
       bytes += Weight.of(after) - Weight.of(before);
     } else if (event instanceof RunEvent.AttemptAssigned) {
       bytes += Weight.ATTEMPT_BYTES;

@@ -11,6 +11,7 @@ final class StateMachine {
       case Command.SubmitRun c -> ClientCommands.submit(step, c.submission());
       case Command.CancelRun c -> ClientCommands.cancel(step, c);
       case Command.MarkTask c -> ClientCommands.mark(step, c);
+      case Command.ReportChildren c -> WorkerCommands.children(step, c);
       case Command.ReportWaiting c -> WorkerCommands.waiting(step, c.key(), c.why());
       case Command.ReportStarted c -> WorkerCommands.started(step, c.key(), c.startedMs());
       case Command.ReportEnded c -> WorkerCommands.ended(step, c);

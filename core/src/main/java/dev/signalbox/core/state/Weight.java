@@ -6,6 +6,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
@@ -30,6 +31,9 @@ final class Weight {
   static long of(Run run) {
     long bytes = of(run.submission(), run.spec());
     for (Task task : run.tasks()) {
+      for (ChildTask child : task.children()) {
+        bytes += child.bytes();
+      }
       for (Attempt attempt : task.attempts()) {
         bytes += ATTEMPT_BYTES + texts(attempt.values());
       }

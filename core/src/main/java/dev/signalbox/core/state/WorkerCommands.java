@@ -81,6 +81,15 @@ final class WorkerCommands {
     return step.accepted(key.run());
   }
 
+  static Decision children(Step step, Command.ReportChildren report) {
+    int task = liveTask(step.state, report.key());
+    if (task < 0) {
+      return Step.rejected(Reason.STALE_FENCE, report.key().toString());
+    }
+    step.rulesOf(report.key().run()).childrenReported(task, report.children());
+    return step.accepted();
+  }
+
   static Decision started(Step step, AttemptKey key, long startedMs) {
     int task = liveTask(step.state, key);
     if (task < 0) {

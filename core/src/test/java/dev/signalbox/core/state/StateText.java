@@ -98,6 +98,7 @@ final class StateText {
       case RunEvent.RunEnded e -> "RunEnded(" + e.state() + said(e.message()) + ")";
       case RunEvent.TasksMade e -> "TasksMade(" + e.spec().tasks().size() + ")";
       case RunEvent.TaskReady e -> "TaskReady(" + e.task() + after(e.notBeforeMs()) + ")";
+      case RunEvent.ChildrenChanged e -> "ChildrenChanged(" + e.task() + ")";
       case RunEvent.StateRead e -> "StateRead(" + e.task() + ")";
       case RunEvent.TaskDue e -> "TaskDue(" + e.task() + ")";
       case RunEvent.TaskEnded e ->

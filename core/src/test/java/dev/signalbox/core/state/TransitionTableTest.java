@@ -14,6 +14,7 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -325,6 +326,14 @@ class TransitionTableTest {
     all.put("AssignAttempt, no such worker", s -> assign(s, 0, 0, new WorkerId("w9")));
     all.put("FillSlots", s -> new Command.FillSlots(List.of(Story.WORKER)));
     all.put("FillSlots, no such worker", s -> new Command.FillSlots(List.of(new WorkerId("w9"))));
+    all.put(
+        "ReportChildren",
+        s ->
+            new Command.ReportChildren(
+                key(s, 0),
+                List.of(
+                    new ChildTask(
+                        "orders", "model", TaskState.FAILED, 1, 5, 7, "ab", "no table"))));
     all.put("ReportWaiting", s -> new Command.ReportWaiting(key(s, 0), "no node"));
     all.put("ReportStarted", s -> new Command.ReportStarted(key(s, 0), s.nowMs));
     all.put("ReportStarted, stale", s -> new Command.ReportStarted(key(s, 1), s.nowMs));

@@ -20,6 +20,7 @@ import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.PoolUse;
+import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
@@ -121,7 +122,11 @@ public final class TaskKeys {
                   .with("minItems", 1),
               "A program and its arguments, run without a shell.")
           .alwaysWritten()
-          .from(action(Action.Command.class, Action.Command::argv));
+          .from(
+              task ->
+                  PythonTask.of(task).isEmpty() && task.action() instanceof Action.Command command
+                      ? command.argv()
+                      : null);
   public static final Key<TaskSpec, String> SCRIPT =
       TABLE
           .key(
@@ -130,6 +135,25 @@ public final class TaskKeys {
               "A script for `/bin/sh`, or for the interpreter in its `#!` line.")
           .alwaysWritten()
           .from(action(Action.Script.class, Action.Script::text));
+  public static final Key<TaskSpec, String> PYTHON =
+      TABLE
+          .key(
+              PythonTask.PYTHON,
+              PythonKeys.TARGET,
+              "A [Python function](../guides/python-tasks.md) such as `etl.orders:extract`, or a script.")
+          .from(python(task -> task.isDbt() ? null : task.options().get("target")));
+  public static final Key<TaskSpec, Object> DBT =
+      TABLE
+          .key(PythonTask.DBT, PythonKeys.DBT.type(), "A [dbt project](#dbt) to run.")
+          .alwaysWritten()
+          .from(python(task -> task.isDbt() ? PythonKeys.DBT.write(task) : null));
+  public static final Key<TaskSpec, String> REQUIREMENTS =
+      TABLE
+          .key(
+              "requirements",
+              Type.PATH,
+              "The [dependencies](../guides/python-tasks.md#dependencies) for `python` or `dbt`: a requirements file, a `pyproject.toml`, or `none`.")
+          .from(python(task -> task.options().get("requirements")));
   public static final Key<TaskSpec, Object> SQL =
       TABLE
           .key(
@@ -183,13 +207,13 @@ public final class TaskKeys {
               Type.FULL_NAME,
               "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
           .from(action(Action.SubJob.class, Action.SubJob::name));
-  public static final Key<TaskSpec, Map<String, String>> PARAMS =
+  public static final Key<TaskSpec, Object> PARAMS =
       TABLE
           .key(
               "params",
-              Type.VALUE.map().as(Map.of(), TaskKeys::nestedParams),
-              "The parameters for `job`.")
-          .from(action(Action.SubJob.class, Action.SubJob::params));
+              Type.VALUE.map(),
+              "The parameters for `job`, the arguments for `python`, or the variables for `dbt`.")
+          .from(TaskKeys::writeParams);
   public static final Key<TaskSpec, Boolean> WAIT =
       TABLE
           .key(
@@ -283,7 +307,7 @@ public final class TaskKeys {
   static final Key<TaskSpec, Map<String, String>> STATE =
       option(
           "state",
-          PARAMS.type(),
+          Type.VALUE.map().as(Map.of(), TaskKeys::nestedParams),
           TaskOption.STATE,
           "The outputs to [keep for later runs](../guides/state.md), with their initial values.");
   static final Key<TaskSpec, PoolUse> POOL =
@@ -326,7 +350,7 @@ public final class TaskKeys {
 
   /** A task has exactly one of these. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
-      List.of(COMMAND, SCRIPT, SQL, FAKE, JOB, WAIT_FOR);
+      List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, FAKE, JOB, WAIT_FOR);
 
   public static final List<Key<TaskSpec, ?>> SQL_OPTIONS =
       List.of(DATASOURCE, SETUP, PARALLEL, RETRY);
@@ -361,6 +385,23 @@ public final class TaskKeys {
   /** A getter for a key that belongs to one kind of action. */
   private static <A, T> Function<TaskSpec, @Nullable T> action(Class<A> kind, Function<A, T> get) {
     return task -> kind.isInstance(task.action()) ? get.apply(kind.cast(task.action())) : null;
+  }
+
+  private static <T> Function<TaskSpec, @Nullable T> python(Function<PythonTask, @Nullable T> get) {
+    return task -> PythonTask.of(task).map(get).orElse(null);
+  }
+
+  /** The task's {@code params} as text. */
+  public static Map<String, String> params(Fields task) {
+    return PARAMS.isIn(task) ? nestedParams(task, PARAMS.name()).orElseThrow() : Map.of();
+  }
+
+  private static @Nullable Object writeParams(TaskSpec task) {
+    Map<String, ?> params =
+        task.action() instanceof Action.SubJob job
+            ? job.params()
+            : PythonTask.of(task).map(PythonKeys::writeParams).orElse(Map.of());
+    return params.isEmpty() ? null : params;
   }
 
   private static Optional<Map<String, String>> nestedParams(Fields task, String key) {

@@ -38,6 +38,10 @@ final class FilesReader {
     this.assets = assets;
   }
 
+  boolean hasAssets() {
+    return !assets.isEmpty();
+  }
+
   FileSpec read(Fields fields, String workspace) {
     List<String> artifacts = TaskKeys.ARTIFACTS.get(fields);
     if (artifacts.size() > FileSpec.PATTERNS_MAX) {

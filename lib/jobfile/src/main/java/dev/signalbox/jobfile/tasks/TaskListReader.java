@@ -41,7 +41,7 @@ public final class TaskListReader {
     this.graph = new GraphCheck(problems);
     this.forEach = new ForEach(problems, graph);
     this.files = new FilesReader(problems, assets);
-    this.reader = new TaskReader(directory, namespace, graph, forEach, files);
+    this.reader = new TaskReader(job, directory, namespace, graph, forEach, files);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class TaskListReader {
    */
   public List<TaskSpec> read(String name, boolean mayBeEmpty) {
     if (JobKeys.DEFAULTS.isIn(job)) {
-      reader.readDefaults(job);
+      reader.readDefaults();
     }
     List<TaskSpec> own =
         JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));

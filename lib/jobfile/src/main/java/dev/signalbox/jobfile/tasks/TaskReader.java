@@ -34,6 +34,7 @@ import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.keys.ContainerKeys;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.PythonKeys;
 import dev.signalbox.jobfile.keys.TaskKeys;
 import dev.signalbox.jobfile.keys.WaitForKeys;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -60,6 +61,7 @@ final class TaskReader {
       List.of(TaskKeys.REPEAT, TaskKeys.ON_TIMEOUT);
   private static final int ROUNDS_MAX = 100;
 
+  private final Fields job;
   private final String directory;
   private final String namespace;
   private final GraphCheck graph;
@@ -69,7 +71,13 @@ final class TaskReader {
   private Map<String, String> defaultEnv = Map.of();
 
   TaskReader(
-      String directory, String namespace, GraphCheck graph, ForEach forEach, FilesReader files) {
+      Fields job,
+      String directory,
+      String namespace,
+      GraphCheck graph,
+      ForEach forEach,
+      FilesReader files) {
+    this.job = job;
     this.directory = directory;
     this.namespace = namespace;
     this.graph = graph;
@@ -78,7 +86,7 @@ final class TaskReader {
   }
 
   /** Sets the defaults for later tasks. Invalid defaults are reported once, and not inherited. */
-  void readDefaults(Fields job) {
+  void readDefaults() {
     int before = job.problems().count();
     Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
     program(TaskSpec.of("defaults", sql(fields)), fields);
@@ -114,6 +122,7 @@ final class TaskReader {
         task.withNeeds(needs.toArray(String[]::new))
             .withWhen(trigger(fields))
             .withFanOut(fanOut)
+            .with(TaskOption.PYTHON, PythonKeys.areIn(fields))
             .with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields)),
         fields);
   }
@@ -184,6 +193,12 @@ final class TaskReader {
     if (WAIT_FOR.isIn(fields) && !isSql(fields)) {
       return TaskKeys.WAIT_SETTINGS.contains(key);
     }
+    if (PythonKeys.areIn(fields)) {
+      return key.equals(TaskKeys.DATASOURCE) || !TaskKeys.SQL_OPTIONS.contains(key);
+    }
+    if (key.equals(TaskKeys.REQUIREMENTS)) {
+      return false;
+    }
     return key.equals(CONTAINER)
         ? COMMAND.isIn(fields) || SCRIPT.isIn(fields)
         : !TaskKeys.SQL_OPTIONS.contains(key) || isSql(fields);
@@ -233,7 +248,8 @@ final class TaskReader {
     if (given.isEmpty()) {
       if (!fields.hasUnknown()) {
         fields.report(
-            ErrorCode.JOB_MISSING_KEY, "has no action; add command, script, sql, job or wait-for");
+            ErrorCode.JOB_MISSING_KEY,
+            "has no action; add command, script, python, dbt, sql, job or wait-for");
       }
       return INVALID;
     }
@@ -245,8 +261,14 @@ final class TaskReader {
       rejectAny(
           fields, List.of(TaskKeys.SETUP, TaskKeys.PARALLEL, TaskKeys.RETRY), "requires \"sql\"");
     }
+    if (PythonKeys.areIn(fields)) {
+      return PythonKeys.read(fields, job);
+    }
+    rejectAny(fields, List.of(TaskKeys.REQUIREMENTS), "requires \"python\" or \"dbt\"");
     if (PARAMS.isIn(fields) && !JOB.isIn(fields)) {
-      PARAMS.reject(fields, "requires \"job\"; declare the job's own parameters at the top level");
+      PARAMS.reject(
+          fields,
+          "requires \"job\", \"python\" or \"dbt\"; declare the job's own parameters at the top level");
     }
     if (action.equals(COMMAND)) {
       return command(fields);
@@ -291,7 +313,7 @@ final class TaskReader {
           fields,
           "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
     }
-    return new Action.SubJob(FullName.in(namespace, JOB.get(fields)), PARAMS.get(fields));
+    return new Action.SubJob(FullName.in(namespace, JOB.get(fields)), TaskKeys.params(fields));
   }
 
   /** The target is read after the task's settings. */
@@ -391,7 +413,7 @@ final class TaskReader {
     // A container does not have the file's directory.
     String base = CONTAINER.isIn(fields) ? "" : directory;
     if (path.isEmpty()) {
-      return base;
+      return CONTAINER.isIn(fields) && PythonKeys.areIn(fields) && files.hasAssets() ? "." : base;
     }
     if (path.startsWith("/") && CONTAINER.isIn(fields)) {
       return path;

@@ -16,6 +16,7 @@ public final class JsonWriter {
               .collect(Collectors.joining(",", "{", "}"));
       case List<?> list ->
           list.stream().map(JsonWriter::of).collect(Collectors.joining(",", "[", "]"));
+      case YamlJson.Typed typed -> typed.json();
       default -> quote(value.toString());
     };
   }

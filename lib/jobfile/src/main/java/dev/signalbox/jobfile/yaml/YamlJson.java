@@ -6,6 +6,9 @@ import java.util.stream.Collectors;
 
 /** Converts the lists and maps that are values in a job file to JSON. */
 public final class YamlJson {
+  /** A value that the writers emit with its JSON type, instead of as a string. */
+  public record Typed(String json) {}
+
   private YamlJson() {}
 
   /** A list or a map becomes a string with its JSON. A scalar stays as it is. */
@@ -27,7 +30,7 @@ public final class YamlJson {
   }
 
   /** Only what JSON calls a number is one, so {@code 007} stays text. */
-  private static String json(YamlNode node) {
+  public static String json(YamlNode node) {
     return switch (node) {
       case YamlNode.Scalar scalar when scalar.isNull() -> "null";
       case YamlNode.Scalar scalar

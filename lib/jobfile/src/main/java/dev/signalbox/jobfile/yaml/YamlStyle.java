@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.yaml;
 
+import java.io.StringReader;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -21,6 +22,9 @@ public final class YamlStyle extends Representer {
   private YamlStyle(DumperOptions options) {
     super(options);
     representers.put(String.class, text -> scalar((String) text));
+    representers.put(
+        YamlJson.Typed.class,
+        typed -> new Yaml().compose(new StringReader(((YamlJson.Typed) typed).json())));
     multiRepresenters.put(
         List.class, list -> representSequence(Tag.SEQ, (List<?>) list, FlowStyle.FLOW));
   }

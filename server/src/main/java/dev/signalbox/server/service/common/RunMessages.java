@@ -19,6 +19,7 @@ import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Lateness;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Reuse;
@@ -59,6 +60,7 @@ public final class RunMessages {
   public static boolean isSmall(Run run) {
     JobSpec submitted = run.submission().spec();
     return run.tasks().size() <= SMALL_TASKS_MAX
+        && ChildTasks.count(run) <= SMALL_TASKS_MAX
         && Stream.concat(submitted.tasks().stream(), run.spec().tasks().stream())
                     .mapToLong(TaskSize::of)
                     .sum()
@@ -78,7 +80,7 @@ public final class RunMessages {
     for (int i = 0; i < tasks; i++) {
       message.addTasks(task(run, i, attemptsEach).setUpstreamFailed(upstreamFailed.get(i)));
     }
-    dev.signalbox.api.v1.Run without = message.build();
+    dev.signalbox.api.v1.Run without = message.addAllTasks(ChildMessages.all(run)).build();
     if (without.getSerializedSize() >= RESPONSE_BYTES_MAX) {
       return without;
     }

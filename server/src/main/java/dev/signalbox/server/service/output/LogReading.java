@@ -9,8 +9,10 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.core.output.WholeLines;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Change;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Nearest;
@@ -30,6 +32,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the log bytes of a run's attempts, in the order they were assigned. Used by one thread. */
 public final class LogReading {
@@ -47,6 +50,10 @@ public final class LogReading {
   /** By task: how many of its attempts were added to {@link #open}. */
   private final Map<Integer, Integer> added = new HashMap<>();
 
+  /** Set if the request names a child task, whose log is some lines of its task's. */
+  private final ChildTasks.@Nullable Found child;
+
+  private final Map<Integer, WholeLines> childLines = new HashMap<>();
   private final long openedNs = System.nanoTime();
   private Run run;
   private boolean ended;
@@ -61,12 +68,13 @@ public final class LogReading {
     this.runs = runs;
     this.output = output;
     this.pages = pages;
+    this.child = ChildTasks.find(run, request.getTask()).orElse(null);
     IntStream.range(0, run.tasks().size()).forEach(this::addAttempts);
   }
 
   public static LogReading of(
       Run run, LogsRequest request, RunFinder runs, OutputSource output, PageShare pages) {
-    if (!request.getTask().isEmpty()) {
+    if (!request.getTask().isEmpty() && ChildTasks.find(run, request.getTask()).isEmpty()) {
       var _ = taskIndex(run, request.getTask());
     }
     if (request.getAttempt() < 0) {
@@ -218,16 +226,17 @@ public final class LogReading {
   private Optional<LogChunk> chunk(Frame frame, Place place) {
     LogChunk.Builder chunk =
         LogChunk.newBuilder()
-            .setTask(run.taskSpec(place.task()).name())
+            .setTask(child == null ? run.taskSpec(place.task()).name() : child.name())
             .setAttempt(place.attempt());
     return switch (frame) {
       case Frame.Log log -> {
         Stream stream = log.stream() == StreamKind.STDOUT ? Stream.STDOUT : Stream.STDERR;
         boolean wanted =
             request.getStream() == Stream.STREAM_UNSPECIFIED || request.getStream() == stream;
-        yield wanted
-            ? Optional.of(chunk.setStream(stream).setData(ByteString.copyFrom(log.bytes())).build())
-            : Optional.empty();
+        ByteString data = wanted ? data(log, place) : ByteString.EMPTY;
+        yield data.isEmpty()
+            ? Optional.empty()
+            : Optional.of(chunk.setStream(stream).setData(data).build());
       }
       case Frame.Notice notice ->
           Optional.of(
@@ -244,10 +253,22 @@ public final class LogReading {
     };
   }
 
+  private ByteString data(Frame.Log log, Place place) {
+    if (child == null) {
+      return ByteString.copyFrom(log.bytes());
+    }
+    String prefix = child.child().logPrefix();
+    return ByteString.copyFromUtf8(
+        String.join(
+            "", childLines.computeIfAbsent(place.attempt(), _ -> new WholeLines(prefix)).add(log)));
+  }
+
   /** The requested attempts of a task, without the first so many. */
   private java.util.stream.Stream<Place> places(int task, int skipped) {
     boolean wanted =
-        request.getTask().isEmpty() || run.taskSpec(task).name().equals(request.getTask());
+        request.getTask().isEmpty()
+            || run.taskSpec(task).name().equals(request.getTask())
+            || (child != null && child.task() == task);
     return run.task(task).attempts().stream()
         .skip(skipped)
         .filter(

@@ -15,6 +15,7 @@ import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.text.Quoting;
@@ -118,10 +119,25 @@ final class OutputService {
             new MissingOutput(output).notice(target.run(), target.task(), target.number()));
   }
 
-  private LogWindow readLog(CallContext call, ReadLogRequest request)
+  /** The log of a child task is a part of its task's. */
+  private static ReadLogRequest ofParent(Run run, ReadLogRequest request) {
+    return ChildTasks.find(run, request.getTask())
+        .map(
+            found ->
+                request.toBuilder()
+                    .setTask(run.taskSpec(found.task()).name())
+                    .setAttempt(
+                        request.getAttempt() == 0 ? found.child().attempt() : request.getAttempt())
+                    .setLinePrefix(found.child().logPrefix())
+                    .build())
+        .orElse(request);
+  }
+
+  private LogWindow readLog(CallContext call, ReadLogRequest asked)
       throws IOException, InterruptedException {
-    Target target =
-        target(call.caller(), request.getRun(), request.getTask(), request.getAttempt());
+    Run run = runs.found(call.caller(), Role.VIEWER, asked.getRun());
+    ReadLogRequest request = ofParent(run, asked);
+    Target target = Target.of(run, request.getTask(), request.getAttempt());
     check(request);
     if (request.getWaitSeconds() == 0 || request.getFrom().isEmpty()) {
       return window(target, request);

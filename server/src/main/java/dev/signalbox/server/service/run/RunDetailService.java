@@ -13,9 +13,11 @@ import dev.signalbox.api.v1.TaskGraph;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Approvals;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
@@ -25,6 +27,7 @@ import dev.signalbox.jobfile.JobWriter;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
+import dev.signalbox.server.service.common.ChildMessages;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.RunFinder;
 import dev.signalbox.server.service.common.RunMessages;
@@ -33,6 +36,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 /** Reads runs in parts. All calls may read a disk. */
@@ -71,6 +75,10 @@ public record RunDetailService(RunFinder runs, RunService service) {
       }
     }
     TaskOutcomes.failures(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addFailures(brief(run, i)));
+    for (ChildTasks.Found found : ChildTasks.all(run)) {
+      String state = found.child().state().name();
+      summary.putTaskCounts(state, summary.getTaskCountsOrDefault(state, 0) + 1);
+    }
     TaskOutcomes.results(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addResults(brief(run, i)));
     IntStream.range(0, run.tasks().size())
         .filter(task -> Approvals.isOpen(run, task))
@@ -113,7 +121,8 @@ public record RunDetailService(RunFinder runs, RunService service) {
     int size = ListQueries.pageSize(request.getPageSize(), PAGE_DEFAULT);
     int first = first(request.getPageToken());
     Run run = runs.found(caller, Role.VIEWER, request.getRun());
-    int[] matching = matching(run, request);
+    List<Task> children = ChildMessages.all(run);
+    int[] matching = matching(run, children, request);
     BitSet upstreamFailed = TaskOutcomes.upstreamFailed(run);
     ListTasksResponse.Builder page = ListTasksResponse.newBuilder().setTotal(matching.length);
     int bytes = 0;
@@ -123,14 +132,17 @@ public record RunDetailService(RunFinder runs, RunService service) {
         break;
       }
       Task task =
-          RunMessages.task(run, index, Integer.MAX_VALUE)
-              .setUpstreamFailed(upstreamFailed.get(index))
-              .build();
+          index >= Bounds.TASKS_MAX
+              ? children.get(index - Bounds.TASKS_MAX)
+              : RunMessages.task(run, index, Integer.MAX_VALUE)
+                  .setUpstreamFailed(upstreamFailed.get(index))
+                  .build();
       bytes += task.getSerializedSize();
       page.addTasks(task);
     }
     if (!request.getName().isEmpty() && page.getTasksCount() > 0) {
-      page.setDefinition(definition(run, request.getName()));
+      String parent = page.getTasks(0).getChildOf();
+      page.setDefinition(definition(run, parent.isEmpty() ? request.getName() : parent));
     }
     return page.build();
   }
@@ -143,16 +155,25 @@ public record RunDetailService(RunFinder runs, RunService service) {
     return pageToken.isEmpty() ? 0 : Integer.parseInt(pageToken);
   }
 
-  private static int[] matching(Run run, ListTasksRequest request) {
+  /** Child tasks are numbered after the largest index that a task can have. */
+  private static int[] matching(Run run, List<Task> children, ListTasksRequest request) {
     List<TaskState> states = request.getStatesList().stream().map(RunDetailService::state).toList();
     String search = request.getSearch().toLowerCase(Locale.ROOT);
-    IntStream named =
-        request.getName().isEmpty()
-            ? IntStream.range(0, run.tasks().size())
-            : IntStream.of(run.spec().indexOf(request.getName())).filter(index -> index >= 0);
-    return named
-        .filter(task -> states.isEmpty() || states.contains(run.task(task).state()))
-        .filter(task -> run.taskSpec(task).name().toLowerCase(Locale.ROOT).contains(search))
+    BiPredicate<String, TaskState> matches =
+        (name, state) ->
+            (request.getName().isEmpty() || request.getName().equals(name))
+                && (states.isEmpty() || states.contains(state))
+                && name.toLowerCase(Locale.ROOT).contains(search);
+    return IntStream.concat(
+            IntStream.range(0, run.tasks().size())
+                .filter(task -> matches.test(run.taskSpec(task).name(), run.task(task).state())),
+            IntStream.range(0, children.size())
+                .filter(
+                    at ->
+                        matches.test(
+                            children.get(at).getName(),
+                            TaskState.valueOf(children.get(at).getState())))
+                .map(at -> Bounds.TASKS_MAX + at))
         .toArray();
   }
 

@@ -5,6 +5,7 @@ import com.google.re2j.PatternSyntaxException;
 import dev.signalbox.api.v1.ReadLogRequest;
 import dev.signalbox.core.text.Quoting;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Matches lines against a text or an RE2 expression. Used by one thread. */
@@ -21,6 +22,7 @@ public final class LineSearch {
   /** The UTF-8 bytes as Latin-1 characters, which lets the JDK's vectorised search find them. */
   private final String literal;
 
+  private final byte[] prefix;
   private final boolean ignoreCase;
   private final @Nullable Pattern expression;
 
@@ -34,6 +36,7 @@ public final class LineSearch {
           "the search has %d characters; the limit is %d"
               .formatted(search.length(), SEARCH_CHARS_MAX));
     }
+    prefix = request.getLinePrefixBytes().toByteArray();
     ignoreCase = request.getIgnoreCase();
     literal = fold(Slice.of(search.getBytes(StandardCharsets.UTF_8)));
     if (request.getRegex() && search.chars().anyMatch(c -> OPERATORS.indexOf(c) >= 0)) {
@@ -83,7 +86,7 @@ public final class LineSearch {
   }
 
   boolean isEmpty() {
-    return literal.isEmpty();
+    return literal.isEmpty() && prefix.length == 0;
   }
 
   boolean isSlow() {
@@ -92,11 +95,18 @@ public final class LineSearch {
 
   /** A fast check of many lines at once. False means that none of them matches. */
   boolean mayMatch(Slice lines) {
-    return expression != null || matches(lines);
+    return expression != null || contains(lines);
   }
 
-  boolean matches(Slice stored) {
-    if (isEmpty()) {
+  boolean matches(Slice line) {
+    return line.length() >= prefix.length
+        && Arrays.equals(
+            line.bytes(), line.from(), line.from() + prefix.length, prefix, 0, prefix.length)
+        && contains(line);
+  }
+
+  private boolean contains(Slice stored) {
+    if (literal.isEmpty()) {
       return true;
     }
     Slice line = withoutColours(stored);

@@ -268,6 +268,7 @@ public final class WorkerCalls implements AutoCloseable {
     requireOwn(
         call.caller(),
         switch (command) {
+          case Command.ReportChildren report -> report.key();
           case Command.ReportWaiting report -> report.key();
           case Command.ReportStarted report -> report.key();
           case Command.ReportEnded report -> report.key();

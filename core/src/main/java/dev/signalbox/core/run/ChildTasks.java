@@ -1,0 +1,82 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.TaskOption;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The rules of a run's {@link ChildTask}s. */
+public final class ChildTasks {
+  /** A child with its full name, and the index of its task. */
+  public record Found(String name, int task, ChildTask child) {}
+
+  private ChildTasks() {}
+
+  /** The task's children after a report. A restarted worker repeats all reports of an attempt. */
+  static List<ChildTask> merged(Run run, int task, List<ChildTask> reported) {
+    int attempt = run.liveAttempt(task).number();
+    Map<String, ChildTask> all = new LinkedHashMap<>();
+    run.task(task).children().forEach(child -> all.put(child.name(), child));
+    int most = Bounds.TASKS_MAX - count(run) + all.size();
+    for (ChildTask child : reported) {
+      ChildTask known = all.get(child.name());
+      if ((child.isReused() || child.attempt() == attempt)
+          && (known == null ? all.size() < most : replaces(child, known))) {
+        all.put(child.name(), child);
+      }
+    }
+    return List.copyOf(all.values());
+  }
+
+  private static boolean replaces(ChildTask child, ChildTask known) {
+    return child.attempt() > known.attempt()
+        || (child.attempt() == known.attempt() && child.state().terminal());
+  }
+
+  public static int count(Run run) {
+    return run.tasks().stream().mapToInt(task -> task.children().size()).sum();
+  }
+
+  /** As users see them: none is still running after its attempt. */
+  public static List<Found> all(Run run) {
+    List<Found> all = new ArrayList<>();
+    for (int task = 0; task < run.tasks().size(); task++) {
+      for (ChildTask child : run.task(task).children()) {
+        Attempt attempt = run.task(task).attempts().get(Math.max(0, child.attempt() - 1));
+        boolean interrupted = !child.state().terminal() && attempt.state().terminal();
+        all.add(
+            new Found(
+                run.taskSpec(task).name() + "." + child.name(),
+                task,
+                interrupted ? child.interrupted(attempt) : child));
+      }
+    }
+    return all;
+  }
+
+  /** An ordinary task of the same name hides a child. */
+  public static Optional<Found> find(Run run, String name) {
+    return name.isEmpty() || run.spec().indexOf(name) >= 0
+        ? Optional.empty()
+        : all(run).stream().filter(found -> found.name.equals(name)).findFirst();
+  }
+
+  /** The fingerprints of the work that the task's next attempt, or a retry, need not repeat. */
+  public static List<String> done(Run run, int task) {
+    if (!run.taskSpec(task).get(TaskOption.REPEAT).isNone()) {
+      return List.of();
+    }
+    List<ChildTask> children = run.task(task).children();
+    Reuse reuse = run.submission().origin().reuse();
+    // An attempt reports what it reuses before it runs anything, so its children are complete.
+    return children.isEmpty() && reuse != null
+        ? reuse.fingerprints(run.taskSpec(task).name())
+        : children.stream()
+            .filter(child -> child.state() == TaskState.SUCCEEDED)
+            .map(ChildTask::fingerprint)
+            .toList();
+  }
+}

@@ -1,0 +1,46 @@
+package dev.signalbox.server.service.common;
+
+import dev.signalbox.api.v1.Attempt;
+import dev.signalbox.api.v1.Task;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.TaskState;
+import java.util.List;
+
+/** Child tasks as the API's tasks. */
+public final class ChildMessages {
+  private ChildMessages() {}
+
+  public static List<Task> all(Run run) {
+    return ChildTasks.all(run).stream().map(found -> of(run, found)).toList();
+  }
+
+  private static Task of(Run run, ChildTasks.Found found) {
+    ChildTask child = found.child();
+    Task.Builder task =
+        Task.newBuilder()
+            .setName(found.name())
+            .setChildOf(run.taskSpec(found.task()).name())
+            .setKind(child.kind())
+            .setState(child.state().name())
+            .setBypassed(child.isReused())
+            .setUpstreamFailed(child.state() == TaskState.SKIPPED)
+            .setOptionalFailure(
+                child.state() == TaskState.FAILED
+                    && RunMessages.isOptionalFailure(run, found.task()))
+            .setMessage(child.isReused() ? "reused from an earlier run" : child.message());
+    if (!child.isReused() && child.state() != TaskState.SKIPPED) {
+      Attempt.Builder attempt =
+          task.addAttemptsBuilder()
+              .setNumber(child.attempt())
+              .setState(child.state().name())
+              .setCreateTime(RunMessages.time(child.startedMs()))
+              .setStartTime(RunMessages.time(child.startedMs()));
+      if (child.state().terminal()) {
+        attempt.setEndTime(RunMessages.time(child.startedMs() + child.durationMs()));
+      }
+    }
+    return task.build();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.signalbox.worker.python;
+
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.job.PythonTask;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.text.JsonArray;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+
+/** The script that runs a Python or dbt task: the runner's modules, and the task as literals. */
+public final class RunnerScript {
+  private static final String PACKAGE = "signalbox_runner";
+  private static final List<String> MODULES =
+      List.of("__init__", "call", "environment", "install", "dbt_nodes", "dbt_profile", "dbt_task");
+
+  /** Read when the first Python task starts. */
+  private static final class Head {
+    static final String TEXT =
+        source("bootstrap")
+            + "\nstart("
+            + dictionary(
+                MODULES,
+                module -> (PACKAGE + "." + module).replace(".__init__", ""),
+                module -> JsonArray.quoted(source(module)));
+  }
+
+  private RunnerScript() {}
+
+  /** Returns any other kind of task as it is. Its references must be resolved. */
+  public static TaskSpec replace(TaskSpec resolved, Run run, int index) {
+    PythonTask task = PythonTask.of(resolved).orElse(null);
+    if (task == null) {
+      return resolved;
+    }
+    // JSON's strings, and its arrays and objects of them, are valid Python.
+    String arguments =
+        String.join(
+            ",",
+            JsonArray.quoted(task.kind()),
+            dictionary(
+                task.options().entrySet(),
+                Map.Entry::getKey,
+                option -> JsonArray.quoted(option.getValue())),
+            dictionary(
+                task.params().entrySet(),
+                Map.Entry::getKey,
+                param ->
+                    JsonArray.of(
+                        List.of(
+                            param.getValue().text(),
+                            json(param.getKey(), param.getValue(), run, index)))),
+            JsonArray.of(ChildTasks.done(run, index)));
+    return resolved.withAction(new Action.Script(Head.TEXT + ",[" + arguments + "])\n"));
+  }
+
+  /** An argument that is one reference has the type of that value. */
+  private static String json(String name, PythonTask.Argument value, Run run, int index) {
+    if (value.json()) {
+      return value.text().isEmpty() ? "null" : new TypedValue(value.text(), ValueType.JSON).json();
+    }
+    TaskSpec spec = run.taskSpec(index);
+    String written = PythonTask.of(spec).orElseThrow().params().getOrDefault(name, value).text();
+    TypedValue typed = new TypedValue(value.text(), ValueType.UNKNOWN);
+    Matcher reference = Expression.BRACES.matcher(written);
+    Optional<Expression> expression =
+        reference.matches() ? Expression.parse(reference.group(1), spec) : Optional.empty();
+    if (expression.isPresent()) {
+      try {
+        typed = expression.get().evaluate(run.inputs(index), spec.get(TaskOption.READS));
+      } catch (Parameters.UnknownParameterException e) {
+        return JsonArray.quoted(value.text());
+      }
+    } else if (spec.get(TaskOption.TYPED_ITEMS)
+        && written.equals(spec.env().get(FanOut.VARIABLE))) {
+      typed = typed.structured();
+    }
+    return typed.type() == ValueType.UNKNOWN ? JsonArray.quoted(value.text()) : typed.json();
+  }
+
+  private static <T> String dictionary(
+      Collection<T> entries, Function<T, String> key, Function<T, String> literal) {
+    return entries.stream()
+        .map(entry -> JsonArray.quoted(key.apply(entry)) + ":" + literal.apply(entry))
+        .collect(Collectors.joining(",", "{", "}"));
+  }
+
+  private static String source(String module) {
+    try (InputStream in =
+        RunnerScript.class.getResourceAsStream("/" + PACKAGE + "/" + module + ".py")) {
+      return new String(Objects.requireNonNull(in, module).readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package dev.signalbox.worker.session;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.job.PythonTask;
+import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.output.WholeLines;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import dev.signalbox.worker.background.Uncaught;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds the child tasks of dbt attempts to a worker's reports. They are read from the attempt's
+ * output file, which every engine writes and a restarted worker finds again. An attempt's end is
+ * reported after all of its children.
+ */
+final class ChildTaskReports implements Reports {
+  private static final Logger LOG = LoggerFactory.getLogger(ChildTaskReports.class);
+  private static final long INTERVAL_MS = 500;
+
+  /** Limits the size of a command, and the time for which other orders wait. */
+  private static final int BATCH_BYTES = 256 * 1024;
+
+  private final WorkerContext context;
+  private final Reports reports;
+  private final Map<AttemptKey, OutputReader> readers = new ConcurrentHashMap<>();
+
+  ChildTaskReports(WorkerContext context, Reports reports) {
+    this.context = context;
+    this.reports = reports;
+  }
+
+  /** Does nothing for other kinds of task. */
+  void watch(WorkerPort.Held attempt) {
+    if (PythonTask.of(attempt.run().taskSpec(attempt.task()))
+        .filter(PythonTask::isDbt)
+        .isPresent()) {
+      readers
+          .computeIfAbsent(attempt.key(), key -> new OutputReader(key, attempt.task()))
+          .schedule();
+    }
+  }
+
+  void forget(AttemptKey key) {
+    readers.remove(key);
+  }
+
+  @Override
+  public CompletionStage<Decision> report(Command command) {
+    OutputReader reader =
+        command instanceof Command.ReportEnded end ? readers.get(end.key()) : null;
+    return reader == null
+        ? reports.report(command)
+        : reader.flush().thenCompose(_ -> reports.report(command));
+  }
+
+  @Override
+  public void grown(AttemptKey key, long bytes) {
+    reports.grown(key, bytes);
+    OutputReader reader = readers.get(key);
+    if (reader != null) {
+      reader.schedule();
+    }
+  }
+
+  private final class OutputReader {
+    private final AttemptKey key;
+    private final int task;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private CompletionStage<Boolean> lastFlush = CompletableFuture.completedStage(true);
+
+    // Used by one flush at a time.
+    private final WholeLines lines = new WholeLines("[");
+    private final List<ChildTask> unreported = new ArrayList<>();
+    private long offset;
+
+    OutputReader(AttemptKey key, int task) {
+      this.key = key;
+      this.task = task;
+    }
+
+    void schedule() {
+      if (!scheduled.getAndSet(true)) {
+        context.later().run(this::onTimer, INTERVAL_MS);
+      }
+    }
+
+    private void onTimer() {
+      scheduled.set(false);
+      if (readers.containsKey(key)) {
+        Uncaught.watch(
+            flush()
+                .exceptionally(
+                    _ -> {
+                      schedule();
+                      return false;
+                    }));
+      }
+    }
+
+    /** Completes when all that the file has is reported, and fails if a report does. */
+    synchronized CompletionStage<Boolean> flush() {
+      lastFlush =
+          lastFlush.exceptionally(_ -> false).thenComposeAsync(_ -> next(), context.orders());
+      return lastFlush;
+    }
+
+    private CompletionStage<Boolean> next() {
+      if (unreported.isEmpty() && !read()) {
+        return CompletableFuture.completedStage(true);
+      }
+      CompletionStage<?> sent =
+          unreported.isEmpty()
+              ? CompletableFuture.completedStage(true)
+              : reports.report(new Command.ReportChildren(key, unreported));
+      return sent.thenRun(unreported::clear).thenComposeAsync(_ -> next(), context.orders());
+    }
+
+    /** Returns whether the file had a further frame. */
+    private boolean read() {
+      long start = offset;
+      try (var in =
+          new DataInputStream(
+              new BufferedInputStream(Files.newInputStream(context.files().file(key, task))))) {
+        in.skipNBytes(offset);
+        while (offset - start < BATCH_BYTES) {
+          byte[] frame = new byte[Math.clamp(in.readInt(), 0, FrameCodec.FRAME_BYTES_MAX)];
+          in.readFully(frame);
+          lines
+              .add(FrameCodec.read(new ByteReader(frame)))
+              .forEach(line -> ChildTask.parse(line, key.number()).ifPresent(unreported::add));
+          offset += Integer.BYTES + (long) frame.length;
+        }
+      } catch (EOFException | NoSuchFileException e) {
+        LOG.trace("event=child-tasks-read attempt={} offset={}", key, offset);
+      } catch (IOException | ByteReader.MalformedException e) {
+        LOG.warn("event=child-tasks-unreadable attempt={} reason=\"{}\"", key, e.toString());
+      }
+      return offset > start;
+    }
+  }
+}

@@ -1,0 +1,40 @@
+#!/usr/bin/env python3
+"""The start of an attempt's script. The worker appends a call of `start`."""
+
+from __future__ import annotations
+
+import os
+import sys
+from importlib.machinery import ModuleSpec
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from types import ModuleType
+
+
+class SourceImporter:
+    """Imports modules from their source text."""
+
+    def __init__(self, sources: dict[str, str]) -> None:
+        self.sources = sources
+
+    def find_spec(self, name: str, path: object, target: object = None) -> ModuleSpec | None:
+        if name not in self.sources:
+            return None
+        return ModuleSpec(name, self, is_package="." not in name)  # type: ignore[arg-type]
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        name = module.__name__
+        exec(compile(self.sources[name], f"<{name}>", "exec"), vars(module))
+
+
+def start(sources: dict[str, str], arguments: list[object]) -> None:
+    # The multiprocessing module imports this script in its child processes.
+    if __name__ == "__main__":
+        if sys.path[0] == os.path.dirname(os.path.realpath(__file__)):
+            del sys.path[0]
+        sys.meta_path.insert(0, SourceImporter(sources))
+        __import__("signalbox_runner").main(*arguments)

@@ -1,0 +1,148 @@
+"""The nodes of a dbt manifest as child tasks: their names, fingerprints and log lines."""
+
+from __future__ import annotations
+
+import collections
+import datetime as dt
+import graphlib
+import hashlib
+import json
+import re
+import sys
+import threading
+import time
+from pathlib import Path
+from typing import Any
+
+from . import one_line
+
+_NAME_CHARS_MAX = 100
+_LINE_CHARS_MAX = 3_000
+_SUCCESSES = ("success", "pass", "warn", "no-op", "reused")
+_DEFINITION = ("raw_code", "config", "relation_name", "test_metadata", "given", "expect")
+
+
+def state_of(status: object) -> str:
+    if str(status) == "skipped":
+        return "SKIPPED"
+    return "SUCCEEDED" if str(status) in _SUCCESSES else "FAILED"
+
+
+def _hash(*parts: object) -> str:
+    return hashlib.sha256(json.dumps(parts, default=repr).encode()).hexdigest()[:16]
+
+
+class Nodes:
+    """Names and fingerprints, by unique id.
+
+    A fingerprint covers a node's definition, its macros, the settings and all nodes upstream. A
+    retry reuses a success only if it is the same, so a fix to an upstream model takes effect.
+    """
+
+    def __init__(self, manifest: Any, settings: object) -> None:
+        self._macros = manifest.macros
+        nodes = {**manifest.sources, **manifest.nodes}
+        for group in ("unit_tests", "functions", "exposures", "saved_queries"):
+            nodes.update(getattr(manifest, group, {}))
+        self._parents = {
+            key: sorted(nodes.keys() & node.depends_on_nodes) for key, node in nodes.items()
+        }
+        self.fingerprints: dict[str, str] = {}
+        for key in graphlib.TopologicalSorter(self._parents).static_order():
+            upstream = [self.fingerprints[parent] for parent in self._parents[key]]
+            self.fingerprints[key] = _hash(key, settings, upstream, self._definition(nodes[key]))
+        # dbt reports the end of each batch like that of its model.
+        self.batched = {
+            key
+            for key, node in nodes.items()
+            if getattr(node.config, "incremental_strategy", None) == "microbatch"
+        }
+        plain = {key: _name(node) for key, node in nodes.items() if key not in manifest.sources}
+        counts = collections.Counter(plain.values())
+        self.names = {
+            key: name if counts[name] == 1 else f"{name}-{_hash(key)[:6]}"
+            for key, name in plain.items()
+        }
+
+    def _definition(self, node: Any) -> list[object]:
+        macros: dict[str, str] = {}
+        pending = list(getattr(getattr(node, "depends_on", None), "macros", ()))
+        while pending:
+            macro = self._macros.get(pending.pop())
+            if macro and macro.unique_id not in macros:
+                macros[macro.unique_id] = macro.macro_sql
+                pending += macro.depends_on.macros
+        parts = [sorted(macros.items()), *(getattr(node, field, None) for field in _DEFINITION)]
+        if node.resource_type == "seed":
+            # dbt's own checksum of a large seed is only its path.
+            content = Path(node.root_path, node.original_file_path).read_bytes()
+            parts.append(hashlib.sha256(content).hexdigest())
+        return list(parts)
+
+    def reusable(self, selected: set[str], done: set[str]) -> list[str]:
+        """The selected nodes that have succeeded, and follow none that runs again."""
+        outdated = set()
+        for key, fingerprint in self.fingerprints.items():
+            runs = key in selected and fingerprint not in done
+            if runs or any(parent in outdated for parent in self._parents[key]):
+                outdated.add(key)
+        return [key for key in self.fingerprints if key in selected and key not in outdated]
+
+
+def _name(node: Any) -> str:
+    version = getattr(node, "version", None)
+    name = node.name if version is None else f"{node.name}_v{version}"
+    return re.sub(r"[^A-Za-z0-9_-]", "_", name)[:_NAME_CHARS_MAX]
+
+
+class Log:
+    """Writes dbt's events to standard output. The worker reads child tasks from these lines."""
+
+    def __init__(self, debug: bool) -> None:
+        self.nodes: Nodes | None = None
+        self._debug = debug
+        self._lock = threading.RLock()
+        self._starts: dict[str, float] = {}
+        self._states: dict[str, str] = {}
+        self._queries: dict[str, str] = {}
+
+    def on_event(self, event: Any) -> None:
+        """Called on dbt's threads."""
+        kind, node = event.info.name, getattr(event.data, "node_info", None)
+        key = node.unique_id if node and node.materialized != "ephemeral" else ""
+        with self._lock:
+            if kind == "NodeStart" and key not in self._states:
+                self.report(key, "RUNNING")
+            elif kind == "NodeFinished" and self.nodes and key not in self.nodes.batched:
+                self.finish(key, event.data.run_result)
+            elif event.info.level != "debug" or self._debug:
+                self._write(key, event.info.msg)
+            elif kind == "SQLQuery":
+                self._queries[key] = event.data.sql
+
+    def finish(self, key: str, result: Any) -> None:
+        state, query = state_of(result.status), self._queries.pop(key, "")
+        if state != self._states.get(key):
+            if state == "FAILED":
+                self._write(key, f"{result.message}\n{query and 'Last statement:'}\n{query}")
+            warning = "warning: " if str(result.status) == "warn" else ""
+            message = "" if str(result.message) == "None" else one_line(result.message)
+            self.report(key, state, result.execution_time, warning + message)
+
+    def report(self, key: str, state: str, seconds: float = 0, message: str = "") -> None:
+        if self.nodes and key in self.nodes.names:
+            self._states[key] = state
+            began = self._starts.setdefault(key, time.time() - seconds)
+            start = dt.datetime.fromtimestamp(began, dt.timezone.utc)
+            sys.stdout.write(
+                f"[{self.nodes.names[key]}] :: {state} {key.partition('.')[0]} "
+                f"{start.isoformat(timespec='milliseconds')[:-6]}Z {round(seconds * 1000)}ms "
+                f"{self.nodes.fingerprints[key]} {message[:_LINE_CHARS_MAX]}\n"
+            )
+
+    def _write(self, key: str, text: str) -> None:
+        name = self.nodes.names.get(key) if self.nodes else None
+        prefix = (f"[{name}] " if name else "") + time.strftime("%H:%M:%S ", time.gmtime())
+        for line in text.splitlines():
+            for at in range(0, len(line.rstrip()), _LINE_CHARS_MAX):
+                sys.stdout.write(f"{prefix}{line[at : at + _LINE_CHARS_MAX]}\n")

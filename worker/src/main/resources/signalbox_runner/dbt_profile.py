@@ -1,0 +1,51 @@
+"""Turns a task's data source into a dbt profile."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+from urllib.parse import parse_qsl, unquote, urlsplit
+
+from . import Options
+
+_POSTGRES_SETTINGS = ("sslmode", "sslcert", "sslkey", "sslrootcert", "user", "password", "host")
+
+
+def connection(url: str, options: Options) -> dict[str, str | int]:
+    """The settings of a target. Raises ValueError for other databases."""
+    kind, _, rest = url.partition(":")
+    if kind == "duckdb":
+        path = os.path.abspath(rest) if rest and ":" not in rest else rest or ":memory:"
+        return {"type": "duckdb", "path": path, "schema": options.get("schema") or "main"}
+    if kind not in ("postgresql", "postgres"):
+        raise ValueError(f'there is no generated profile for {kind}; name a "target" of your own')
+    parts = urlsplit(url)
+    query = dict(parse_qsl(parts.query))
+    search_path = query.get("options", "").partition("search_path=")[2].partition(" ")[0]
+    schema = query.get("currentSchema", search_path).partition(",")[0]
+    return {
+        "type": "postgres",
+        "host": parts.hostname or "localhost",
+        "port": parts.port or 5432,
+        "user": unquote(parts.username or os.environ.get("USER", "")),
+        "password": unquote(parts.password or ""),
+        "dbname": unquote(parts.path[1:]),
+        "schema": options.get("schema") or schema or "public",
+        **{name: query[name] for name in _POSTGRES_SETTINGS if name in query},
+    }
+
+
+def write(settings: dict[str, str | int], directory: str) -> list[str]:
+    """Writes profiles.yml, and returns the arguments that select it."""
+    target = {"threads": 4, **settings}
+    for name, value in settings.items():
+        if isinstance(value, str):
+            # So the file has no password, and no value is read as a template.
+            variable = "SIGNALBOX_DBT_" + name.upper()
+            os.environ[variable] = value
+            target[name] = "{{ env_var('" + variable + "') }}"
+    namespace = os.environ.get("SIGNALBOX_JOB", "").rpartition("/")[0] or "default"
+    profile = {"target": namespace, "outputs": {namespace: target}}
+    Path(directory, "profiles.yml").write_text(json.dumps({"signalbox": profile}))
+    return ["--profiles-dir", directory, "--profile", "signalbox", "--target", namespace]

@@ -1,0 +1,182 @@
+"""Finds a task's dependencies, and the cached virtual environment that has them.
+
+An environment is the directory KEY, which is complete once it has the file `ready`. Tasks hold a
+shared lock on KEY.use, which prevents eviction. A build holds KEY.build.
+"""
+
+from __future__ import annotations
+
+import codecs
+import fcntl
+import hashlib
+import os
+import pwd
+import sys
+
+from . import Options, one_line
+
+LOCK_FILES = ("uv.lock", "pylock.toml", "poetry.lock", "pdm.lock")
+
+
+def activate(options: Options) -> str | None:
+    """Returns the interpreter of the task's environment, or None if it has no dependencies."""
+    try:
+        source = _source(options)
+        if not source:
+            return None
+        home = os.path.join(_cache(), _key(source))
+        os.set_inheritable(lock(home + ".use", fcntl.LOCK_SH), True)
+        if not is_ready(home):
+            from . import install
+
+            install.build_once(home, source)
+        os.utime(home + "/ready")
+    except (OSError, ValueError) as error:
+        sys.exit(f"SB-EXEC-040: cannot install the dependencies: {one_line(error)}")
+    os.environ["VIRTUAL_ENV"] = home
+    os.environ["PATH"] = f"{home}/bin:{os.environ.get('PATH', os.defpath)}"
+    return home + "/bin/python"
+
+
+def is_ready(home: str) -> bool:
+    return os.path.exists(home + "/ready") and os.path.exists(home + "/bin/python")
+
+
+def lock(path: str, mode: int) -> int:
+    descriptor = os.open(path, os.O_CREAT | os.O_RDWR, 0o600)
+    fcntl.flock(descriptor, mode)
+    return descriptor
+
+
+def read(path: str) -> str:
+    """Also reads UTF-16, which `pip freeze >` writes in PowerShell."""
+    with open(path, "rb") as file:
+        data = file.read()
+    wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    text = data.decode("utf-16" if wide else "utf-8", "replace")
+    return text.removeprefix("\ufeff").replace("\r\n", "\n")
+
+
+def inline_metadata(script: str) -> str:
+    """The TOML of a script's metadata block (PEP 723); empty if it has none."""
+    block = ("\n" + read(script)).partition("\n# /// script\n")[2].partition("\n# ///")[0]
+    return "\n".join(line[2:] for line in block.splitlines())
+
+
+def _source(options: Options) -> str | None:
+    """The file that lists the dependencies."""
+    named = options.get("requirements")
+    if named == "none":
+        return None
+    if named:
+        if not os.path.isfile(named):
+            raise ValueError(f'{named} is not in the working directory; add it to "assets"')
+        return named
+    module = options.get("target", "").partition(":")[0]
+    script = module if module.endswith(".py") else module.replace(".", "/") + ".py"
+    if os.path.isfile(script) and inline_metadata(script):
+        return script
+    for directory in (options.get("project", ""), ""):
+        path = os.path.join(directory, "requirements.txt")
+        if os.path.isfile(path):
+            return path
+        path = os.path.join(directory, "pyproject.toml")
+        if os.path.isfile(path) and ("[project]" in read(path) or lock_file(path)):
+            return path
+    return None
+
+
+def lock_file(pyproject: str) -> str | None:
+    paths = (os.path.join(os.path.dirname(pyproject), name) for name in LOCK_FILES)
+    return next(filter(os.path.isfile, paths), None)
+
+
+def _cache() -> str:
+    directory = os.environ.get("SIGNALBOX_PYTHON_CACHE")
+    if not directory:
+        try:
+            # A UID without an account gets a new home for each attempt.
+            pwd.getpwuid(os.getuid())
+            directory = os.path.expanduser("~/.cache/signalbox/python")
+            os.makedirs(directory, 0o700, exist_ok=True)
+        except (KeyError, OSError):
+            parent = "/var/tmp" if os.access("/var/tmp", os.W_OK) else "/tmp"
+            directory = f"{parent}/signalbox-python-{os.getuid()}"
+            os.environ.setdefault("UV_NO_CACHE", "1")
+    os.makedirs(directory, 0o700, exist_ok=True)
+    if os.lstat(directory).st_uid != os.getuid():
+        raise ValueError(f"{directory} belongs to another user; set SIGNALBOX_PYTHON_CACHE")
+    return os.path.abspath(directory)
+
+
+def _key(source: str) -> str:
+    """A hash of all that decides what is installed. The working directory's path is no part."""
+    local: list[str] = []
+    if source.endswith(".py"):
+        listed = inline_metadata(source)
+    elif source.endswith(".toml"):
+        listed = "".join(read(path) for path in (source, lock_file(source)) if path)
+    else:
+        listed = "\n".join(requirement_lines(source, local)).replace(os.getcwd() + "/", "")
+    for marker in ('path = "', 'directory = "', 'editable = "'):
+        names = (rest.partition('"')[0] for rest in listed.split(marker)[1:])
+        local.extend(os.path.join(os.path.dirname(source), name) for name in names)
+    settings = sorted(
+        (name, value)
+        for name, value in os.environ.items()
+        if (name.startswith(("PIP_", "UV_")) and "CERT" not in name) or "${" + name + "}" in listed
+    )
+    namespace = os.environ.get("SIGNALBOX_JOB", "").rpartition("/")[0]
+    parts = (sys.version, os.path.realpath(sys.executable), namespace, settings, listed)
+    digest = hashlib.sha256(ascii(parts).encode())
+    for path in sorted({file for each in local for file in _files(each)}):
+        with open(path, "rb") as file:
+            digest.update(os.fsencode(path) + hashlib.sha256(file.read()).digest())
+    return digest.hexdigest()[:24]
+
+
+def _files(path: str) -> list[str]:
+    """The source files of a local package."""
+    if os.path.abspath(path) == os.getcwd():
+        # The project's own code is imported from the working directory.
+        return list(filter(os.path.isfile, ("pyproject.toml", "setup.py", "setup.cfg")))
+    if not os.path.isdir(path):
+        return [path] if os.path.isfile(path) else []
+    return [
+        file
+        for name in os.listdir(path)
+        if name[0] != "." and name not in ("build", "__pycache__") and ".egg-info" not in name
+        for file in _files(os.path.join(path, name))
+    ]
+
+
+def requirement_lines(path: str, local: list[str], depth: int = 0) -> list[str]:
+    """A requirements file with its includes, valid in any directory. Adds its paths to `local`."""
+    if depth > 20:
+        raise ValueError(f"{path} includes itself")
+    lines = []
+    for text in read(path).replace("\\\n", " ").splitlines():
+        line = (" " + text.expandtabs()).partition(" #")[0].strip()
+        option, value = _option(line)
+        beside = os.path.join(os.path.dirname(path), value)
+        if option == "-r" and "://" not in value:
+            lines += requirement_lines(beside, local, depth + 1)
+        elif option in ("-c", "-f") and os.path.exists(beside):
+            local += [beside] if option == "-c" or not os.path.isabs(beside) else []
+            lines.append(f"{option} {os.path.join(os.getcwd(), beside)}")
+        elif line:
+            # An editable installation would point into a deleted working directory.
+            lines.append(value if option == "-e" else line)
+            target = lines[-1].partition(";")[0].rpartition("@")[2].partition("[")[0].strip()
+            if "/" in target or target.endswith((".", ".whl", ".tar.gz", ".zip")):
+                local.append(target.removeprefix("file:"))
+    return lines
+
+
+def _option(line: str) -> tuple[str, str]:
+    """The short form of an option that takes a path, and the path."""
+    for long in ("--requirement", "--constraint", "--find-links", "--editable"):
+        for name in (long, long[1:3]):
+            if line.startswith(name):
+                return long[1:3], line[len(name) :].lstrip(" =")
+    return "", ""

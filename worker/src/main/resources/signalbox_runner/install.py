@@ -1,0 +1,163 @@
+"""Builds virtual environments with uv, or else with venv and pip, and evicts unused ones."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import shutil
+import subprocess
+import sys
+import time
+from pathlib import Path
+from typing import Any
+
+from . import environment
+
+ENVIRONMENTS_MAX = 20
+# Longer than a month, so that monthly jobs keep theirs.
+UNUSED_SECONDS_MAX = 45 * 24 * 3600
+
+
+def build_once(home: str, source: str) -> None:
+    try:
+        building = environment.lock(home + ".build", fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        print(f"Waiting for another task to install {source}", flush=True)
+        building = environment.lock(home + ".build", fcntl.LOCK_EX)
+    if not environment.is_ready(home):
+        print(f"Installing {source} in {home}", flush=True)
+        _remove(Path(home))
+        _evict(Path(home).parent)
+        try:
+            _Installer(home, building).install(source)
+        except (OSError, ValueError):
+            _remove(Path(home))
+            raise
+        Path(home, "ready").touch()
+    fcntl.flock(building, fcntl.LOCK_UN)
+
+
+class _Installer:
+    def __init__(self, home: str, lock: int) -> None:
+        self.home = home
+        self.lock = lock
+        self.uv = shutil.which("uv")
+
+    def install(self, source: str) -> None:
+        locked = environment.lock_file(source) if source.endswith(".toml") else None
+        if self.uv and locked and locked.endswith("uv.lock"):
+            options = ("--locked", "--no-dev", "--no-install-project", "--no-editable")
+            self._run(self.uv, "sync", *options, "--project", os.path.dirname(source) or ".")
+        elif source.endswith((".py", ".toml")):
+            project = _project(source)
+            self._create(project.get("requires-python"))
+            self._add(project.get("dependencies", []), _pins(locked) if locked else [])
+        else:
+            self._create(None)
+            self._add(environment.requirement_lines(source, []), [])
+        # After a power failure, the marker must not exist without the files.
+        with contextlib.suppress(OSError):
+            subprocess.run(["sync", "-f", self.home], check=False, capture_output=True)
+
+    def _create(self, python: str | None) -> None:
+        if self.uv:
+            wanted = python or sys.executable
+            self._run(self.uv, "venv", "--quiet", "--no-project", "--python", wanted, self.home)
+        else:
+            self._run(sys.executable, "-I", "-m", "venv", self.home)
+
+    def _add(self, requirements: list[str], constraints: list[str]) -> None:
+        python = self.home + "/bin/python"
+        command = [python, "-I", "-m", "pip", "--disable-pip-version-check", "install"]
+        if self.uv:
+            command = [self.uv, "pip", "install", "--python", python]
+        for option, lines in (("requirement", requirements), ("constraint", constraints)):
+            if lines:
+                file = Path(self.home, option + "s.txt")
+                file.write_text("\n".join(lines), "utf-8")
+                command += ["--" + option, str(file)]
+        if requirements:
+            self._run(*command)
+
+    def _run(self, *command: str) -> None:
+        lines = []
+        # The installer inherits the lock, so that no second build starts while an orphan writes.
+        with subprocess.Popen(
+            command,
+            env={**os.environ, "UV_PROJECT_ENVIRONMENT": self.home},
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            errors="replace",
+            pass_fds=[self.lock],
+        ) as process:
+            for line in process.stdout or ():
+                print(line, end="", flush=True)
+                lines.append(line)
+        if process.returncode:
+            errors = [at for at, line in enumerate(lines) if line.lower().startswith("error")]
+            cause = "".join(lines[errors[-1] :] if errors else lines[-12:])
+            raise ValueError(cause[:600] or f"{command[0]} ended with {process.returncode}")
+
+
+def _toml(text: str) -> dict[str, Any]:
+    try:
+        import tomllib
+    except ImportError:
+        raise ValueError("reading TOML needs Python 3.11; use requirements.txt") from None
+    return tomllib.loads(text)
+
+
+def _project(source: str) -> dict[str, Any]:
+    if source.endswith(".py"):
+        project = document = _toml(environment.inline_metadata(source))
+    else:
+        document = _toml(environment.read(source))
+        project = document.get("project", {})
+        if not project or "dependencies" in project.get("dynamic", []):
+            raise ValueError(f"{source} has no project.dependencies; export a requirements.txt")
+    # Ignoring these would install another package of the same name from the default index.
+    for tool in ("uv", "poetry", "pdm"):
+        if {"source", "sources", "index"} & document.get("tool", {}).get(tool, {}).keys():
+            raise ValueError(
+                f"{source} names package sources; use uv with uv.lock, or a requirements.txt"
+            )
+    return project
+
+
+def _pins(path: str) -> list[str]:
+    """The versions of a lock file, as constraints."""
+    document = _toml(environment.read(path))
+    pins = []
+    for package in document.get("package") or document.get("packages", []):
+        marker = package.get("marker") or package.get("markers") or ""
+        if isinstance(marker, dict):
+            marker = marker.get("main", "")
+        for each in package.get("resolution-markers", [marker]) if "version" in package else ():
+            pins.append(f"{package['name']}=={package['version']}" + (each and f" ; {each}"))
+    return pins
+
+
+def _evict(cache: Path) -> None:
+    """Makes room for one more environment. Those in use stay."""
+    homes = [lock.with_suffix("") for lock in cache.glob("*.use")]
+    used = sorted(((_last_use(home), home) for home in homes if home.exists()), reverse=True)
+    for rank, (last, home) in enumerate(used, 1):
+        if rank >= ENVIRONMENTS_MAX or time.time() - last > UNUSED_SECONDS_MAX:
+            with contextlib.suppress(OSError), open(f"{home}.use", "a") as lock:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                _remove(home)
+
+
+def _last_use(home: Path) -> float:
+    try:
+        return (home / "ready").stat().st_mtime
+    except OSError:
+        return 0
+
+
+def _remove(home: Path) -> None:
+    (home / "ready").unlink(missing_ok=True)
+    if home.exists():
+        shutil.rmtree(home)
