@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
@@ -240,7 +241,9 @@ public final class RetryPlanner {
   private Reuse.Result run(int task, Optional<Reuse.Result> recorded, boolean isChosen) {
     TaskSpec spec = trial.taskSpec(task);
     if (chosen.isEmpty() && !stale.get(task)) {
-      earlier.checkpointFor(spec).ifPresent(statement -> checkpoints.put(spec.name(), statement));
+      earlier
+          .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task)))
+          .ifPresent(statement -> checkpoints.put(spec.name(), statement));
     }
     // A new task does not undo the successes that follow it.
     boolean onlyRepeated =

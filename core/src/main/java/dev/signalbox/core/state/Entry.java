@@ -288,6 +288,9 @@ public record Entry(long timeMs, List<Command> commands) {
   }
 
   private static void writeValue(Command.ShareValue c, ByteWriter out) {
+    if (c.kind() == SharedValue.Kind.DATA_SOURCE) {
+      out.uses(Feature.ENVIRONMENTS);
+    }
     String text = c.text();
     out.u8(text == null ? DELETE_VALUE : SHARE_VALUE).u8(c.kind().ordinal());
     out.string(c.name()).string(c.author()).string(text == null ? "" : text);

@@ -1,6 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.access.Bindings;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunEvent;
@@ -81,7 +83,7 @@ final class Step {
     if (engines.concern(run.spec().queue())) {
       run = run.with(engines.applyTo(run.spec(), 0));
     }
-    emit(new RunEvent.RunSubmitted(run));
+    emit(new RunEvent.RunSubmitted(Bindings.apply(run, state.values(), state.level())));
     begun.accept(id);
     if (variables.problem().isEmpty()) {
       rulesOf(id).begin();
@@ -106,8 +108,12 @@ final class Step {
 
   /** The new tasks only: the others stay where they are, also if the default has changed. */
   private RunEvent withEngines(RunEvent.TasksMade made) {
-    int before = state.run(made.run()).orElseThrow().tasks().size();
-    return new RunEvent.TasksMade(made.run(), state.lines().engines().applyTo(made.spec(), before));
+    Run run = state.run(made.run()).orElseThrow();
+    int before = run.tasks().size();
+    JobSpec placed = state.lines().engines().applyTo(made.spec(), before);
+    return new RunEvent.TasksMade(
+        made.run(),
+        Bindings.apply(placed, before, run.submission().params(), state.values(), state.level()));
   }
 
   Decision accepted() {
