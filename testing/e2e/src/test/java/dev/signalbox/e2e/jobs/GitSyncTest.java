@@ -1,0 +1,223 @@
+package dev.signalbox.e2e.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.ApplyJobsRequest;
+import dev.signalbox.api.v1.ApplyJobsResponse;
+import dev.signalbox.api.v1.GetJobRequest;
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.api.v1.JobServiceGrpc;
+import dev.signalbox.api.v1.JobVersion;
+import dev.signalbox.api.v1.KeptJob;
+import dev.signalbox.api.v1.ListRequest;
+import dev.signalbox.api.v1.Policy;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetValueRequest;
+import dev.signalbox.api.v1.SignalboxGrpc;
+import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.GitServer;
+import dev.signalbox.e2e.support.SecuredServer;
+import dev.signalbox.e2e.support.Shell;
+import io.grpc.Channel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Git syncs on a secured server. Each test has its own namespace, editor and repository. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class GitSyncTest {
+  private static final String SYNC = "sync-shop-jobs";
+
+  private SecuredServer server;
+  private GitServer git;
+  private String namespace;
+  private String editor;
+  private Channel channel;
+  private int tests;
+
+  @BeforeAll
+  void start(@TempDir Path temp) throws Exception {
+    Shell.assumeInstalled("git");
+    server = SecuredServer.start(temp.resolve("data"));
+    channel = server.channel(server.admin);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void createRepository(@TempDir Path temp) throws Exception {
+    tests++;
+    namespace = "team" + tests;
+    editor = server.token(namespace, "editor:" + namespace);
+    git = new GitServer(temp);
+    git.push("mkdir jobs; echo 'script: exit 1' >jobs/a.yaml; echo 'script: echo' >jobs/b.yaml");
+    setToken(GitServer.TOKEN);
+  }
+
+  @AfterEach
+  void closeRepository() {
+    git.close();
+  }
+
+  @Test
+  void commitsChangeOnlyTheJobsOfTheirSync() throws Exception {
+    apply("manual", "script: echo\n");
+    apply("b", "script: echo\n");
+    String first = git.push("");
+    assertThat(sync(0)).contains(first).containsPattern("new +" + full("a"));
+    Run failed = run(RunRequest.newBuilder().setJob(full("a")));
+    assertThat(failed.getCommit()).isEqualTo(first);
+
+    String second =
+        git.push(
+            "git tag main; rm jobs/b.yaml; seq 500000 >data; echo '{assets: {root: .., paths: [data]}, script: grep -q 500000 $SIGNALBOX_ASSETS/data}' >jobs/a.yaml");
+    assertThat(sync(0)).containsPattern("deleted +" + full("b") + "\n");
+    git.push("touch README");
+    assertThat(runSync().getTasks(0).getValuesMap()).containsEntry("unchanged", "1");
+    assertThat(job("a").getVersionsList())
+        .map(JobVersion::getCommit)
+        .containsExactly(second, first);
+    assertThat(job("manual").getSyncedBy()).isEmpty();
+    assertThat(cli(0, "job", "history", "a")).contains(second.substring(0, 12));
+    assertThat(server.cli(server.admin, "audit", "--json").out()).contains(second);
+
+    var retry = RunRequest.newBuilder().setRetry(failed.getId());
+    assertThat(run(retry).getCommit()).isEqualTo(first);
+    retry.getRetryOptionsBuilder().setLatest(true);
+    assertThat(run(retry))
+        .extracting(Run::getState, Run::getCommit)
+        .containsExactly("SUCCEEDED", second);
+  }
+
+  @Test
+  void anInvalidCommitChangesNothing() throws Exception {
+    server.setPolicy(
+        Policy.newBuilder().setNamespace(namespace).setUser("server").addEngines("process"));
+    sync(0);
+    Path outside = Files.writeString(git.work.resolveSibling("outside"), "private");
+    git.push(
+        "echo 'script: echo changed' >jobs/a.yaml; rm jobs/b.yaml; ln -s "
+            + outside
+            + " jobs/link");
+    assertRejected("tasks: [", "jobs/c.yaml:");
+    assertRejected("{namespace: other, script: echo}", "other");
+    assertRejected("{assets: [link], script: echo}", "outside");
+    assertRejected("{queue: other/fast, script: echo}", "SB-AUTH-403");
+    assertRejected("sql: SELECT 1", "SB-POLICY-403");
+    assertRejected("{name: " + SYNC + ", script: echo}", "cannot define or replace");
+    assertThat(cli(1, "job", "sync", git.bare.toString())).contains("on the server's disk");
+  }
+
+  private void assertRejected(String document, String why) throws Exception {
+    String commit = git.push("echo '" + document + "' >jobs/c.yaml");
+    Run run = runSync();
+    assertThat(run.getState()).isEqualTo("FAILED");
+    assertThat(run.getMessage()).contains(why, commit.substring(0, 12));
+    assertThat(List.of(job("a"), job("b"))).allMatch(job -> job.getVersion() == 1);
+  }
+
+  @Test
+  void onlyTheRegisteredSyncChangesItsJobs() throws Exception {
+    sync(0);
+    git.push("echo 'script: echo changed' >jobs/a.yaml");
+    assertThat(sync(1, "--name", "second")).contains("SB-SYNC-409");
+    assertThat(run(RunRequest.newBuilder().setDocument(job(SYNC).getDocument())).getMessage())
+        .contains("registered sync");
+    setToken("an-expired-token");
+    assertThat(sync(1))
+        .contains("SB-SYNC-502", "Authentication failed")
+        .doesNotContain("an-expired-token");
+    assertThat(job("a").getVersion()).isEqualTo(1);
+    assertThat(apply("a", "script: echo fix").getWarnings(0)).contains("next commit replaces");
+  }
+
+  @Test
+  void aScheduledSyncFetchesOnlyNewCommits() throws Exception {
+    sync(0, "--every", "1s");
+    String commit = git.push("echo 'script: echo changed' >jobs/a.yaml");
+    Await.until("the commit is applied", () -> job("a").getCommit().equals(commit));
+    var api = SignalboxGrpc.newBlockingStub(channel);
+    Await.until(
+        "a run has nothing to apply",
+        () ->
+            api.list(ListRequest.newBuilder().setName(full(SYNC)).build()).getRunsList().stream()
+                .map(
+                    run ->
+                        api.get(GetRequest.newBuilder().setRun(run.getId()).build())
+                            .getTasks(0)
+                            .getValuesMap()
+                            .keySet())
+                .anyMatch(Set.of("commit", "applied")::equals));
+    assertThat(sync(2, "--username", "other")).contains("--every off");
+    cli(0, "job", "delete", SYNC);
+    assertThat(job("a").getVersion()).isEqualTo(2);
+  }
+
+  private String full(String name) {
+    return namespace + "/" + name;
+  }
+
+  private void setToken(String value) {
+    var _ =
+        SecretServiceGrpc.newBlockingStub(channel)
+            .set(SetValueRequest.newBuilder().setName(full("git")).setValue(value).build());
+  }
+
+  private ApplyJobsResponse apply(String name, String text) {
+    return JobServiceGrpc.newBlockingStub(channel)
+        .apply(
+            ApplyJobsRequest.newBuilder()
+                .addDocuments(JobDocument.newBuilder().setName(full(name)).setText(text))
+                .build());
+  }
+
+  private KeptJob job(String name) {
+    return JobServiceGrpc.newBlockingStub(channel)
+        .get(GetJobRequest.newBuilder().setJob(full(name)).build());
+  }
+
+  private Run runSync() throws Exception {
+    return run(RunRequest.newBuilder().setJob(full(SYNC)));
+  }
+
+  private Run run(RunRequest.Builder request) throws Exception {
+    var api = SignalboxGrpc.newBlockingStub(channel);
+    GetRequest get = GetRequest.newBuilder().setRun(api.run(request.build()).getId()).build();
+    Await.until("the run has ended", () -> api.get(get).hasEndTime());
+    return api.get(get);
+  }
+
+  private String sync(int exitCode, String... options) throws Exception {
+    var command =
+        Stream.of("job", "sync", git.url(), "--ref=main", "--path=jobs/", "--token-secret=git");
+    return cli(exitCode, Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+  }
+
+  private String cli(int exitCode, String... words) throws Exception {
+    var result =
+        server.cli(
+            editor,
+            Stream.concat(Stream.of(words), Stream.of("-n", namespace)).toArray(String[]::new));
+    assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
+    return result.out() + result.err();
+  }
+}
