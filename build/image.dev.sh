@@ -104,6 +104,7 @@ dist_image() {
   if [[ ! $file -nt $packages/tree.key ]]; then
     image_requires busybox busybox-static
     image_requires curl curl
+    image_requires git git
     command -v tini >/dev/null || image_requires catatonit catatonit
     # The machine's own bundle may contain private CAs.
     [[ -d /usr/share/ca-certificates/mozilla ]] ||
@@ -123,9 +124,9 @@ dist_image() {
 }
 
 # Scripts tend to use GNU's options, so these tools are the machine's and not BusyBox's.
-image_tools=(bash sh awk base64 basename cat chmod chown cmp comm cp curl cut date dd df diff dirname du env expr find getent grep gzip head id
+image_tools=(bash sh awk base64 basename cat chmod chown cmp comm cp curl cut date dd df diff dirname du env expr find getent git grep gzip head id
   join ln ls md5sum mkdir mktemp mv nohup od paste printenv printf readlink realpath rm sed seq setpriv setsid sha256sum sleep sort split
-  stat stty tac tail tar tee timeout touch tr uniq wc xargs)
+  ssh stat stty tac tail tar tee timeout touch tr uniq wc xargs)
 
 image_system() { # ROOT
   local name path programs=() libraries libc
@@ -138,6 +139,11 @@ image_system() { # ROOT
   done
   image_busybox "$1"
   programs+=("$(command -v busybox)")
+  path=$("$1/usr/bin/git" --exec-path)
+  image_copy "$1" "$path/git-remote-http"
+  ln -s git-remote-http "$1$path/git-remote-https"
+  ln -s git "$1/usr/bin/git-upload-pack"
+  programs+=("$path/git-remote-http")
   libraries=$(image_libraries "$packages" "${programs[@]}" \
     "$tree"/lib/signalbox/{lib/lib*.so*,runtime/{bin/java,lib/lib{zip,net,nio}.so,lib/server/libjvm.so}})
   libc=$(grep -m 1 '/libc\.so' <<<"$libraries")

@@ -98,7 +98,7 @@ class GitSyncTest {
         .containsExactly(second, first);
     assertThat(job("manual").getSyncedBy()).isEmpty();
     assertThat(cli(0, "job", "history", "a")).contains(second.substring(0, 12));
-    assertThat(server.cli(server.admin, "audit", "--json").out()).contains(second);
+    assertThat(server.cli(server.admin, "audit", "list", "--json").out()).contains(second);
 
     var retry = RunRequest.newBuilder().setRetry(failed.getId());
     assertThat(run(retry).getCommit()).isEqualTo(first);
