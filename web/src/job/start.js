@@ -60,7 +60,8 @@ export function ParameterField({ parameter, value, onValue }) {
   ];
   // A single-line input would drop line breaks, and a date input would hide what is not a date.
   const hidden = type === 'date' && initial && new Date(initial).toJSON()?.slice(0, 10) !== initial;
-  const input = options || hidden ? {} : `${initial}${preset}`.includes('\n') ? { rows: 4 } : INPUTS[type];
+  const variable = /\$\{vars\./.test(initial);
+  const input = options || hidden || variable ? {} : `${initial}${preset}`.includes('\n') ? { rows: 4 } : INPUTS[type];
   const notes = [preset === undefined && 'Required.', help, ...hints(parameter)].filter(Boolean).join(' ');
   return html`<${Field} label=${name} help=${notes} value=${value} onValue=${onValue} options=${options}
     required=${preset === undefined || (preset !== '' && Object.hasOwn(INPUTS, type))} ...${input} />`;

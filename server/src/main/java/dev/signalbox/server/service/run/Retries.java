@@ -279,7 +279,8 @@ final class Retries {
           .forEach(
               (name, value) -> {
                 if (!isWhole() && !value.equals(job.params().getOrDefault(name, value))) {
-                  params.putIfAbsent(name, value);
+                  params.putIfAbsent(
+                      name, before.submission().effectiveParams().getOrDefault(name, value));
                 }
               });
       params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
