@@ -29,6 +29,7 @@ import dev.signalbox.worker.engine.Engine;
 import dev.signalbox.worker.engine.LeaseDeadline;
 import dev.signalbox.worker.engine.LeasePeriod;
 import dev.signalbox.worker.engine.Transfer;
+import dev.signalbox.worker.python.RunnerScript;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +66,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   private static final long START_REPORT_MS = 10;
 
   private final WorkerContext context;
-  private final Reports reports;
+  private final ChildTaskReports reports;
   private final Map<String, Engine> engines = new HashMap<>();
   // Ends that are being reported, so that an engine that repeats itself makes no second report.
   private final Set<AttemptKey> ending = ConcurrentHashMap.newKeySet();
@@ -92,7 +93,7 @@ public final class Worker implements WorkerPort, AttemptListener {
   public Worker(WorkerContext context, Reports reports, LeaseDeadline lease) {
     this.lease = lease;
     this.context = context;
-    this.reports = reports;
+    this.reports = new ChildTaskReports(context, reports);
     this.deadlines = new Deadlines(context, this::timedOut);
   }
 
@@ -158,6 +159,7 @@ public final class Worker implements WorkerPort, AttemptListener {
               waits.remove(key);
               deadlines.end(key);
               resumable.remove(key);
+              reports.forget(key);
               Engine place = places.remove(key);
               if (place != null) {
                 how.accept(place, key);
@@ -204,6 +206,7 @@ public final class Worker implements WorkerPort, AttemptListener {
 
   private void assign(Held attempt, Engine place) {
     places.put(attempt.key(), place);
+    reports.watch(attempt);
     if (attempt.run().taskSpec(attempt.task()).get(TaskOption.EXPRESSIONS)) {
       resumable.add(attempt.key());
     }
@@ -308,7 +311,7 @@ public final class Worker implements WorkerPort, AttemptListener {
     try {
       Map<String, String> params = run.inputs(attempt.task());
       TaskSpec task =
-          Parameters.resolve(spec, params)
+          RunnerScript.replace(Parameters.resolve(spec, params), run, attempt.task())
               .withEnv(Parameters.environment(spec, params, secrets.values()));
       var output = context.files().file(key, attempt.task());
       assign(attempt, place);
