@@ -1,6 +1,7 @@
 import { html } from '../core/html.js';
 import { AuditLog } from './audit.js';
 import { TabbedPage } from './cluster.js';
+import { DataSources } from './sources.js';
 import { Tokens } from './tokens.js';
 import { Secrets, Variables } from './values.js';
 
@@ -9,6 +10,7 @@ export function AdminPage({ tab }) {
   const tabs = [
     ['', 'Variables', Variables],
     ['secrets', 'Secrets', Secrets],
+    ['sources', 'Data sources', DataSources],
     ['tokens', 'Tokens', Tokens],
     ['audit', 'Audit log', AuditLog],
   ];

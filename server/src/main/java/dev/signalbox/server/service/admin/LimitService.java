@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.Namespace;
 import dev.signalbox.api.v1.Queue;
 import dev.signalbox.api.v1.SetNamespaceRequest;
 import dev.signalbox.api.v1.SetQueueRequest;
+import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.auth.Grants;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
@@ -33,6 +34,7 @@ import dev.signalbox.server.service.common.OwnWrites;
 import dev.signalbox.server.service.common.Roles;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Queues and namespaces. All of it may wait for other members. */
 public record LimitService(ReplicatedState replica, Proposals proposals) {
@@ -117,11 +119,15 @@ public record LimitService(ReplicatedState replica, Proposals proposals) {
     replica
         .read(state -> state.lines().namespaceCounts())
         .forEach(each -> all.put(each.name(), each));
-    for (RegisteredJob job : replica.jobs().all()) {
-      all.computeIfAbsent(
-          FullName.namespace(job.name()),
-          name -> new NamespaceCounts(name, NamespaceLine.WEIGHT_DEFAULT, 0, 0));
-    }
+    Stream.concat(
+            replica.jobs().all().stream().map(RegisteredJob::name),
+            replica.values().all(SharedValue.Kind.DATA_SOURCE).stream().map(SharedValue::name))
+        .map(FullName::namespace)
+        .forEach(
+            namespace ->
+                all.computeIfAbsent(
+                    namespace,
+                    name -> new NamespaceCounts(name, NamespaceLine.WEIGHT_DEFAULT, 0, 0)));
     all.keySet().removeIf(name -> !caller.grants().allows(Role.VIEWER, name));
     ListNamespacesResponse.Builder answer = ListNamespacesResponse.newBuilder();
     for (NamespaceCounts each : all.values()) {

@@ -262,6 +262,20 @@ final class UiAccessTest {
   }
 
   @Test
+  void anEditorManagesDataSources() throws Exception {
+    Page page = open("admin/sources", server.token("engineer", "editor:etl"), Ui.NARROW_DARK);
+    button(page, "New data source").click();
+    dialog(page).getByLabel("Name").fill("warehouse");
+    dialog(page).getByLabel("URL").fill("duckdb::memory:");
+    confirm(page, "Save");
+    expect(role(page, AriaRole.ROW, "warehouse")).containsText("duckdb::memory:");
+    Ui.assertSound(CHROMIUM, page);
+    button(page, "Delete warehouse").click();
+    confirm(page, "Delete");
+    assertThat(rest("GET", "dataSources?namespace=etl", "")).doesNotContain("warehouse");
+  }
+
+  @Test
   void aNamespacesAdminManagesValuesAndTokensAndSeesThatInTheAuditLog() throws Exception {
     Page page = open("admin", server.token("owner", "admin:etl"), Ui.NARROW_DARK);
     button(page, "New variable").click();
