@@ -168,6 +168,21 @@ def test_registered_job_takes_namespace_and_parameters(server, tmp_path):
         assert client.submit_job({"script": "true"}).info().name == "etl/job"
 
 
+def test_event_starts_only_the_jobs_of_the_clients_namespace(server, tmp_path):
+    file = tmp_path / "listener.yaml"
+    file.write_text("on: arrived\nparams: {n: {type: integer}}\nscript: exit")
+    for namespace in ("dev", "prod"):
+        cli("job", "apply", file, "-n", namespace, "--server", server.address)
+
+    with signalbox.Client(server.address, namespace="dev") as client:
+        runs = client.send_event("arrived", {"n": 1}, event_id="first")
+        assert list(runs) == ["dev/listener"]
+        both = client.send_event("arrived", {"n": 1}, event_id="first", namespace="")
+        assert both.items() > runs.items()
+        with pytest.raises(errors.InvalidRequest, match="dev/listener"):
+            client.send_event("arrived", {"n": "many"})
+
+
 def test_failed_run_continues_with_the_corrected_job(client, server, tmp_path):
     def apply(load):
         file = tmp_path / "repaired.yaml"

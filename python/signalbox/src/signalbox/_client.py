@@ -66,6 +66,22 @@ class Client(_operations.ClientBase):
         """Starts a run of a registered job."""
         return self._submit(_requests.registered(self.namespace, job, options))
 
+    def send_event(
+        self,
+        event: str,
+        fields: Mapping[str, object] | None = None,
+        *,
+        event_id: str | None = None,
+        namespace: str | None = None,
+    ) -> dict[str, str]:
+        """Sends an event, and returns the ids of its runs by job. Raises if one cannot start.
+
+        `namespace` defaults to the client's. If it is empty, all namespaces get the event.
+        """
+        to = self.namespace if namespace is None else namespace
+        steps = _operations.send_event(self._link, to, event, fields, event_id)
+        return _steps.run(steps)
+
     def list_runs(
         self, job: str | None = None, *, unresolved: bool = False, limit: int = 50
     ) -> list[RunInfo]:

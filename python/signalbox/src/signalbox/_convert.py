@@ -34,7 +34,7 @@ def status(message: Any) -> models.Status:
 def run_info(run: Any) -> models.RunInfo:
     return models.RunInfo(
         **_copy(run, "id name state message queue priority cause started_by"),
-        **_copy(run, "job_version retry_of repaired_by unresolved"),
+        **_copy(run, "job_version retry_of repaired_by unresolved commit"),
         params=dict(run.params),
         tasks=tuple(map(_task_info, run.tasks)),
         create_time=_time(run, "create_time"),

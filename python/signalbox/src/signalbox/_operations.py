@@ -141,6 +141,23 @@ def attach(link: Link, namespace: str, run: str) -> Steps[Handle]:
     return Handle(link, found.id, token, start=found.id, existing=True, may_expire=True)
 
 
+def send_event(
+    link: Link, namespace: str, event: str, fields: Mapping[str, object] | None, key: str | None
+) -> Steps[dict[str, str]]:
+    if namespace:
+        yield from require_level_4(link, "events for one namespace")
+    key = key or f"python-{uuid.uuid4()}"
+    texts = _requests.texts("fields", fields)
+    request = {"event": event, "fields": texts, "id": key, "namespace": namespace}
+    started = (yield from link.call("JobService/SendEvent", request)).started
+    if any(each.error for each in started):
+        outcomes = "; ".join(f"{each.job}: {each.error or each.run}" for each in started)
+        raise errors.InvalidRequest(
+            "SB-SPEC-400", f"not all jobs of the event with event_id={key!r} started: {outcomes}"
+        )
+    return {each.job: each.run for each in started}
+
+
 def server_info(link: Link) -> Steps[ServerInfo]:
     info = yield from link.call("Signalbox/GetServerInfo", {})
     return _convert.server_info(info, link.ui_url)

@@ -70,6 +70,8 @@ class RunInfo:
     """The later run that has done this run's work successfully."""
     unresolved: bool = False
     """The run has failed, and no later run has repaired or repeated it."""
+    commit: str = ""
+    """The git commit that the job's version was deployed from."""
 
     @property
     def done(self) -> bool:

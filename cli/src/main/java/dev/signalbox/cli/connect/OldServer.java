@@ -1,8 +1,10 @@
 package dev.signalbox.cli.connect;
 
+import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.api.v1.ListJobsRequest;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.PlanRetryRequest;
@@ -14,6 +16,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.level.FeatureLevel;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * Detects requests that the server is too old for. Protobuf ignores unknown fields, so an old
@@ -34,6 +38,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class OldServer implements ClientInterceptor {
   private static final int PROBE_SECONDS = 10;
+
+  /** An older server would open a database with that literal name. */
+  private static final Pattern VARIABLE_SOURCE =
+      Pattern.compile("\\bdatasource\"?:\\s*[^\\s,]*\\$\\{vars\\.");
 
   @Override
   public <Q, A> ClientCall<Q, A> interceptCall(
@@ -76,11 +84,25 @@ public final class OldServer implements ClientInterceptor {
     return List.copyOf(used.keySet());
   }
 
+  private static boolean hasVariableSource(JobDocument document) {
+    return VARIABLE_SOURCE.matcher(document.getText()).find();
+  }
+
   private static List<String> sinceLevel4(Object request) {
     Map<String, Boolean> used = new TreeMap<>();
+    if (request instanceof ApplyJobsRequest apply) {
+      used.put(
+          "variables in datasource",
+          apply.getDocumentsList().stream().anyMatch(OldServer::hasVariableSource));
+    }
     if (request instanceof RunRequest run) {
       used.put("--latest", run.getRetryOptions().getLatest());
       used.put("--task", run.getTasksCount() > 0);
+      used.put(
+          "variables in datasource",
+          hasVariableSource(run.getDocument())
+              || run.getSpec().getTasksList().stream()
+                  .anyMatch(task -> EarlyVariables.areIn(task.getSql().getDatasource())));
     } else if (request instanceof SendEventRequest event) {
       used.put("--namespace", !event.getNamespace().isEmpty());
     } else if (request instanceof PlanRetryRequest) {

@@ -115,4 +115,9 @@ public final class EarlyVariables {
             .withContainer(task.container().withImage(replace(task.container().image(), params)))
         : task;
   }
+
+  /** Whether a given value is the parameter's default with variables, which is checked later. */
+  static boolean isDefault(JobSpec job, String name, String value) {
+    return areIn(value) && value.equals(job.params().get(name));
+  }
 }

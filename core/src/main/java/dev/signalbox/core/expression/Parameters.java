@@ -353,7 +353,7 @@ public final class Parameters {
     }
     for (Parameter parameter : spec.parameters()) {
       String value = values.get(parameter.name());
-      if (value == null) {
+      if (value == null || EarlyVariables.isDefault(spec, parameter.name(), value)) {
         continue;
       }
       Optional<String> form = parameter.problem(value);

@@ -13,7 +13,6 @@ import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.session.WorkerPort.Held;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -61,7 +60,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
         !Engines.isInContainer(task())
             || !path.startsWith("/")
             || task().container().mounts().stream()
-                .anyMatch(mount -> Path.of(path).startsWith(mount.split(":", -1)[1]));
+                .anyMatch(mount -> (path + "/").startsWith(asDirectory(mount.split(":", -1)[1])));
     return reachable
         ? Optional.empty()
         : Optional.of(
@@ -123,8 +122,16 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
 
   private String url(String workdir) {
     String url = secrets.source().url();
-    return Datasource.isFile(url)
-        ? Datasource.kind(url) + ":" + Path.of(workdir).resolve(Datasource.path(url))
-        : LoginUrl.of(secrets.source(), isToRun()).url();
+    if (!Datasource.isFile(url)) {
+      return LoginUrl.of(secrets.source(), isToRun()).url();
+    }
+    String path = Datasource.path(url);
+    return Datasource.kind(url)
+        + ":"
+        + ((path.startsWith("/") || workdir.isEmpty()) ? path : asDirectory(workdir) + path);
+  }
+
+  private static String asDirectory(String path) {
+    return path.endsWith("/") ? path : path + "/";
   }
 }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.Page;
 import dev.signalbox.api.v1.CancelRequest;
+import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.SetDataSourceRequest;
+import dev.signalbox.api.v1.SetValueRequest;
+import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.e2e.integrations.SqlFlowClients;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
@@ -255,5 +259,33 @@ class ToRunTest {
     Client.Fetched fetched = fetch(server.api().run(Client.document(template)));
     assertThat(fetched.end()).contains("SB-TORUN-400");
     assertThat(fetched.numbers()).isEmpty();
+  }
+
+  @Test
+  void containersGetTheDataSourcesAndVariablesOfTheirNamespace() throws Exception {
+    var sources = server.stub(DataSourceServiceGrpc::newBlockingStub);
+    var source = SetDataSourceRequest.newBuilder().setName("stored");
+    var _ = sources.setDataSource(source.setUrl("duckdb:" + temp.resolve("stored.duckdb")).build());
+    var _ =
+        server
+            .stub(VariableServiceGrpc::newBlockingStub)
+            .set(
+                SetValueRequest.newBuilder().setName("image").setValue(DockerDaemon.IMAGE).build());
+    var script =
+        Client.document(
+            "{container: '${vars.image}', datasource: stored, script: echo $SIGNALBOX_DATASOURCE}");
+    assertThat(fetch(submit("select 7 as n COPY_ROWS INTO t; from t", "stored")).numbers())
+        .containsExactly(7L);
+    assertThat(fetch(server.api().run(script)).end()).contains("mount its directory");
+
+    var _ = sources.setDataSource(source.setUrl("mysql://u@h/db").build());
+    assertThat(fetch(server.api().run(script)).lines()).containsExactly("mysql://u@h/db");
+    assertThat(
+            fetch(
+                    submit(
+                        "select 1 TO RUN IMAGE CMD 'sh', '-c', 'echo $SQLFLOW_DATASOURCE'",
+                        "stored"))
+                .lines())
+        .containsExactly("mysql://u:@tcp(h:3306)/db");
   }
 }

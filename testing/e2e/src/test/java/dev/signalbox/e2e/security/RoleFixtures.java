@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.BackfillRequest;
 import dev.signalbox.api.v1.BackfillServiceGrpc;
 import dev.signalbox.api.v1.Blob;
 import dev.signalbox.api.v1.ControlBackfillRequest;
+import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.FileServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
@@ -20,6 +21,7 @@ import dev.signalbox.api.v1.ListArtifactsRequest;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetDataSourceRequest;
 import dev.signalbox.api.v1.SetPoolRequest;
 import dev.signalbox.api.v1.SetQueueRequest;
 import dev.signalbox.api.v1.SetValueRequest;
@@ -53,8 +55,9 @@ final class RoleFixtures {
     this.admin = server.channel(server.admin);
     this.namespace = namespace;
     Stream.of("ns", "namespace", "armada-queue").forEach(name -> values.put(name, namespace));
-    Stream.of("job", "queue", "pool", "secret", "variable")
+    Stream.of("job", "queue", "pool", "secret", "variable", "datasource")
         .forEach(kind -> values.put(kind, namespace + "/" + kind));
+    values.put("dataSource", get("datasource"));
     values.put("task", WAITING_TASK);
     values.put("document", document("once", "\"runs-on\": [\"absent\"]").replace("\"", "\\\""));
     apply(document("held", "\"schedule\": \"0 0 1 1 *\", \"runs-on\": [\"absent\"]"));
@@ -63,7 +66,16 @@ final class RoleFixtures {
             .formatted(namespace));
     for (String kind :
         List.of(
-            "job", "queue", "pool", "approval", "secret", "variable", "backfill", "token", "run")) {
+            "job",
+            "queue",
+            "pool",
+            "approval",
+            "secret",
+            "variable",
+            "datasource",
+            "backfill",
+            "token",
+            "run")) {
       restore(kind);
     }
     Job run = finished(RunRequest.newBuilder().setJob(get("job")));
@@ -166,6 +178,11 @@ final class RoleFixtures {
       }
       case "variable" -> {
         var _ = VariableServiceGrpc.newBlockingStub(admin).set(value(kind));
+      }
+      case "datasource" -> {
+        var request =
+            SetDataSourceRequest.newBuilder().setName(get(kind)).setUrl("duckdb::memory:");
+        var _ = DataSourceServiceGrpc.newBlockingStub(admin).setDataSource(request.build());
       }
       case "backfill" -> restoreBackfill();
       case "token" -> {
