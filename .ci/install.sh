@@ -105,6 +105,7 @@ install_full_prerequisites() {
   # Debian has only MariaDB, which also installs a mysqld.
   [[ -x $mysql/bin/mysqld ]] || conda_packages "$mysql" mysql-server=8.4
   retry testing/e2e/python/make-armada-operators "$(realpath testing/e2e/target/airflow)"
+  retry testing/e2e/python/make-dbt "$(link_to_cache testing/e2e/target/dbt "$(python3 -VV)" testing/e2e/python/make-dbt)"
   retry testing/e2e/keycloak/fetch
   retry testing/e2e/systemd/make-root /opt/signalbox-debian
   command -v promtool >/dev/null || retry install_promtool

@@ -62,6 +62,7 @@ function Header({ run }) {
       run.jobVersion &&
         html`<a href=${href(`jobs/${run.name}`, { tab: 'versions', version: run.jobVersion })}>${run.jobVersion}</a>`,
     ],
+    ['Commit', run.commit && html`<code title=${run.commit}>${run.commit.slice(0, 10)}</code>`],
     ['Queue', html`<a href=${href('runs', { queue: run.queue })}>${run.queue}</a>`],
   ];
   return html`<${PageHeader} title="${run.name} ${run.id}" actions=${html`<${Actions} run=${run} />`}

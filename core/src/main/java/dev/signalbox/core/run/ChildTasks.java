@@ -2,6 +2,7 @@ package dev.signalbox.core.run;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,17 +67,25 @@ public final class ChildTasks {
 
   /** The fingerprints of the work that the task's next attempt, or a retry, need not repeat. */
   public static List<String> done(Run run, int task) {
-    if (!run.taskSpec(task).get(TaskOption.REPEAT).isNone()) {
+    TaskSpec spec = run.taskSpec(task);
+    if (!spec.get(TaskOption.PYTHON) || !spec.get(TaskOption.REPEAT).isNone()) {
       return List.of();
     }
     List<ChildTask> children = run.task(task).children();
     Reuse reuse = run.submission().origin().reuse();
     // An attempt reports what it reuses before it runs anything, so its children are complete.
     return children.isEmpty() && reuse != null
-        ? reuse.fingerprints(run.taskSpec(task).name())
+        ? reuse.fingerprints(spec.name())
         : children.stream()
             .filter(child -> child.state() == TaskState.SUCCEEDED)
             .map(ChildTask::fingerprint)
             .toList();
+  }
+
+  /** The least from which a separate worker computes the same {@link #done}. */
+  static List<ChildTask> forWorker(Run run, int task) {
+    return done(run, task).stream()
+        .map(fingerprint -> new ChildTask("", "", TaskState.SUCCEEDED, 0, 0, 0, fingerprint, ""))
+        .toList();
   }
 }

@@ -127,7 +127,7 @@ public final class EarlierResults {
             spec.name(),
             new Reuse.Result(
                 Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Map.of(), null));
-      } else if (spec.get(TaskOption.PYTHON) && !ChildTasks.done(run, task).isEmpty()) {
+      } else if (!ChildTasks.done(run, task).isEmpty()) {
         checkpoints.put(spec.name(), String.join(",", ChildTasks.done(run, task)));
       } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
         Optional.ofNullable(run.values(task).get(ContainerOrder.RESUME_VALUE))

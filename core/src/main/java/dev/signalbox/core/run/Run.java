@@ -231,7 +231,8 @@ public record Run(
         message,
         Tasks.of(
             List.of(
-                new Task(now.state(), "", 0, Adoption.attempts(now)).withChildren(now.children()))),
+                new Task(now.state(), "", 0, Adoption.attempts(now))
+                    .withChildren(ChildTasks.forWorker(this, task)))),
         List.of());
   }
 

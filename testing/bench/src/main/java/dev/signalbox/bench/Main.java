@@ -102,6 +102,7 @@ public final class Main {
     all.put("sql_rows", SqlPrograms::rows);
     all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
+    all.put("python", PythonTasks::all);
     all.put("log-tail", LogTails::all);
     all.put("web", WebUi::all);
     all.put("state_scaling", StateScaling::all);

@@ -148,4 +148,18 @@ public final class PythonKeys {
                         : value.text()));
     return written;
   }
+
+  /** Unlike other variables, an argument may be null. */
+  static YamlNode withNullsAsText(YamlNode.Mapping params) {
+    return new YamlNode.Mapping(
+        params.place(),
+        params.entries().stream()
+            .map(
+                each ->
+                    each.value() instanceof YamlNode.Scalar value
+                        ? new YamlNode.Entry(
+                            each.key(), new YamlNode.Scalar(value.place(), value.text(), false))
+                        : each)
+            .toList());
+  }
 }

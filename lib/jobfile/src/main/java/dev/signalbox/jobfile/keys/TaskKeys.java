@@ -418,6 +418,11 @@ public final class TaskKeys {
           ErrorCode.JOB_INVALID_VALUE,
           "has a reference inside a list or a map; write it as JSON text, as in '[${params.a | json}]'");
     }
+    if (key.equals(PARAMS.name())
+        && PythonKeys.areIn(task)
+        && node instanceof YamlNode.Mapping map) {
+      node = PythonKeys.withNullsAsText(map);
+    }
     return Optional.of(task.variables(key, YamlJson.flattenValues(node), Bounds.PARAMS_MAX));
   }
 

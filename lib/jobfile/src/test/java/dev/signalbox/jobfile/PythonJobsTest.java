@@ -1,0 +1,116 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskGroups;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.run.AttemptKey;
+import dev.signalbox.core.run.ChildTask;
+import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Outcome;
+import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.run.RunCodec;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Decision;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Python and dbt tasks in job files, and child tasks on the state machine. */
+class PythonJobsTest {
+  private final JobDriver job = new JobDriver();
+
+  @Test
+  void writtenJobsKeepTheTypesOfArguments() {
+    JobSpec spec =
+        JobDriver.parse(
+            """
+    params: {n: {type: integer, default: 1}}
+    defaults: {requirements: r.txt, datasource: warehouse}
+    tasks:
+      a:
+        python: etl.a:run
+        params: {a: 5, b: "5", c: [1, "x"], d: null, e: "true", f: "${params.n}", g: "x=y", h: ""}
+      b: {dbt: {select: [a, b+], full-refresh: true}}
+      c: {dbt: {}}
+      d: {command: [python, "a:b"]}
+    """);
+    assertThat(JobDriver.parse(JobWriter.yaml(spec, 0))).isEqualTo(spec);
+    assertThat(JobDriver.parse(JobWriter.definition(spec, 0, List.of()))).isEqualTo(spec);
+    assertThat(spec.tasks())
+        .extracting(task -> TaskGroups.kind(spec, task) + " " + task.get(TaskOption.DATASOURCE))
+        .containsExactly("python warehouse", "dbt warehouse", "dbt warehouse", "command ");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    python: etl.orders                   | a function such as
+    {script: x, requirements: r.txt}     | requires "python" or "dbt"
+    dbt: {select: a, selector: b}        | cannot be used with "selector"
+    dbt: {command: debug}                | snapshot
+    """)
+  void mistakesAreNamed(String text, String problem) {
+    assertThat(JobDriver.read(text).toString()).contains(problem);
+  }
+
+  private void report(String name, String state) {
+    String line = "[%s] :: %s model 2026-03-01T10:00:00.000Z 5ms f%1$s \n".formatted(name, state);
+    job.apply(
+        new Command.ReportChildren(
+            job.key("m"), List.of(ChildTask.parse(line, job.key("m").number()).orElseThrow())));
+  }
+
+  private List<String> children() {
+    return ChildTasks.all(job.run()).stream()
+        .map(each -> each.name() + " " + each.child().state() + " " + each.child().attempt())
+        .toList();
+  }
+
+  /** As a separate worker computes it. */
+  private List<String> done() {
+    return ChildTasks.done(
+        RunCodec.decode(RunCodec.encode(job.run().only(job.run().spec().indexOf("m")))), 0);
+  }
+
+  @Test
+  void theNextAttemptContinuesAfterALostOne() {
+    job.submit("tasks: {m: {dbt: {}, retries: 1}}");
+    report("a", "SUCCEEDED");
+    report("b", "RUNNING");
+    // A restarted worker reads the log from its start.
+    report("a", "RUNNING");
+    AttemptKey lost = job.key("m");
+    job.end("m", Outcome.lost("gone"));
+    job.pass(3_600_000);
+    assertThat(children()).containsExactly("m.a SUCCEEDED 1", "m.b CANCELLED 1");
+    assertThat(done()).containsExactly("fa");
+    assertThat(job.apply(new Command.ReportChildren(lost, List.of())))
+        .isInstanceOf(Decision.Rejected.class);
+
+    report("a", "REUSED");
+    report("b", "RUNNING");
+    assertThat(children()).containsExactly("m.a SUCCEEDED 1", "m.b RUNNING 2");
+  }
+
+  @Test
+  void retriesReuseChildrenUntilAnUpstreamTaskRunsAgain() {
+    job.submit("tasks: {load: {script: x}, m: {needs: load, dbt: {}}}");
+    job.succeed("load");
+    report("a", "SUCCEEDED");
+    report("b", "FAILED");
+    for (int retry = 0; retry < 2; retry++) {
+      job.exit("m", 1);
+      job.retry(Selection.UNFINISHED);
+      assertThat(done()).containsExactly("fa");
+    }
+    job.exit("m", 1);
+    job.retry(new Selection(List.of("load"), true, List.of()));
+    job.succeed("load");
+    assertThat(done()).isEmpty();
+  }
+}

@@ -1,0 +1,112 @@
+package dev.signalbox.e2e.projects;
+
+import static dev.signalbox.e2e.projects.Project.task;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.Task;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.Machine;
+import dev.signalbox.e2e.support.Machines;
+import dev.signalbox.e2e.support.Shell;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands of the tutorial against three servers that share no disk. */
+@Tag("slow")
+@Tag("dbt")
+@Timeout(1200)
+class ProjectTutorialTest {
+  @TempDir Path temp;
+
+  @Test
+  void aBrokenModelIsFixedWithoutRepeatingTheExtract() throws Exception {
+    Path laptop = temp.resolve("laptop");
+    try (Machines machines = Machines.create(temp, laptop)) {
+      // This directory stands in for the git host and the package index.
+      Path remote = machines.witness();
+      Shell.run(
+              "cd \"$1\" && cp -R \"$0\"/wheels \"$0\"/bin/uv . && git init --bare weather.git",
+              Project.dbtEnvironment().toString(),
+              remote.toString())
+          .orThrow();
+      for (String name : List.of("m1", "m2", "m3")) {
+        machines
+            .add(name)
+            .env("PATH", remote + ":/usr/bin:/bin")
+            .env("HOME", "/disk")
+            .succeeds(
+                "mkdir -p /disk/.config/uv; echo \"$0\" >/disk/.config/uv/uv.toml",
+                "no-index = true\nfind-links = ['" + remote + "/wheels']");
+      }
+      Machine server = machines.startCluster(machines.all()).getLast();
+
+      assertThat(followTutorial(laptop, remote, machines.cli().addresses()))
+          .contains("[monthly_weather] :: FAILED")
+          .endsWith("In 365 days, the wettest month had 284.5 mm of rain.\n");
+
+      Run retry = server.api().get(GetRequest.newBuilder().setRun("prod/daily").build());
+      assertThat(task(retry, "extract").getReusedFrom()).isNotEmpty().isEqualTo(retry.getRetryOf());
+      assertThat(retry.getTasksList())
+          .filteredOn(task -> task.getAttemptsCount() > 0)
+          .extracting(Task::getName)
+          .containsExactly(
+              "models",
+              "check",
+              "report",
+              "models.monthly_weather",
+              "models.not_null_monthly_weather_rain_mm");
+      assertThat(retry.getCommit())
+          .isEqualTo(Files.readString(remote.resolve("weather.git/refs/heads/main")).strip());
+      for (String file : List.of("dev.duckdb", "prod.duckdb")) {
+        assertThat(machines.all())
+            .filteredOn(each -> Files.exists(each.disk().resolve(file)))
+            .hasSize(1);
+      }
+    }
+  }
+
+  private String followTutorial(Path laptop, Path remote, String servers) throws Exception {
+    String commands =
+        Pattern.compile("(?s)```sh\n(.*?)```")
+            .matcher(Files.readString(Launcher.root().resolve("docs/guides/project.md")))
+            .results()
+            .map(block -> block.group(1))
+            .collect(Collectors.joining());
+    Path config =
+        Files.writeString(
+            temp.resolve("gitconfig"), "[user]\nname = test\nemail = test@example.com\n");
+    Path output = temp.resolve("tutorial.out");
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-exc", commands)
+            .directory(laptop.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    shell
+        .environment()
+        .putAll(
+            Map.of(
+                "PATH",
+                Launcher.root().resolve("bin") + ":" + System.getenv("PATH"),
+                "GIT_CONFIG_GLOBAL",
+                config.toString(),
+                "SIGNALBOX_SERVER",
+                servers,
+                "REPOSITORY",
+                "file://" + remote.resolve("weather.git"),
+                "DATA",
+                "/disk"));
+    int exitCode = shell.start().waitFor();
+    assertThat(exitCode).as(Files.readString(output)).isZero();
+    return Files.readString(output);
+  }
+}

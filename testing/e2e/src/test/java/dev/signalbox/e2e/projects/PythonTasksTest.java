@@ -1,0 +1,282 @@
+package dev.signalbox.e2e.projects;
+
+import static dev.signalbox.e2e.projects.Project.task;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.api.v1.Run;
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shell;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Python tasks with a real Python, pip and uv. Packages come from a directory. */
+@Tag("slow")
+@Tag("python")
+@Timeout(600)
+class PythonTasksTest {
+  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  private static final String VERSION =
+      "def get():\n  import tiny\n  return {'version': tiny.VERSION}\n";
+
+  @TempDir Path temp;
+  private Project project;
+
+  @BeforeEach
+  void createProject() throws Exception {
+    project = new Project(temp.resolve("project"), SHARED.get());
+    project.write("version.py", VERSION);
+    Path wheels = Files.createDirectories(temp.resolve("wheels"));
+    for (String version : List.of("1", "2", "3")) {
+      String info = "tiny-" + version + ".dist-info/";
+      Map<String, String> files =
+          Map.of(
+              "tiny.py",
+              "VERSION = " + version,
+              info + "METADATA",
+              "Metadata-Version: 2.1\nName: tiny\nVersion: " + version + "\n",
+              info + "WHEEL",
+              "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
+              info + "RECORD",
+              "");
+      try (var zip =
+          new ZipOutputStream(
+              Files.newOutputStream(wheels.resolve("tiny-" + version + "-py3-none-any.whl")))) {
+        for (var file : files.entrySet()) {
+          zip.putNextEntry(new ZipEntry(file.getKey()));
+          zip.write(file.getValue().getBytes(StandardCharsets.UTF_8));
+        }
+      }
+    }
+    Files.writeString(
+        temp.resolve("uv.toml"),
+        "no-index = true\nfind-links = ['%s']\nno-cache = true\npython-downloads = 'never'\n"
+            .formatted(wheels));
+  }
+
+  /** The tasks find only Python and, if that is the installer, uv. */
+  private String defaults(String installer) throws Exception {
+    Path tools = Launcher.root().resolve("testing/e2e/target/pytest/bin");
+    if (!Files.exists(tools.resolve("../requirements.txt"))) {
+      Shell.run("\"$0\"/python/testing/make-environment", Launcher.root().toString()).orThrow();
+    }
+    Path bin = Files.createDirectories(temp.resolve("bin"));
+    Files.createSymbolicLink(bin.resolve("python3"), tools.resolve("python").toRealPath());
+    if (installer.equals("uv")) {
+      Files.createSymbolicLink(bin.resolve("uv"), tools.resolve("uv"));
+    }
+    return """
+    defaults:
+      env: {PATH: %s/bin, SIGNALBOX_PYTHON_CACHE: %<s/cache, UV_CONFIG_FILE: %<s/uv.toml,
+            PIP_NO_INDEX: 1, PIP_FIND_LINKS: %<s/wheels}
+    """
+        .formatted(temp);
+  }
+
+  @Test
+  void argumentsAndOutputsKeepTheirTypes() throws Exception {
+    project.write(
+        "src/etl/steps.py",
+        """
+    from __future__ import annotations
+    from datetime import date
+    from decimal import Decimal
+
+    def typed(day: date, code: str, on: bool, ids: list[int], money: Decimal, none: int | None):
+        return {"got": repr((day, code, on, ids, money, none)), "day": day,
+                "code": "7", "rows": [{"n": 1}], "count": 2**70}
+
+    async def plain(**given):
+        return {"got": ascii(given)}
+    """);
+    Run run =
+        project.run(
+            "types",
+            defaults("pip")
+                + """
+    params: {n: {type: integer, default: 5}, text: "5"}
+    tasks:
+      typed:
+        python: etl.steps:typed
+        params: {day: 2026-01-31, code: 1.10, on: "false", ids: ["1", 2], money: 0.10, none: ""}
+      plain:
+        needs: typed
+        for-each: ${tasks.typed.rows}
+        python: etl.steps:plain
+        params: {a: "${params.n}", b: "${params.text}", c: "${tasks.typed.code}",
+                 d: "${tasks.typed.count}", e: "${each}", f: null, g: "\\"]) é😀\\n"}
+    """);
+    assertThat(task(run, "typed").getValuesMap())
+        .as(run.getMessage())
+        .containsEntry("day", "2026-01-31")
+        .containsEntry(
+            "got", "(datetime.date(2026, 1, 31), '1.10', False, [1, 2], Decimal('0.10'), None)");
+    assertThat(task(run, "plain.1").getValuesMap())
+        .containsEntry(
+            "got",
+            "{'a': 5, 'b': '5', 'c': '7', 'd': 1180591620717411303424, 'e': {'n': 1}, 'f': None, 'g': '\"]) \\xe9\\U0001f600\\n'}");
+  }
+
+  @Test
+  void eachFailureNamesItsCause() throws Exception {
+    project.write(
+        "bad.py",
+        """
+    def raises(): raise ValueError("no rows\\n  in orders")
+    def count(n: int): return [n]
+    def nan(): return {"mean": float("nan")}
+    """);
+    project.write("absent.txt", "tiny==9");
+    Run run =
+        project.run(
+            "failures",
+            defaults("uv")
+                + """
+    tasks:
+      raises: {python: "bad:raises"}
+      value: {python: "bad:count", params: {n: 1.5}}
+      missing: {python: "bad:count"}
+      list: {python: "bad:count", params: {n: 1}}
+      nan: {python: "bad:nan"}
+      module: {python: "worse:count"}
+      install: {python: "version:get", requirements: absent.txt}
+    """);
+    assertThat(run.getMessage())
+        .isEqualTo("task raises: exit code 1: ValueError: no rows in orders");
+    Map.of(
+            "value",
+            "invalid value '1.5'",
+            "missing",
+            "required positional argument: 'n'",
+            "list",
+            "returned list",
+            "nan",
+            "output \"mean\"",
+            "module",
+            "no module worse")
+        .forEach(
+            (name, text) ->
+                assertThat(task(run, name).getMessage()).startsWith("SB-EXEC-041").contains(text));
+    assertThat(task(run, "install").getMessage()).startsWith("SB-EXEC-040").contains("tiny==9");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"uv", "pip"})
+  void dependenciesComeFromEachKindOfFile(String installer) throws Exception {
+    String defaults = defaults(installer);
+    project.write("requirements.txt", "\ufeff-r more/base.txt  # shared\r\n");
+    project.write("more/base.txt", "tiny==1");
+    project.write("inline.py", "# /// script\n# dependencies = ['tiny==2']\n# ///\n" + VERSION);
+    project.write(
+        "locked/pyproject.toml",
+        "[project]\nname = 'x'\nversion = '1'\nrequires-python = '>=3.10'\ndependencies = ['tiny']\n");
+    Shell.run(
+            "cd \"$1\"/project/locked && PATH=\"$1\"/bin \"$0\"/testing/e2e/target/pytest/bin/uv lock --config-file \"$1\"/uv.toml --upgrade-package tiny==1",
+            Launcher.root().toString(),
+            temp.toString())
+        .orThrow();
+    String job =
+        defaults
+            + """
+    tasks:
+      listed: {python: "version:get"}
+      inline: {python: "inline.py:get"}
+      locked: {python: "version:get", requirements: locked/pyproject.toml}
+    """;
+    assertThat(versions(project.run("sources", job))).containsExactly("1", "2", "1");
+
+    project.write("more/base.txt", "tiny==3");
+    assertThat(versions(project.run("sources", job))).containsExactly("3", "2", "1");
+    assertThat(project.cli().succeeds("logs", "sources"))
+        .containsOnlyOnce("Installing requirements.txt")
+        .doesNotContain("Installing inline", "Installing locked");
+  }
+
+  private static List<String> versions(Run run) {
+    return run.getTasksList().stream()
+        .map(task -> task.getValuesOrDefault("version", task.getMessage()))
+        .toList();
+  }
+
+  @Test
+  void twentyTasksBuildOnceAfterAKilledBuild() throws Exception {
+    String defaults = defaults("uv");
+    project.write("requirements.txt", "tiny==2");
+    Path uv = temp.resolve("bin/uv");
+    Path real = Files.move(uv, temp.resolve("uv"));
+    Files.writeString(
+        uv,
+        """
+    #!/bin/sh
+    %s "$@"
+    [ "$1" = pip ] || exit 0
+    for file in "$UV_PROJECT_ENVIRONMENT"/lib/*/*/tiny.py; do echo half >"$file"; done
+    kill -9 $PPID
+    """
+            .formatted(real));
+    assertThat(uv.toFile().setExecutable(true)).isTrue();
+    Run killed = project.run("killed", defaults + "python: version:get");
+    assertThat(killed.getTasks(0).getAttempts(0).getSignal()).isEqualTo(9);
+
+    Files.move(real, uv, StandardCopyOption.REPLACE_EXISTING);
+    Run run =
+        project.run(
+            "twenty",
+            defaults + "tasks: {a: {for-each: {from: 1, to: 20}, python: 'version:get'}}");
+    assertThat(versions(run)).hasSize(20).containsOnly("2");
+    assertThat(project.cli().succeeds("logs", "twenty"))
+        .containsOnlyOnce("Installing requirements.txt");
+  }
+
+  @Test
+  void aBuildEvictsOldEnvironmentsThatAreNotInUse() throws Exception {
+    String defaults = defaults("uv");
+    project.write(
+        "aging.py",
+        """
+    import os, sys, time
+    def old():
+        os.utime(sys.prefix + "/ready", (1, 1))
+        return {"home": sys.prefix}
+    def busy(flags):
+        home = old()
+        open(flags + "/busy", "w").close()
+        while not os.path.exists(flags + "/built"):
+            time.sleep(0.05)
+        return home
+    def built(flags):
+        open(flags + "/built", "w").close()
+    """);
+    for (String version : List.of("1", "2", "3")) {
+      project.write(version + ".txt", "tiny==" + version);
+    }
+    Run run =
+        project.run(
+            "evict",
+            defaults
+                + """
+    tasks:
+      old: {python: "aging:old", requirements: 1.txt}
+      busy: {python: "aging:busy", requirements: 2.txt, params: {flags: %s}}
+      aged: {needs: old, wait-for: {file: %<s/busy, every: 1s}}
+      new: {needs: aged, python: "aging:built", requirements: 3.txt, params: {flags: %<s}}
+    """
+                    .formatted(temp));
+    assertThat(Path.of(task(run, "old").getValuesOrThrow("home"))).doesNotExist();
+    assertThat(Path.of(task(run, "busy").getValuesOrThrow("home"), "ready")).exists();
+  }
+}
