@@ -32,6 +32,9 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryArchive.class);
   private static final Duration FLUSH_MAX = Duration.ofMinutes(10);
 
+  /** Retained runs never become too old to copy, so a server keeps asking for this much longer. */
+  private static final Duration RETAINED_GAP = Duration.ofDays(30);
+
   private static final int COPIED_AT_ONCE = 50;
 
   private final History history;
@@ -203,7 +206,7 @@ public final class HistoryArchive implements Archive, AutoCloseable {
   public boolean expire(
       long endedBeforeMs, Map<String, JobRetention> jobs, long nowMs, History.Dropping dropping)
       throws IOException, InterruptedException {
-    dropGap(endedBeforeMs);
+    dropGap(endedBeforeMs - (jobs.isEmpty() ? 0 : RETAINED_GAP.toMillis()));
     synchronized (expiring) {
       selected = selected.next(this, jobs, nowMs);
       updateRetained(endedBeforeMs, dropping);

@@ -17,7 +17,9 @@ import dev.signalbox.server.raft.search.NewestRuns;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.RunRow;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +129,10 @@ class RetainedRunsTest {
   @Test
   void aNewServerKeepsTheOldRunsThatItCopies() throws Exception {
     try (HistoryArchive archive = open(100)) {
+      archive.logBegins(21);
+      Files.setLastModifiedTime(temp.resolve("history.gap"), FileTime.fromMillis(1));
       expire(archive, 20, 2, 0);
+      assertThat(archive.lacksRuns()).isTrue();
       archive.restore(List.of(run(21), run(10), run(6), run(5)));
       expire(archive, 20, 2, 0);
       assertHas(archive, 21L, 10L, 5L);
