@@ -3,8 +3,8 @@ package dev.signalbox.cli.source;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,10 @@ final class SourceTree {
   GitIgnore ignoreRules(Path root, Path jobDirectory, List<String> overrides) throws IOException {
     Path real = root.toRealPath();
     Path job = jobDirectory.toRealPath();
-    List<Path> above = Stream.iterate(real, Objects::nonNull, Path::getParent).toList();
+    List<Path> above = new ArrayList<>();
+    for (Path each = real; each != null; each = each.getParent()) {
+      above.add(each);
+    }
     Path top =
         checkout != null
             ? checkout.toRealPath()

@@ -25,7 +25,7 @@ class GitIgnoreTest {
       List.of(
           "a",
           "b",
-          "root",
+          "project",
           "*",
           "*",
           "**",
@@ -69,7 +69,7 @@ class GitIgnoreTest {
     }
     Set<String> theirs =
         Stream.of(git("ls-files", "-z", "--others", "--exclude-standard").split("\0", -1))
-            .filter(name -> name.contains("/root/"))
+            .filter(name -> name.contains("/project/"))
             .collect(Collectors.toSet());
     assertThat(ours.stream().filter(name -> !theirs.contains(name)))
         .as("sent, but ignored")
@@ -79,7 +79,7 @@ class GitIgnoreTest {
 
   private Path generate(int seed) throws IOException {
     Random random = new Random(seed);
-    Path root = Files.createDirectories(repository.resolve(seed + "/root"));
+    Path root = Files.createDirectories(repository.resolve(seed + "/project"));
     for (int i = 0; i < 15; i++) {
       Path directory = root;
       for (int depth = random.nextInt(4); depth > 0; depth--) {
@@ -90,7 +90,7 @@ class GitIgnoreTest {
         Files.writeString(directory.resolve(".gitignore"), rules(random));
       }
     }
-    Files.writeString(root.resolveSibling(".gitignore"), rules(random) + "!/root\n");
+    Files.writeString(root.resolveSibling(".gitignore"), rules(random) + "!/project\n");
     Files.writeString(root.resolve(".gitignore"), rules(random) + "!/.gitignore\n");
     return root;
   }
