@@ -2,7 +2,8 @@ from pathlib import Path
 
 import pytest
 
-from signalbox import InvalidRequest, _requests
+from signalbox import _requests
+from signalbox.errors import InvalidRequest
 
 
 def test_a_project_is_refused_instead_of_sent_without_its_files(tmp_path: Path) -> None:
