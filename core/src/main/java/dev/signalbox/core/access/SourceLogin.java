@@ -72,15 +72,10 @@ public record SourceLogin(
 
   /** For the SQL process: see {@code dev.signalbox.sql.database.Source}. */
   public Map<String, String> settings() {
-    Map<String, String> all =
-        new TreeMap<>(
-            Map.of(
-                "SIGNALBOX_SQL_URL",
-                url,
-                "SIGNALBOX_SQL_USER",
-                user,
-                "SIGNALBOX_SQL_PASSWORD",
-                password));
+    Map<String, String> all = new TreeMap<>();
+    all.put("SIGNALBOX_SQL_URL", url);
+    all.put("SIGNALBOX_SQL_USER", user);
+    all.put("SIGNALBOX_SQL_PASSWORD", password);
     all.values().removeIf(String::isEmpty);
     return all;
   }

@@ -156,9 +156,7 @@ public final class SpecCheck {
     count(task.name());
     needs(task, names);
     action(task.action());
-    if (!task.get(TaskOption.DATASOURCE).isEmpty()) {
-      text(".datasource", task.get(TaskOption.DATASOURCE), DATASOURCE_BYTES_MAX);
-    }
+    datasource(task.get(TaskOption.DATASOURCE));
     if (task.action() instanceof Action.SubJob) {
       subJob(task);
     } else if (task.action() instanceof Action.WaitFor) {
@@ -219,6 +217,12 @@ public final class SpecCheck {
           && !params.containsKey(name)) {
         add("", name + " is of a task that it does not need: add that to its needs");
       }
+    }
+  }
+
+  private void datasource(String source) {
+    if (!source.isEmpty()) {
+      text(".datasource", source, DATASOURCE_BYTES_MAX);
     }
   }
 

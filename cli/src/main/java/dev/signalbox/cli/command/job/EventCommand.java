@@ -78,15 +78,19 @@ public final class EventCommand extends CommandGroup {
             .setEvent(event)
             .setNamespace(namespace == null ? "" : namespace)
             .setId(id.isEmpty() ? "cli-" + UUID.randomUUID() : id);
-    for (String field : fields == null ? List.<String>of() : fields) {
+    addFields(request, fields == null ? List.of() : fields);
+    var response = target.call(context, JobServiceGrpc.getSendEventMethod(), request.build());
+    return report(response, target);
+  }
+
+  private static void addFields(SendEventRequest.Builder request, List<String> fields) {
+    for (String field : fields) {
       int equals = field.indexOf('=');
       if (equals < 1) {
         throw CliException.invalid("-p", field, "NAME=VALUE");
       }
       request.putFields(field.substring(0, equals), field.substring(equals + 1));
     }
-    var response = target.call(context, JobServiceGrpc.getSendEventMethod(), request.build());
-    return report(response, target);
   }
 
   private int report(SendEventResponse response, TargetOptions target) {

@@ -9,6 +9,7 @@ import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetDataSourceRequest;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.VariableServiceGrpc;
@@ -273,19 +274,28 @@ class ToRunTest {
                 SetValueRequest.newBuilder().setName("image").setValue(DockerDaemon.IMAGE).build());
     var script =
         Client.document(
-            "{container: '${vars.image}', datasource: stored, script: echo $SIGNALBOX_DATASOURCE}");
+            "{container: '${vars.image}', datasource: stored, script: echo $SIGNALBOX_DATASOURCE | cut -d@ -f1}");
     assertThat(fetch(submit("select 7 as n COPY_ROWS INTO t; from t", "stored")).numbers())
         .containsExactly(7L);
     assertThat(fetch(server.api().run(script)).end()).contains("mount its directory");
 
-    var _ = sources.setDataSource(source.setUrl("mysql://u@h/db").build());
-    assertThat(fetch(server.api().run(script)).lines()).containsExactly("mysql://u@h/db");
-    assertThat(
-            fetch(
-                    submit(
-                        "select 1 TO RUN IMAGE CMD 'sh', '-c', 'echo $SQLFLOW_DATASOURCE'",
-                        "stored"))
-                .lines())
-        .containsExactly("mysql://u:@tcp(h:3306)/db");
+    var _ =
+        server
+            .stub(SecretServiceGrpc::newBlockingStub)
+            .set(
+                SetValueRequest.newBuilder()
+                    .setName("pw")
+                    .setValue(MariaDbServer.PASSWORD)
+                    .build());
+    source.setUrl(MariaDbServer.start().url().replaceFirst("//.*@", "//tester@"));
+    var _ = sources.setDataSource(source.setPasswordSecret("pw").build());
+    assertThat(fetch(server.api().run(script)).lines()).containsExactly("mysql://tester:***");
+    Client.Fetched chain =
+        fetch(
+            submit(
+                "select 1 TO RUN IMAGE CMD 'sh', '-c', 'echo $SQLFLOW_DATASOURCE'; select 2",
+                "stored"));
+    assertThat(chain.lines()).containsExactly("***");
+    assertThat(chain.numbers()).containsExactly(2L);
   }
 }
