@@ -28,7 +28,7 @@ class SourceImporter:
 
     def exec_module(self, module: ModuleType) -> None:
         name = module.__name__
-        exec(compile(self.sources[name], f"<{name}>", "exec"), vars(module))
+        exec(compile(self.sources[name], f"<{name}>", "exec"), vars(module))  # noqa: S102
 
 
 def start(sources: dict[str, str], arguments: list[object]) -> None:

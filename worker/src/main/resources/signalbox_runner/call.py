@@ -33,7 +33,7 @@ def run(target: str, params: Params) -> None:
 
             os.environ.update({"SIGNALBOX_PARAM_" + key: each[0] for key, each in params.items()})
             runpy.run_path(os.path.abspath(module), run_name="__main__")
-    except Exception as error:
+    except Exception as error:  # noqa: BLE001 - any failure of the user's code
         _print_traceback(error)
         sys.exit(1)
 

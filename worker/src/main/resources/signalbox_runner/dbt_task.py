@@ -65,7 +65,7 @@ class _Invocation:
         # Collecting garbage among dbt's many modules takes a tenth of a short build.
         gc.disable()
         try:
-            import yaml  # type: ignore[import-untyped]
+            import yaml
             from dbt.cli.main import dbtRunner
         except ModuleNotFoundError as error:
             _fail(f"{error}; add dbt-core and an adapter, such as dbt-duckdb, to the requirements")
@@ -88,7 +88,8 @@ class _Invocation:
         has_packages = any(map(os.path.exists, ("packages.yml", "dependencies.yml")))
         if has_packages and not any(Path("dbt_packages").glob("*")):
             self._invoke("deps")
-        self.manifest = self._invoke("parse", "--no-write-json").result
+        # A cached parse has the paths of the directory in which it was made.
+        self.manifest = self._invoke("parse", "--no-write-json", "--no-partial-parse").result
         try:
             nodes = self.log.nodes = Nodes(self.manifest, self._settings())
         except ValueError as cycle:
@@ -123,7 +124,9 @@ class _Invocation:
             (
                 self.vars,
                 project.get("vars"),
-                sorted(each for each in self.manifest.env_vars.items() if each[0] not in _OF_ATTEMPT),
+                sorted(
+                    each for each in self.manifest.env_vars.items() if each[0] not in _OF_ATTEMPT
+                ),
                 {**self.connection, "password": ""},
                 self._flags("target", "full-refresh"),
             )
@@ -150,7 +153,9 @@ class _Invocation:
         failure = {"status": "error", "timing": [], "thread_id": "", "execution_time": 0}
         unset = ("message", "failures", "compiled", "compiled_code", "relation_name")
         results = {
-            "metadata": {"dbt_schema_version": "https://schemas.getdbt.com/dbt/run-results/v6.json"},
+            "metadata": {
+                "dbt_schema_version": "https://schemas.getdbt.com/dbt/run-results/v6.json"
+            },
             "results": [
                 {"unique_id": key, "adapter_response": {}, **failure, **dict.fromkeys(unset)}
                 for key in keys
