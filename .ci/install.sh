@@ -66,7 +66,8 @@ install_promtool() (
 # A virtual environment records its own path, so each is created by its path in the cache.
 install_python_environments() {
   local python directory
-  python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
+  # Tasks of other OS users need the system's Python.
+  /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
   python=$(python3 -c 'import sys; print(sys.executable, sys.version)')
   directory=$(link_to_cache testing/e2e/target/python "$python" testing/e2e/python/make-{clients,arrow-reader,reference})
   retry testing/e2e/python/make-clients "$directory"

@@ -28,6 +28,15 @@
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
   </dependencies>
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- What `signalbox init` writes. -->
+      <resource>
+        <directory>../examples/project</directory>
+        <targetPath>project</targetPath>
+        <excludes><exclude>.env</exclude><exclude>.venv/</exclude><exclude>*.duckdb</exclude><exclude>dbt/target/</exclude></excludes>
+      </resource>
+    </resources>
     <plugins>
       <!-- What runs: this jar and all it needs, in target/dist. -->
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId></plugin>

@@ -58,9 +58,10 @@ public final class Approvals {
   }
 
   public static Outcome rejected(String by, String reason) {
-    return Outcome.failed(message("rejected", by, reason))
-        .with(Map.of("by", by, "reason", reason))
-        .silently();
+    Map<String, String> values = new TreeMap<>();
+    values.put("by", by);
+    values.put("reason", reason);
+    return Outcome.failed(message("rejected", by, reason)).with(values).silently();
   }
 
   static Outcome byDefault(TaskSpec task) {

@@ -446,7 +446,7 @@ public class JobFileTest {
         "tasks: {a: {command: []}}               | f:1:13: SB-JOB-403",
         "tasks: {a: {command: [[x]]}}            | f:1:23: SB-JOB-402",
         "tasks: {a: {command: [x, null]}}        | f:1:26: SB-JOB-402",
-        "tasks: {a: {command: [x], datasource: y}}| f:1:27: SB-JOB-403",
+        "tasks: {a: {command: [x], setup: y}}     | f:1:27: SB-JOB-403",
         "tasks: {'a b': {command: [x]}}          | f:1:9: SB-JOB-403",
         "tasks: {a: {command: [x], env: {1a: x}}}| f:1:33: SB-JOB-403",
         "tasks: {a: {command: [x], env: {A: }}}  | f:1:35: SB-JOB-402",

@@ -14,6 +14,7 @@ import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.kubernetes.KubernetesNamespace;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,42 @@ class FilesInContainersTest {
       Launcher.Result result = run(server, job);
       assertThat(result.out()).as(result.err()).contains("process docker pod");
       namespace.await("nothing is left", () -> namespace.pollPods(pods -> pods.isEmpty()));
+    }
+  }
+
+  @Test
+  void pythonTasksInstallAndRunInAContainerAndAPod() throws Exception {
+    Files.writeString(temp.resolve("requirements.txt"), "");
+    Files.writeString(
+        temp.resolve("steps.py"),
+        "import sys\ndef add(n: int): return {'n': n + 1, 'venv': sys.prefix != sys.base_prefix}");
+    // The images have only busybox, so they borrow this machine's Python.
+    String mounts =
+        Stream.of("/usr", "/lib", "/lib64")
+            .filter(path -> Files.exists(Path.of(path)))
+            .map(path -> "'%s:%<s:ro'".formatted(path))
+            .collect(Collectors.joining(", "));
+    String job =
+        """
+    assets: {paths: [steps.py, requirements.txt]}
+    defaults: {env: {PATH: '/usr/bin:/bin'}}
+    tasks:
+      docker:
+        python: steps:add
+        params: {n: 1}
+        container: {image: DOCKER, user: '1000', mounts: [%s]}
+      pod:
+        needs: docker
+        python: steps:add
+        params: {n: '${tasks.docker.n}'}
+        container: {image: POD, mounts: [%<s]}
+        runs-on: kubernetes
+      show: {needs: pod, command: [echo, 'got ${tasks.pod.n} ${tasks.pod.venv}']}
+    """
+            .formatted(mounts);
+    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), withEngines())) {
+      Launcher.Result result = run(server, job);
+      assertThat(result.out()).as(result.err()).contains("got 3 true");
     }
   }
 

@@ -159,6 +159,7 @@ class DbtTasksTest {
                     "warehouse",
                     "-o",
                     "csv",
+                    "-e",
                     "select sum(id) as total from after"))
         .contains("23");
   }

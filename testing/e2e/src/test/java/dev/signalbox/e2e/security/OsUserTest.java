@@ -129,6 +129,23 @@ class OsUserTest {
   }
 
   @Test
+  void aPythonEnvironmentBelongsToTheUser() throws Exception {
+    server.setPolicy(policy("python", "etl-user"));
+    Path project = directoryOf("61010", "python");
+    Files.writeString(project.resolve("requirements.txt"), "");
+    Files.writeString(
+        project.resolve("where.py"),
+        "import os, sys\ndef get(): return {'owner': os.stat(sys.prefix).st_uid, 'home': sys.prefix}");
+    Run run =
+        runs.run(
+            "python", "a: {python: 'where:get', env: {PATH: /usr/bin}, workdir: " + project + "}");
+    assertThat(run.getTasks(0).getValuesMap())
+        .as(runs.result(run, "a"))
+        .containsEntry("owner", "61010");
+    assertThat(run.getTasks(0).getValuesOrThrow("home")).startsWith(temp + "/home/.cache/");
+  }
+
+  @Test
   void theServersOwnUidIsRefusedUnderAnyName() throws Exception {
     try (var _ = worker("same", CAPABILITIES)) {
       server.setPolicy(policy("same", Integer.toString(WORKER)));
