@@ -130,7 +130,11 @@ record SyncRun(ProcessContext context, Session session, String job) implements F
     page.getResponsesList().stream()
         .filter(Response::hasLog)
         .map(each -> each.getLog().getText())
-        .filter(line -> !line.startsWith("SB-SYNC-"))
+        .filter(
+            line ->
+                Stream.of(ErrorCode.SYNC_INVALID, ErrorCode.SYNC_FETCH_FAILED)
+                    .map(ErrorCode::id)
+                    .noneMatch(line::startsWith))
         .forEach(this::notice);
   }
 

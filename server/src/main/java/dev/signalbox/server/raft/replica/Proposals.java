@@ -34,4 +34,13 @@ public interface Proposals {
 
   /** The error that a submission would get because the disk is full; empty if there is none. */
   Optional<String> refusal();
+
+  /** Whether a proposal has failed only because of a change or loss of the leader. */
+  static boolean lostLeader(Throwable failure) {
+    return failure instanceof LogException log
+        && switch (log.kind()) {
+          case NOT_LEADER, OUTCOME_UNKNOWN, CLOSED -> true;
+          case DISK_FULL, OVERLOADED -> false;
+        };
+  }
 }

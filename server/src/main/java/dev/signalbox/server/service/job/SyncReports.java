@@ -23,7 +23,7 @@ import dev.signalbox.core.state.Command;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.BlobPort;
 import dev.signalbox.files.Upload;
-import dev.signalbox.server.raft.log.LogException;
+import dev.signalbox.server.raft.replica.Proposals;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.wire.BlobMessages;
 import java.io.ByteArrayOutputStream;
@@ -85,11 +85,9 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
     } catch (IOException | RuntimeException e) {
       Throwable cause =
           e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e;
-      if (cause instanceof LogException log
-          && log.kind() != LogException.Kind.OVERLOADED
-          && log.kind() != LogException.Kind.DISK_FULL) {
+      if (Proposals.lostLeader(cause)) {
         // The change may have been applied, and applying it again changes nothing.
-        throw log;
+        throw new CompletionException(cause);
       }
       String why = String.valueOf(cause.getMessage());
       if (!ErrorCode.isCoded(why)) {
