@@ -27,6 +27,7 @@ import dev.signalbox.cli.command.job.BackfillCommand;
 import dev.signalbox.cli.command.job.EventCommand;
 import dev.signalbox.cli.command.job.ImportCommand;
 import dev.signalbox.cli.command.job.JobCommand;
+import dev.signalbox.cli.command.job.NewProjectCommand;
 import dev.signalbox.cli.command.job.NextCommand;
 import dev.signalbox.cli.command.job.StateCommand;
 import dev.signalbox.cli.command.job.ValidateCommand;
@@ -120,6 +121,7 @@ final class CommandTree {
     commands.put("variable", VariableCommand::new);
     commands.put("datasource", DataSourceCommand::new);
     commands.put("alerts", AlertsCommand::new);
+    commands.put("init", NewProjectCommand::new);
     commands.put("import", ImportCommand::new);
     commands.put("validate", ValidateCommand::new);
     commands.put("test", context -> new TestCommand(context, Cli::run));
