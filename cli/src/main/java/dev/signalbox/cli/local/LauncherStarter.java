@@ -58,7 +58,7 @@ public final class LauncherStarter implements NodeStarter {
       createPrivate(dataDir.resolve("log"));
       File log = log(dataDir).toFile();
       Process process =
-          new ProcessBuilder(command(dataDir))
+          new ProcessBuilder(command(List.of(), dataDir))
               .redirectInput(new File("/dev/null"))
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
               .redirectError(ProcessBuilder.Redirect.appendTo(log))
@@ -87,11 +87,13 @@ public final class LauncherStarter implements NodeStarter {
     }
   }
 
-  private List<String> command(Path dataDir) {
+  /** The server's command line, as the arguments of a wrapper if there is one. */
+  public List<String> command(List<String> wrapper, Path dataDir) {
     List<String> command = new ArrayList<>();
     if (onPath("setsid")) {
       command.add("setsid");
     }
+    command.addAll(wrapper);
     command.addAll(List.of(launcher, "server", "--local", "--data-dir", dataDir.toString()));
     return command;
   }
@@ -125,7 +127,7 @@ public final class LauncherStarter implements NodeStarter {
   }
 
   /** A process of ours and the end of its log. */
-  private record Started(Process process, Path log) implements StartedNode {
+  public record Started(Process process, Path log) implements StartedNode {
     @Override
     public boolean isAlive() {
       return process.isAlive();

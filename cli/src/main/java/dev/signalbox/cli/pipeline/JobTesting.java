@@ -1,13 +1,11 @@
 package dev.signalbox.cli.pipeline;
-import dev.signalbox.jobfile.testing.Stubs;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.registry.Schedule;
-import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -24,6 +22,9 @@ import dev.signalbox.core.validation.Variables;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.testing.JobTest;
 import dev.signalbox.jobfile.testing.JobTest.Expected;
+import dev.signalbox.jobfile.testing.ServerPlan;
+import dev.signalbox.jobfile.testing.Stubs;
+import dev.signalbox.jobfile.testing.TestSetup;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -37,7 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Does what a test says, and tells what is not as it expects. */
 public final class JobTesting {
@@ -49,9 +50,12 @@ public final class JobTesting {
   private final List<JobDefinition> jobs;
   private final JobTest test;
   private final Coverage coverage;
+  private final Map<String, String> environment;
   private final List<String> differences = new ArrayList<>();
 
-  private JobTesting(List<JobDefinition> jobs, JobTest test, Coverage coverage) {
+  private JobTesting(
+      List<JobDefinition> jobs, JobTest test, Coverage coverage, Map<String, String> environment) {
+    this.environment = environment;
     this.coverage = coverage;
     Stubs stubs = new Stubs(test.given());
     this.jobs =
@@ -61,9 +65,13 @@ public final class JobTesting {
 
   /** What is not as it was expected, for people; nothing if all is. */
   public static List<String> differences(
-      List<JobDefinition> jobs, JobTest test, Coverage coverage, Supplier<TestNode> nodes) {
+      List<JobDefinition> jobs,
+      JobTest test,
+      Coverage coverage,
+      Map<String, String> environment,
+      Function<ServerPlan, TestNode> nodes) {
     jobs.forEach(job -> coverage.add(job.spec()));
-    JobTesting testing = new JobTesting(jobs, test, coverage);
+    JobTesting testing = new JobTesting(jobs, test, coverage, environment);
     try {
       if (test.job().isEmpty()) {
         testing.schedules();
@@ -108,10 +116,16 @@ public final class JobTesting {
         named.add(name);
         variables.put(
             FullName.in(FullName.namespace(job.spec().name()), name),
-            test.vars().getOrDefault(name, name));
+            test.setup()
+                .variables()
+                .getOrDefault(name, new TestSetup.Value(name, false))
+                .in(environment));
       }
     }
-    test.vars().keySet().forEach(name -> require("no job uses the variable ", name, named));
+    test.setup()
+        .variables()
+        .keySet()
+        .forEach(name -> require("no job uses the variable ", name, named));
     return variables;
   }
 
@@ -151,81 +165,85 @@ public final class JobTesting {
 
   // ---- one run -------------------------------------------------------------------------------
 
-  private void run(Supplier<TestNode> nodes) {
+  private void run(Function<ServerPlan, TestNode> nodes) {
     Optional<JobDefinition> job = job(test.job());
     if (job.isEmpty()) {
       return;
     }
     Submission submission = submission(job.get());
     SubmissionCheck.check(submission).forEach(problem -> differences.add(problem.toString()));
-    if (test.real()) {
-      test.given().forEach(this::requireAnswer);
-    }
+
     if (!differences.isEmpty()) {
       return;
     }
     if (test.real()) {
-      try (TestNode node = nodes.get()) {
-        real(node, submission);
-      }
+      real(nodes, submission);
     } else {
       scripted(submission);
     }
   }
 
-  /** Checked before anything runs, because a task that seems to be stubbed would really run. */
-  private void requireAnswer(String task, List<JobTest.End> ends) {
-    boolean immediate =
-        ends.size() == 1
-            && ends.getFirst().outcome().state() != AttemptState.LOST
-            && (ends.getFirst().afterMs() == 0 || ends.contains(JobTest.End.NEVER));
-    if (!immediate || !isApproval(fullName(test.job()), task)) {
-      differences.add(
-          "task "
-              + task
-              + ": with real tasks, \"given\" takes only approvals, each with one answer and no duration");
+  private void real(Function<ServerPlan, TestNode> nodes, Submission submission) {
+    List<JobSpec> specs = jobs.stream().map(JobDefinition::spec).toList();
+    RealTasks tasks = new RealTasks(specs, submission.spec(), test.given());
+    differences.addAll(tasks.problems());
+    Set<String> used = new TreeSet<>(tasks.datasources());
+    used.addAll(test.setup().seeds().keySet());
+    test.expected().sql().forEach(query -> used.add(query.datasource()));
+    var values = TestEnvironment.of(specs, test.setup(), variables(), used, environment);
+    if (!differences.isEmpty()) {
+      return;
+    }
+    var plan =
+        new ServerPlan(submission.spec().name(), new Stubs(test.given()), TestCluster.labels(jobs));
+    try (TestNode node = nodes.apply(plan)) {
+      node.prepare(jobs, values);
+      runOn(node, submission);
     }
   }
 
-  private boolean isApproval(String job, String name) {
-    for (TaskSpec task :
-        job(job).<List<TaskSpec>>map(each -> each.spec().tasks()).orElse(List.of())) {
-      boolean within = name.startsWith(task.name() + ".");
-      if (task.isApproval() && (within || (task.name() + ".").startsWith(name + "."))) {
-        return true;
-      }
-      if (within && task.action() instanceof Action.SubJob nested) {
-        String rest = name.substring(task.name().length() + 1);
-        return isApproval(
-            nested.name(), task.fanOut().isDue() ? rest.substring(rest.indexOf('.') + 1) : rest);
-      }
-    }
-    return false;
-  }
-
-  private void real(TestNode node, Submission submission) {
-    node.keep(jobs.stream().map(JobDefinition::spec).toList(), variables());
-    if (!test.seed().isBlank()) {
-      node.sql(test.seed());
-    }
+  private void runOn(TestNode node, Submission submission) {
+    test.setup()
+        .seeds()
+        .forEach(
+            (datasource, seed) -> {
+              if (!seed.isBlank()) {
+                node.sql(datasource, seed);
+              }
+            });
     String job = fullName(test.job());
     test.taskState().forEach((task, values) -> node.setState(job, task, values));
-    ObservedRun run = node.run(job, submission.params(), new Stubs(test.given())::answer);
+    ObservedRun run = node.run(submission.params());
+    test.given().keySet().forEach(task -> requireItem(run, task));
     coverage.add(job, run);
-    check(run);
+    check(run.withLoops(submission.spec()));
     taskState(node.taskState(job));
     test.expected()
         .sql()
         .forEach(
-            (query, rows) -> {
+            query -> {
               try {
-                compareText(query, rows, node.sql(query));
+                compareText(query.text(), query.rows(), node.sql(query.datasource(), query.text()));
               } catch (IllegalArgumentException e) {
                 refused(e);
               }
             });
     if (!differences.isEmpty()) {
       node.failureLog().lines().forEach(differences::add);
+    }
+  }
+
+  /** The items of some loops are known only after the run. One that was not expanded has none. */
+  private void requireItem(ObservedRun run, String task) {
+    Set<String> names = run.tasks().keySet();
+    String group = task;
+    while (!names.contains(group) && group.contains(".")) {
+      group = group.substring(0, group.lastIndexOf('.'));
+    }
+    String prefix = group + ".";
+    if (names.stream().anyMatch(name -> name.startsWith(prefix))
+        && names.stream().noneMatch(name -> name.startsWith(task + "."))) {
+      require("the run has no task ", task, names);
     }
   }
 

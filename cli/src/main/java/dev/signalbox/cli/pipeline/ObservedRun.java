@@ -1,5 +1,6 @@
 package dev.signalbox.cli.pipeline;
 
+import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Run;
@@ -31,20 +32,26 @@ public record ObservedRun(
       tasks.put(name, run.task(task).state().name());
       run.task(task).last().ifPresent(attempt -> values.put(name, attempt.values()));
     }
-    // A loop over a plain list has no task of its own, so it gets the worst state of its items.
-    TaskGroups groups = new TaskGroups(run.spec());
+    return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run))
+        .withLoops(run.spec());
+  }
+
+  /** A loop over a plain list has no task of its own, so it gets the worst state of its items. */
+  ObservedRun withLoops(JobSpec job) {
+    Map<String, String> states = new LinkedHashMap<>(tasks);
+    TaskGroups groups = new TaskGroups(job);
     List<String> worstLast =
         List.of("SUCCEEDED", "SKIPPED", "CANCELLED", "FAILED", "WAITING", "READY", "RUNNING");
-    for (TaskSpec item : run.spec().tasks()) {
+    for (TaskSpec item : job.tasks()) {
       groups.lineage(item).stream()
-          .filter(name -> run.spec().indexOf(name) < 0)
+          .filter(name -> job.indexOf(name) < 0)
           .forEach(
               loop ->
-                  tasks.merge(
+                  states.merge(
                       loop,
                       tasks.getOrDefault(item.name(), ""),
                       (a, b) -> worstLast.indexOf(a) > worstLast.indexOf(b) ? a : b));
     }
-    return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run));
+    return new ObservedRun(state, states, order, values, assets);
   }
 }

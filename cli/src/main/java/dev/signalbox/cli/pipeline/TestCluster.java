@@ -1,5 +1,4 @@
 package dev.signalbox.cli.pipeline;
-import dev.signalbox.jobfile.testing.Stubs;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
@@ -7,7 +6,6 @@ import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.registry.JobChange;
@@ -30,17 +28,18 @@ import dev.signalbox.core.state.Decision;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.core.state.Event;
 import dev.signalbox.core.state.State;
+import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.testing.JobTest.End;
+import dev.signalbox.jobfile.testing.Stubs;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,10 +96,10 @@ final class TestCluster {
     stubs = new Stubs(given);
     this.startMs = startMs;
     nowMs = startMs;
-    Set<String> labels = new LinkedHashSet<>(List.of(Labels.SERVER));
+
     for (JobDefinition job : jobs) {
       apply(new Command.ConfigureQueue(job.spec().queue(), PLENTY));
-      job.spec().tasks().stream().map(TaskSpec::runsOn).forEach(labels::addAll);
+
       TestNode.pools(job.spec())
           .forEach(pool -> apply(new Command.SetPool(pool, PoolUse.SLOTS_MAX)));
     }
@@ -114,10 +113,19 @@ final class TestCluster {
                 .distinct()
                 .map(name -> new AlertChannel(name, List.of(), List.of(), false, 0))
                 .toList()));
-    apply(new Command.RegisterWorker(WORKER, PLENTY, List.copyOf(labels)));
+    apply(new Command.RegisterWorker(WORKER, PLENTY, labels(jobs)));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
     require(new Command.ChangeJobs(changes, "test"));
+  }
+
+  /** The labels of a worker that takes every task. */
+  static List<String> labels(List<JobDefinition> jobs) {
+    Stream<String> asked =
+        jobs.stream()
+            .flatMap(job -> job.spec().tasks().stream())
+            .flatMap(task -> task.runsOn().stream());
+    return Stream.concat(Stream.of(Labels.SERVER, Engines.DOCKER), asked).distinct().toList();
   }
 
   private void require(Command command) {

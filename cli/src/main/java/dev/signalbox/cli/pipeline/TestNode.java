@@ -3,10 +3,9 @@ package dev.signalbox.cli.pipeline;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.jobfile.testing.JobTest.End;
+import dev.signalbox.core.registry.JobDefinition;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Where the tasks of one test really run. What it refuses is an {@link IllegalArgumentException}
@@ -23,14 +22,14 @@ public interface TestNode extends AutoCloseable {
         .toList();
   }
 
-  /** Keeps jobs, without schedules or alerts, and variables by their full names. */
-  void keep(List<JobSpec> jobs, Map<String, String> variables);
+  /** Registers the jobs, without schedules or alerts. The test's time limit begins afterwards. */
+  void prepare(List<JobDefinition> jobs, TestEnvironment environment);
 
-  /** Runs a program on the default database, and gives its results as CSV. */
-  String sql(String program);
+  /** Runs a program in the namespace of the tested job, and returns its results as CSV. */
+  String sql(String datasource, String program);
 
-  /** Runs a job to its end, and answers each approval as the function says for its task. */
-  ObservedRun run(String job, Map<String, String> params, Function<String, End> answers);
+  /** Runs the tested job to its end, and answers its approvals. */
+  ObservedRun run(Map<String, String> params);
 
   void setState(String job, String task, Map<String, String> values);
 

@@ -93,8 +93,8 @@ class TestStubsTest {
         .contains("no valid answer for task review", "the input \"to\" must be");
     assertThat(test(STATE, "task-state: {lod: {id: 4}}, expect: {task-state: {load: {id: 4}}}"))
         .contains("no task state \"lod.id\"", "task state load.id: expected 4, was 0");
-    assertThat(test(APPROVAL, "real: true, given: {publish: fail}, expect: {}"))
-        .contains("takes only approvals");
+    assertThat(test(APPROVAL, "real: true, given: {publish: fail after 1m}, expect: {}"))
+        .contains("a result without a duration");
     assertThat(test(STATE, "kind: other, given: {load: exit 256}, expect: {}"))
         .contains("exit CODE", "one of manual");
   }
@@ -157,5 +157,63 @@ class TestStubsTest {
     passes(
         "tasks: {items: {for-each: [a, b], script: x}}",
         "given: {items.a: fail}, expect: {tasks: {items: failed}}");
+  }
+
+  @Test
+  void aRealTestIsCheckedBeforeItsServerStarts() throws IOException {
+    String jobs =
+        """
+        name: j
+        tasks:
+          review: {wait-for: {approval: Go}}
+          sub: {needs: review, for-each: "${tasks.review.all}", job: inner}
+          next: {job: inner, wait: false}
+        ---
+        name: inner
+        tasks: {load: {script: x}}
+        """;
+    assertThat(
+            test(
+                jobs,
+                """
+        real: true, given: {sub.a.laod: succeed}, expect: {}
+        real: true, given: {next: succeed}, expect: {}
+        real: true, given: {review: [reject, approve]}, expect: {}
+        real: true, secrets: {token: {env: UNSET}}, expect: {}
+        real: true, seed: {shop: select 1}, expect: {}
+        """))
+        .contains(
+            "no task \"sub.a.laod\"",
+            "starts a separate run",
+            "takes one answer",
+            "environment variable UNSET",
+            "no data source \"shop\"",
+            "0 passed, 5 failed");
+    assertThat(
+            test(
+                STATE,
+                """
+        timeout: 1m, vars: {}, variables: {}, expect: {}
+        real: true, secrets: {a: }, datasources: {d: {password-secret: b}}, expect: {}
+        """))
+        .contains(
+            "\"timeout\" is only valid",
+            "use only one",
+            "\"a\" has no value",
+            "has no \"url\"",
+            "a name in the test's \"secrets\"");
+  }
+
+  @Test
+  void onlyRealTasksNeedTheirDataSource() throws IOException {
+    String job =
+        """
+        defaults: {datasource: warehouse}
+        tasks: {a: {sql: select 1}, b: {script: x, container: alpine, datasource: warehouse}}
+        """;
+    Files.writeString(directory.resolve("compose.test.yaml"), "services: {}");
+    passes(job, "expect: {state: succeeded}");
+    assertThat(test(job, "real: true, given: {a: succeed}, expect: {}"))
+        .contains("no data source \"warehouse\"", "skipped ./compose.test.yaml");
   }
 }

@@ -85,7 +85,9 @@ final class JobTestWorker implements WorkerPort {
 
   @Override
   public void begin(List<Held> held) {
-    worker.begin(held);
+    // The server is new, so these were assigned before its first lease, and have not started.
+    worker.begin(List.of());
+    held.forEach(this::start);
     Thread.ofPlatform().name("signalbox-test-end").daemon().start(this::exitAfterTest);
   }
 

@@ -4,10 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApprovalAnswer;
+import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
+import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.Run;
+import dev.signalbox.api.v1.RunRequest;
+import dev.signalbox.api.v1.SecretServiceGrpc;
+import dev.signalbox.api.v1.SetDataSourceRequest;
 import dev.signalbox.api.v1.SetPoolRequest;
 import dev.signalbox.api.v1.SetTaskStateRequest;
 import dev.signalbox.api.v1.SetValueRequest;
@@ -15,12 +20,14 @@ import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskStateServiceGrpc;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.cli.command.run.RunFiles;
-import dev.signalbox.cli.local.LocalNode;
 import dev.signalbox.cli.pipeline.ObservedRun;
+import dev.signalbox.cli.pipeline.TestEnvironment;
 import dev.signalbox.cli.pipeline.TestNode;
+import dev.signalbox.cli.session.Interrupts;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.source.TestedJob;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
 import dev.signalbox.cli.terminal.Terminal;
@@ -28,98 +35,170 @@ import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ValueType;
-import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
-import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskFiles;
-import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.text.Spans;
 import dev.signalbox.jobfile.testing.JobTest.End;
-import dev.signalbox.jobfile.yaml.JsonWriter;
+import dev.signalbox.jobfile.testing.ServerPlan;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * A node in a directory of its own, driven by the commands that people use. Nothing is left of
- * either.
- */
+/** Runs one test on a {@link TemporaryServer}, through the public commands and API. */
 final class TemporaryNode implements TestNode {
   private static final long POLL_MS = 100;
+  private static final int CONNECTS_MAX = 5;
+  private static final Pattern RELATIVE_FILE =
+      Pattern.compile("(?i)^(?:jdbc:)?(?:duckdb|sqlite):(?:file:)?+(?![/~]|\\w*:)");
 
   private final ToIntBiFunction<ProcessContext, List<String>> cli;
-  private final ProcessContext outer;
-  private final Path testDirectory;
-  private final Path directory;
+  private final ProcessContext context;
+  private final ServerPlan plan;
+  private final long timeoutMs;
+  private final TemporaryServer server;
   private final TargetOptions target = new TargetOptions();
   private String failureLog = "";
-  private boolean hasApprovals;
+  private long startNs;
 
   private record Ended(int code, String out, String err) {}
 
-  /** The node starts with its first command. Paths in SQL are relative to the test's directory. */
+  /** Paths in the test's SQL are relative to {@code testDirectory}. */
   TemporaryNode(
-      ToIntBiFunction<ProcessContext, List<String>> cli, ProcessContext outer, Path testDirectory) {
+      ToIntBiFunction<ProcessContext, List<String>> cli,
+      ProcessContext outer,
+      Path testDirectory,
+      ServerPlan plan,
+      long timeoutMs) {
     this.cli = cli;
-    this.outer = outer;
-    this.testDirectory = testDirectory;
-    try {
-      directory = Files.createTempDirectory("signalbox-test");
-    } catch (IOException e) {
-      throw new CliException(
-          ExitCode.UNREACHABLE,
-          ErrorCode.LOCAL_SERVER_START_FAILED.message(
-              "cannot create a temporary directory for the test server: " + e.getMessage()),
-          e);
-    }
-    target.dataDir = dataDir();
+    this.plan = plan;
+    this.timeoutMs = timeoutMs;
+    server = new TemporaryServer(outer, plan);
+    // Not the user's environment, which may name a server.
+    context =
+        new ProcessContext(
+            Map.of(),
+            testDirectory,
+            InputStream.nullInputStream(),
+            outer.terminal(),
+            outer.clock(),
+            List.of(),
+            server);
+    target.dataDir = server.dataDir();
   }
 
-  /** No job can be called so: {@code run} would take the name for a file's. */
-  private Path dataDir() {
-    return directory.resolve(".node");
+  private String expand(String value) {
+    return value.replace("${test.dir}", server.files().toString());
+  }
+
+  private String absolute(String url) {
+    return Datasource.isFile(url)
+        ? RELATIVE_FILE
+            .matcher(url)
+            .replaceFirst("$0" + Matcher.quoteReplacement(server.files() + "/"))
+        : url;
+  }
+
+  private static SetValueRequest value(String name, String value) {
+    return SetValueRequest.newBuilder().setName(name).setValue(value).build();
+  }
+
+  /** On a busy CI machine, two cold JVMs can miss the short deadline of the first call. */
+  private static void connect(Session session) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        session.call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
+        return;
+      } catch (CliException e) {
+        if (attempt == CONNECTS_MAX || !e.is(ErrorCode.CLI_TIMEOUT)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void set(Session session, TestEnvironment values) {
+    values
+        .variables()
+        .forEach(
+            (name, text) ->
+                session.call(VariableServiceGrpc.getSetMethod(), value(name, expand(text))));
+    values
+        .secrets()
+        .forEach((name, text) -> session.call(SecretServiceGrpc.getSetMethod(), value(name, text)));
+    values
+        .datasources()
+        .forEach(
+            (name, source) ->
+                session.call(
+                    DataSourceServiceGrpc.getSetDataSourceMethod(),
+                    SetDataSourceRequest.newBuilder()
+                        .setName(name)
+                        .setUrl(absolute(expand(source.url())))
+                        .setUser(source.user())
+                        .setPasswordSecret(source.passwordSecret())
+                        .build()));
   }
 
   @Override
-  public void keep(List<JobSpec> jobs, Map<String, String> variables) {
+  public void prepare(List<JobDefinition> jobs, TestEnvironment environment) {
     ApplyJobsRequest.Builder apply = ApplyJobsRequest.newBuilder().setAuthor("test");
-    try (Session session = Session.open(outer, target)) {
-      variables.forEach(
-          (name, value) -> {
-            var set = SetValueRequest.newBuilder().setName(name).setValue(value).build();
-            session.of(VariableServiceGrpc::newBlockingStub, stub -> stub.set(set));
-          });
-      for (JobSpec job : jobs) {
-        hasApprovals |= job.tasks().stream().anyMatch(TaskSpec::isApproval);
-        for (String pool : TestNode.pools(job)) {
+    try (Session session = Session.openQuietly(context, target)) {
+      connect(session);
+      set(session, environment);
+      for (JobDefinition job : jobs) {
+        for (String pool : TestNode.pools(job.spec())) {
           var set = SetPoolRequest.newBuilder().setName(pool).setSlots(PoolUse.SLOTS_MAX).build();
           session.of(LimitServiceGrpc::newBlockingStub, stub -> stub.setPool(set));
         }
-        JobSpec inDefaultQueue = job.as(job.name(), JobSpec.QUEUE_DEFAULT, job.timeoutMs());
-        apply.addDocumentsBuilder().setText(JsonWriter.of(JobWriter.document(inDefaultQueue, 0)));
+        apply.addDocuments(TestedJob.document(job, session));
       }
       session.jobs(stub -> stub.apply(apply.build()));
+      server.rememberProcesses();
+      startNs = System.nanoTime();
     } catch (CliException e) {
       throw e.exitCode() == ExitCode.USAGE ? new IllegalArgumentException(e.line(), e) : e;
     }
   }
 
   @Override
-  public String sql(String program) {
-    Ended ended = command(testDirectory, List.of("sql", "--output=csv", "--execute=" + program));
+  public String sql(String datasource, String program) {
+    List<String> line =
+        List.of(
+            "sql",
+            "--output=csv",
+            "--namespace=" + FullName.namespace(plan.job()),
+            "--datasource=" + absolute(expand(datasource)),
+            "--execute=" + program);
+    Ended late = new Ended(ExitCode.FAILED, "", timedOut());
+    Ended ended =
+        remainingMs() <= 0
+            ? late
+            : CompletableFuture.supplyAsync(
+                    () -> command(line), Thread.ofVirtual().name("test-sql")::start)
+                .completeOnTimeout(late, remainingMs(), TimeUnit.MILLISECONDS)
+                .join();
+    // The SQL command has replaced the handler of Ctrl-C.
+    Interrupts.onInterrupt(TemporaryNode::exit);
+    if (ended.code() == ExitCode.INTERRUPTED || ended.code() == ExitCode.UNREACHABLE) {
+      throw new CliException(ended.code(), ended.err().strip());
+    }
     if (ended.code() != ExitCode.SUCCEEDED) {
       throw new IllegalArgumentException("the test's SQL failed:\n" + ended.err());
     }
@@ -130,7 +209,7 @@ final class TemporaryNode implements TestNode {
   public void setState(String job, String task, Map<String, String> values) {
     var set =
         SetTaskStateRequest.newBuilder().setJob(job).setTask(task).putAllValues(values).build();
-    try (Session session = Session.open(outer, target)) {
+    try (Session session = Session.openQuietly(context, target)) {
       session.of(TaskStateServiceGrpc::newBlockingStub, stub -> stub.set(set));
     } catch (CliException e) {
       throw e.exitCode() == ExitCode.USAGE ? new IllegalArgumentException(e.line(), e) : e;
@@ -141,7 +220,7 @@ final class TemporaryNode implements TestNode {
   public Map<String, Map<String, String>> taskState(String job) {
     Map<String, Map<String, String>> all = new HashMap<>();
     var list = ListTaskStatesRequest.newBuilder().setJob(job);
-    try (Session session = Session.open(outer, target)) {
+    try (Session session = Session.openQuietly(context, target)) {
       do {
         var page =
             session.of(TaskStateServiceGrpc::newBlockingStub, stub -> stub.list(list.build()));
@@ -153,34 +232,59 @@ final class TemporaryNode implements TestNode {
   }
 
   @Override
-  public ObservedRun run(String job, Map<String, String> params, Function<String, End> answers) {
-    List<String> line =
-        new ArrayList<>(hasApprovals ? List.of("submit", job) : List.of("run", "--quiet", job));
-    params.forEach((name, value) -> line.add("--param=" + name + "=" + value));
-    Ended ended = command(directory, line);
-    if (ended.code() == ExitCode.USAGE) {
-      throw new IllegalArgumentException("the run was rejected:\n" + ended.err());
+  public ObservedRun run(Map<String, String> params) {
+    var request = RunRequest.newBuilder().setJob(plan.job()).setRequestId("test");
+    params.forEach((name, value) -> request.putParams(name, expand(value)));
+    Run run;
+    try (Session session = Session.openQuietly(context, target)) {
+      run = await(session, session.submit(request.build()).getId());
+    } catch (CliException e) {
+      throw e.exitCode() == ExitCode.USAGE
+          ? new IllegalArgumentException("the run was rejected:\n" + e.line(), e)
+          : e;
     }
-    if (hasApprovals) {
-      boolean succeeded = answerUntilEnd(job, answers).getState().equals("SUCCEEDED");
-      ended = succeeded ? new Ended(0, "", "") : command(directory, List.of("logs", job));
+    if (!run.getState().equals("SUCCEEDED")) {
+      Ended logs = command(List.of("logs", run.getId()));
+      failureLog = logs.out() + logs.err() + run.getMessage();
     }
-    failureLog = ended.out() + ended.err();
-    try (Session session = Session.open(outer, target)) {
-      return observed(session.call(stub -> stub.get(GetRequest.newBuilder().setRun(job).build())));
+    if (!RunState.valueOf(run.getState()).terminal()) {
+      List<String> unfinished =
+          run.getTasksList().stream()
+              .filter(task -> !TaskState.valueOf(task.getState()).terminal())
+              .map(task -> task.getName() + " (" + task.getState().toLowerCase(Locale.ROOT) + ")")
+              .toList();
+      throw new IllegalArgumentException(
+          timedOut() + "\nunfinished tasks: " + String.join(", ", unfinished) + "\n" + failureLog);
     }
+    return observed(run);
   }
 
-  private Run answerUntilEnd(String job, Function<String, End> answers) {
-    try (Session session = Session.open(outer, target)) {
+  private long remainingMs() {
+    return timeoutMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+  }
+
+  private String timedOut() {
+    return "the test did not finish within its \"timeout\" of " + Spans.text(timeoutMs);
+  }
+
+  @SuppressWarnings("SystemExitOutsideMain") // The JVM's default for Ctrl-C.
+  private static void exit() {
+    System.exit(ExitCode.INTERRUPTED);
+  }
+
+  /** Answers approvals until the run ends or the time is up. */
+  private Run await(Session session, String id) {
+    server.rememberProcesses();
+    try {
       while (true) {
-        Run run = session.call(stub -> stub.get(GetRequest.newBuilder().setRun(job).build()));
-        if (RunState.valueOf(run.getState()).terminal()) {
+        Run run = session.call(stub -> stub.get(GetRequest.newBuilder().setRun(id).build()));
+        if (RunState.valueOf(run.getState()).terminal() || remainingMs() <= 0) {
           return run;
         }
         run.getTasksList().stream()
             .filter(task -> task.getApproval().getOpen())
-            .forEach(task -> answer(run.getId(), task.getName(), answers.apply(task.getName())));
+            .forEach(
+                task -> answer(run.getId(), task.getName(), plan.stubs().answer(task.getName())));
         Thread.sleep(POLL_MS);
       }
     } catch (InterruptedException e) {
@@ -200,7 +304,7 @@ final class TemporaryNode implements TestNode {
             .setAuthor("test")
             .putAllInputs(ValueType.visible(end.values()))
             .build();
-    try (Session session = Session.open(outer, target)) {
+    try (Session session = Session.openQuietly(context, target)) {
       session.call(
           stub ->
               end.outcome().state() == AttemptState.SUCCEEDED
@@ -231,7 +335,7 @@ final class TemporaryNode implements TestNode {
   }
 
   private TaskFiles assets(String run) {
-    try (Session session = Session.open(outer, target)) {
+    try (Session session = Session.openQuietly(context, target)) {
       return new TaskFiles(RunFiles.of(session, run), "");
     } catch (CliException e) {
       return new TaskFiles(Map.of(), e.line());
@@ -243,48 +347,27 @@ final class TemporaryNode implements TestNode {
     return failureLog;
   }
 
-  private Ended command(Path workdir, List<String> line) {
+  private Ended command(List<String> line) {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     Terminal terminal = new Terminal(out, err, false, false, WindowSize.fixed(80, 24), false);
-    // Not the user's environment, which may name a server.
-    Map<String, String> environment = Map.of("SIGNALBOX_DATA_DIR", dataDir().toString());
+    Map<String, String> environment = Map.of("SIGNALBOX_DATA_DIR", server.dataDir().toString());
     int code =
         cli.applyAsInt(
             new ProcessContext(
                 environment,
-                workdir,
-                InputStream.nullInputStream(),
+                context.directory(),
+                context.input(),
                 terminal,
-                outer.clock(),
+                context.clock(),
                 List.of(),
-                outer.nodes()),
+                server),
             line);
-    if (code == ExitCode.INTERRUPTED || code == ExitCode.UNREACHABLE) {
-      throw new CliException(code, err.toString(UTF_8).strip());
-    }
     return new Ended(code, out.toString(UTF_8), err.toString(UTF_8));
   }
 
   @Override
   public void close() {
-    LocalNode.owner(dataDir())
-        .ifPresent(
-            node -> {
-              // Its keeper would outlive it.
-              List<ProcessHandle> children = node.descendants().toList();
-              node.destroyForcibly();
-              children.forEach(ProcessHandle::destroyForcibly);
-              node.onExit().join();
-            });
-    try (Stream<Path> all = Files.walk(directory)) {
-      for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
-    } catch (IOException | UncheckedIOException e) {
-      outer
-          .terminal()
-          .printErr("signalbox: cannot delete " + directory + ": " + e.getMessage() + "\n");
-    }
+    server.close();
   }
 }

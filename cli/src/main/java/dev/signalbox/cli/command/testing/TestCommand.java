@@ -4,6 +4,7 @@ import dev.signalbox.cli.pipeline.Coverage;
 import dev.signalbox.cli.pipeline.JobTesting;
 import dev.signalbox.cli.session.HelpOption;
 import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -15,6 +16,7 @@ import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.testing.JobTest;
 import dev.signalbox.jobfile.testing.TestFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,6 +55,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class TestCommand implements Callable<Integer> {
   private static final String ENDING = ".test.yaml";
+
+  /** Either key is enough, so that a typo in the other is reported. */
+  private static final Pattern TEST_KEY = Pattern.compile("(?m)^\\W?tests\\b|\\bexpect\\b");
 
   private final ProcessContext context;
   private final ToIntBiFunction<ProcessContext, List<String>> cli;
@@ -127,10 +133,21 @@ public final class TestCommand implements Callable<Integer> {
       return all.filter(file -> file.toString().endsWith(ENDING))
           .map(file -> prefix + place.relativize(file))
           .sorted()
+          .filter(this::isJobTest)
           .toList();
-    } catch (IOException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw CliException.cannotRead(path, e);
     }
+  }
+
+  /** Other tools use the same ending, as in docker-compose.test.yaml. */
+  private boolean isJobTest(String path) {
+    String text = InputFile.read(context, path).exactText();
+    boolean isTest = text.isBlank() || TEST_KEY.matcher(text).find();
+    if (!isTest) {
+      Session.say(context, "skipped " + path + ", which has no job tests");
+    }
+    return isTest;
   }
 
   private void test(String path) {
@@ -151,7 +168,11 @@ public final class TestCommand implements Callable<Integer> {
     long startNs = System.nanoTime();
     List<String> differences =
         JobTesting.differences(
-            jobs, test, coverage, () -> new TemporaryNode(cli, context, directory));
+            jobs,
+            test,
+            coverage,
+            context.environment(),
+            plan -> new TemporaryNode(cli, context, directory, plan, test.setup().timeoutMs()));
     double seconds = (System.nanoTime() - startNs) / 1e9;
     TestResult result = new TestResult(path, test.name(), differences, seconds);
     results.add(result);
@@ -187,7 +208,12 @@ public final class TestCommand implements Callable<Integer> {
   private static JobDefinition job(InputFile file) {
     JobFile.Result.Good job = InputFile.requireValid(file.parse(), file.shownName());
     return new JobDefinition(
-        job.spec(), job.priority(), job.schedule(), job.alerts(), file.exactText(), "");
+        job.spec(),
+        job.priority(),
+        job.schedule(),
+        job.alerts(),
+        file.exactText(),
+        file.directory());
   }
 
   private void write(Path report) {

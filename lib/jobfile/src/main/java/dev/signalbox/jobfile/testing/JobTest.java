@@ -14,9 +14,8 @@ import java.util.Map;
  * @param fromMs from when schedules run, or -1
  * @param toMs until when, included
  * @param given how attempts end, by task; what is not there succeeds at once
- * @param vars the values of variables, by their names
+ * @param setup the variables, and what real tasks need
  * @param real whether tasks really run
- * @param seed SQL that runs before real tasks; may be empty
  * @param kind the value of {@code run.kind}; empty for a manual run
  * @param taskState the state before the run, by task
  */
@@ -28,9 +27,8 @@ public record JobTest(
     long fromMs,
     long toMs,
     Map<String, List<End>> given,
-    Map<String, String> vars,
+    TestSetup setup,
     boolean real,
-    String seed,
     String kind,
     Map<String, Map<String, String>> taskState,
     Expected expected) {
@@ -72,11 +70,14 @@ public record JobTest(
       Map<String, String> assets,
       Map<String, Map<String, String>> values,
       Map<String, Map<String, String>> alerts,
-      Map<String, String> sql,
+      List<Query> sql,
       Map<String, Map<String, String>> taskState) {
     static final Expected NOTHING =
         new Expected(
-            "", Map.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(),
+            "", Map.of(), List.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), List.of(),
             Map.of());
   }
+
+  /** A query with its expected rows, as CSV. */
+  public record Query(String datasource, String text, String rows) {}
 }

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 public record Stubs(Map<String, List<End>> given) {
   public static final Stubs NONE = new Stubs(Map.of());
 
+  /** The tasks of a job that is started, but was not loaded. */
+  public static final List<TaskSpec> NO_WORK =
+      List.of(TaskSpec.of("stub", new Action.Script("true")));
+
   /** The output that ends a wait for a query. */
   private static final String READY = "ready";
 
@@ -43,12 +47,12 @@ public record Stubs(Map<String, List<End>> given) {
     }
     jobs.forEach(job -> missing.remove(job.spec().name()));
     List<JobDefinition> all = new ArrayList<>(jobs);
-    List<TaskSpec> nothing = List.of(TaskSpec.of("stub", new Action.Script("true")));
+
     missing.forEach(
         (name, params) ->
             all.add(
                 new JobDefinition(
-                    new JobSpec(name, params, JobSpec.QUEUE_DEFAULT, 0, nothing), 0, name, "")));
+                    new JobSpec(name, params, JobSpec.QUEUE_DEFAULT, 0, NO_WORK), 0, name, "")));
     return all;
   }
 

@@ -4,6 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.TypedValue;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskState;
@@ -26,6 +27,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,8 +43,12 @@ public final class TestFile {
           "from",
           "to",
           "given",
+          "variables",
           "vars",
           "real",
+          "datasources",
+          "secrets",
+          "timeout",
           "seed",
           "kind",
           "task-state",
@@ -170,15 +176,89 @@ public final class TestFile {
         from,
         to,
         fields.node("given").map(given -> map("\"given\"", given, this::ends)).orElse(Map.of()),
-        fields.variables("vars", ITEMS_MAX),
+        setup(fields),
         real,
-        fields.node("seed").map(seed -> text("seed", seed)).orElse(""),
         fields.checked("kind", KINDS::contains, "one of " + String.join(", ", KINDS)).orElse(""),
         mapAt(fields, "task-state", this::valuesByName),
         fields
             .node("expect")
             .map(expect -> expected(expect, between, real))
             .orElse(Expected.NOTHING));
+  }
+
+  private TestSetup setup(Fields fields) {
+    if (fields.has("vars") && fields.has("variables")) {
+      fields.report(
+          "vars", ErrorCode.JOB_INVALID_VALUE, "is another name for \"variables\"; use only one");
+    }
+    Map<String, TestSetup.Value> secrets = mapAt(fields, "secrets", this::value);
+    return new TestSetup(
+        mapAt(fields, fields.has("vars") ? "vars" : "variables", this::value),
+        secrets,
+        mapAt(fields, "datasources", (name, node) -> source(name, node, secrets.keySet())),
+        fields.node("seed").map(this::seeds).orElse(Map.of()),
+        fields
+            .checked("timeout", text -> Spans.parse(text).orElse(0) > 0, Spans.FORM)
+            .map(text -> Spans.parse(text).orElseThrow())
+            .orElse(TestSetup.TIMEOUT_MS_DEFAULT));
+  }
+
+  private TestSetup.Value value(String key, YamlNode node) {
+    if (node instanceof YamlNode.Scalar scalar && scalar.isNull()) {
+      problems.add(
+          node.place(),
+          ErrorCode.JOB_WRONG_TYPE,
+          Problems.quote(key) + " has no value; write a string or {env: NAME}");
+    }
+    if (!(node instanceof YamlNode.Mapping)) {
+      return new TestSetup.Value(text(key, node), false);
+    }
+    Fields fields = Fields.of(problems, Problems.quote(key), node, List.of("env"));
+    require(fields, "env");
+    return new TestSetup.Value(
+        fields.checked("env", Bounds::isVariable, "the name of an environment variable").orElse(""),
+        true);
+  }
+
+  private TestSetup.Source source(String name, YamlNode node, Set<String> secrets) {
+    if (!(node instanceof YamlNode.Mapping map)
+        || map.entries().stream().anyMatch(entry -> entry.key().text().equals("env"))) {
+      return new TestSetup.Source(value(name, node), "", "");
+    }
+    Fields fields =
+        Fields.of(
+            problems,
+            "data source " + Problems.quote(name),
+            node,
+            List.of("url", "user", "password-secret"));
+    require(fields, "url");
+    return new TestSetup.Source(
+        fields.node("url").map(url -> value("url", url)).orElse(new TestSetup.Value("", false)),
+        fields.text("user", Datasource.BYTES_MAX).orElse(""),
+        fields
+            .checked("password-secret", secrets::contains, "a name in the test's \"secrets\"")
+            .orElse(""));
+  }
+
+  private static void require(Fields fields, String key) {
+    if (!fields.has(key) && !fields.hasUnknown()) {
+      fields.report(ErrorCode.JOB_MISSING_KEY, "has no " + Problems.quote(key) + "; add it");
+    }
+  }
+
+  private Map<String, String> seeds(YamlNode node) {
+    return node instanceof YamlNode.Mapping
+        ? textsByName("seed", node)
+        : Map.of(Datasource.DEFAULT, text("seed", node));
+  }
+
+  /** The key is a query on the default database, or a data source with a map of queries. */
+  private List<JobTest.Query> queries(String key, YamlNode node) {
+    return node instanceof YamlNode.Mapping
+        ? textsByName(key, node).entrySet().stream()
+            .map(each -> new JobTest.Query(key, each.getKey(), each.getValue()))
+            .toList()
+        : List.of(new JobTest.Query(Datasource.DEFAULT, key, text(key, node)));
   }
 
   private static Map<String, String> params(Fields fields) {
@@ -197,7 +277,10 @@ public final class TestFile {
     if (between) {
       refuse(fields, List.of("real", "kind", "task-state"), "\"run\"");
     }
-    refuse(fields, List.of(real ? "kind" : "seed"), real ? "no " + REAL : REAL);
+    refuse(
+        fields,
+        real ? List.of("kind") : List.of("seed", "datasources", "secrets", "timeout"),
+        real ? "no " + REAL : REAL);
     return real;
   }
 
@@ -320,7 +403,7 @@ public final class TestFile {
         mapAt(fields, "assets", this::text),
         mapAt(fields, "values", this::valuesByName),
         mapAt(fields, "alerts", this::textsByName),
-        mapAt(fields, "sql", this::text),
+        mapAt(fields, "sql", this::queries).values().stream().flatMap(List::stream).toList(),
         mapAt(fields, "task-state", this::valuesByName));
   }
 

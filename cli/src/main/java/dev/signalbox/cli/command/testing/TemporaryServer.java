@@ -1,0 +1,172 @@
+package dev.signalbox.cli.command.testing;
+
+import dev.signalbox.cli.local.LauncherStarter;
+import dev.signalbox.cli.local.NodeStarter;
+import dev.signalbox.cli.local.StartedNode;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.jobfile.testing.ServerPlan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process and the directory of one test's server. Both go away when the pipe to its standard
+ * input closes, which also happens if this command is killed.
+ */
+final class TemporaryServer implements NodeStarter, AutoCloseable {
+  private static final long EXIT_SECONDS_MAX = 60;
+
+  /** If the server fails, {@code read} keeps its log until the command has reported it. */
+  private static final String SCRIPT =
+      """
+      trap : HUP INT TERM
+      "$@"
+      : >"$0/exited"
+      read -r _
+      chmod -R u+rwX -- "$0"
+      rm -rf -- "$0"
+      """;
+
+  private final ProcessContext context;
+  private final Thread hook = new Thread(this::stop, "stop-test-server");
+  private final Path directory;
+  private @Nullable Process shell;
+  private List<ProcessHandle> processes = List.of();
+
+  TemporaryServer(ProcessContext context, ServerPlan plan) {
+    this.context = context;
+    directory =
+        Path.of(
+                System.getProperty("java.io.tmpdir"),
+                "signalbox-test" + Long.toUnsignedString(new SecureRandom().nextLong()))
+            .toAbsolutePath();
+    try {
+      launch(plan);
+    } catch (IOException e) {
+      throw new CliException(
+          ExitCode.UNREACHABLE,
+          ErrorCode.LOCAL_SERVER_START_FAILED.message(
+              "cannot start the test's server in " + directory + ": " + e),
+          e);
+    }
+  }
+
+  private synchronized void launch(ServerPlan plan) throws IOException {
+    Runtime.getRuntime().addShutdownHook(hook);
+    for (Path each : List.of(directory, dataDir(), files())) {
+      Files.createDirectory(
+          each, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
+    Files.write(dataDir().resolve(ServerPlan.FILE), plan.toBytes());
+    var starter =
+        new LauncherStarter(System.getProperty("signalbox.launcher", ""), context.environment());
+    var builder =
+        new ProcessBuilder(
+            starter.command(List.of("/bin/sh", "-c", SCRIPT, directory.toString()), dataDir()));
+    builder.environment().put("TMPDIR", files().toString());
+    shell = builder.redirectErrorStream(true).redirectOutput(log(dataDir()).toFile()).start();
+  }
+
+  Path dataDir() {
+    return directory.resolve("server");
+  }
+
+  /** For the test's databases, and the temporary files of its tasks. */
+  Path files() {
+    return directory.resolve("files");
+  }
+
+  @Override
+  public Path log(Path dataDir) {
+    return directory.resolve("server.log");
+  }
+
+  /** The server is started only once, because a second one would run interrupted stubs. */
+  @Override
+  public synchronized StartedNode start(Path dataDir) {
+    if (shell == null || !processes.isEmpty()) {
+      throw new CliException(
+          ExitCode.UNREACHABLE, ErrorCode.LOCAL_SERVER_EXITED, "the test's server has exited");
+    }
+    Process parent = shell;
+    return new StartedNode() {
+      @Override
+      public boolean isAlive() {
+        return parent.isAlive() && !Files.exists(directory.resolve("exited"));
+      }
+
+      @Override
+      public String lastWords() {
+        return new LauncherStarter.Started(parent, log(dataDir)).lastWords();
+      }
+    };
+  }
+
+  /** If the server crashes, its task supervisor can no longer be found among the descendants. */
+  synchronized void rememberProcesses() {
+    if (shell != null) {
+      processes =
+          Stream.concat(processes.stream().filter(ProcessHandle::isAlive), shell.descendants())
+              .distinct()
+              .toList();
+    }
+  }
+
+  private synchronized void stop() {
+    Process parent = shell;
+    shell = null;
+    if (parent == null) {
+      return;
+    }
+    try {
+      if (parent.children().findAny().isEmpty()) {
+        kill(processes.stream());
+      }
+      parent.getOutputStream().close();
+      if (!parent.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS)) {
+        kill(parent.children());
+        parent.waitFor(EXIT_SECONDS_MAX, TimeUnit.SECONDS);
+      }
+    } catch (IOException e) {
+      kill(parent.children());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    kill(processes.stream());
+    if (Files.exists(directory)) {
+      Session.say(context, "cannot delete " + directory);
+    }
+  }
+
+  private static void kill(Stream<ProcessHandle> roots) {
+    roots
+        .filter(ProcessHandle::isAlive)
+        .flatMap(root -> Stream.concat(Stream.of(root), root.descendants()))
+        .toList()
+        .forEach(ProcessHandle::destroyForcibly);
+  }
+
+  @Override
+  public void close() {
+    stop();
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // A signal is ending the JVM, so the test has no result to report.
+      while (true) {
+        LockSupport.park();
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package dev.signalbox.cli.pipeline;
+
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.text.Nearest;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.jobfile.testing.TestSetup;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The variables, secrets and data sources of a test with real tasks, by their full names. */
+public record TestEnvironment(
+    Map<String, String> variables, Map<String, String> secrets, Map<String, Source> datasources) {
+  /** For a data source that only stubs use: a job cannot be registered without it. */
+  private static final Source UNUSED = new Source("duckdb::memory:", "", "");
+
+  /** The user and the name of the password's secret may be empty. */
+  public record Source(String url, String user, String passwordSecret) {}
+
+  /**
+   * Gives the test's values to the namespaces of all its jobs.
+   *
+   * @param used the data sources that really are opened, as they are written
+   * @param caller the environment variables of the command
+   */
+  static TestEnvironment of(
+      List<JobSpec> jobs,
+      TestSetup setup,
+      Map<String, String> variables,
+      Set<String> used,
+      Map<String, String> caller) {
+    Map<String, String> secrets = new TreeMap<>();
+    Map<String, Source> sources = new TreeMap<>();
+    Set<String> defined = setup.datasources().keySet();
+    for (String written : used) {
+      name(written, variables)
+          .filter(name -> !defined.contains(name))
+          .ifPresent(
+              name -> {
+                throw new IllegalArgumentException(
+                    "the test has no data source %s.%s Add one, such as datasources: {%s: \"duckdb:test.duckdb\"}"
+                        .formatted(Quoting.quote(name), Nearest.hint(name, defined), name));
+              });
+    }
+    for (JobSpec job : jobs) {
+      String namespace = FullName.namespace(job.name());
+      job.tasks().stream()
+          .flatMap(task -> name(RealTasks.datasource(task), variables).stream())
+          .forEach(name -> sources.put(FullName.in(namespace, name), UNUSED));
+      setup
+          .secrets()
+          .forEach((name, value) -> secrets.put(FullName.in(namespace, name), value.in(caller)));
+      setup
+          .datasources()
+          .forEach(
+              (name, source) ->
+                  sources.put(
+                      FullName.in(namespace, name),
+                      new Source(source.url().in(caller), source.user(), source.passwordSecret())));
+    }
+    return new TestEnvironment(variables, secrets, sources);
+  }
+
+  /** Empty for a URL and for the default database. */
+  private static Optional<String> name(String datasource, Map<String, String> variables) {
+    String name = datasource;
+    for (Map.Entry<String, String> variable : variables.entrySet()) {
+      String local = variable.getKey().substring(variable.getKey().indexOf('/') + 1);
+      name = name.replace("${" + Parameters.variable(local) + "}", variable.getValue());
+    }
+    return Optional.of(name)
+        .filter(each -> Bounds.isName(each) && !each.equals(Datasource.DEFAULT));
+  }
+}

@@ -1,0 +1,57 @@
+package dev.signalbox.cli.source;
+
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.cli.session.Session;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.registry.JobDefinition;
+import dev.signalbox.jobfile.JobFile;
+import dev.signalbox.jobfile.JobWriter;
+import dev.signalbox.jobfile.keys.JobKeys;
+import dev.signalbox.jobfile.yaml.JsonWriter;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.yaml.YamlReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A job as the server of a test gets it: in the default queue, and without a schedule or alerts.
+ */
+public final class TestedJob {
+  private TestedJob() {}
+
+  /** Uploads the job's large assets, if it has any. */
+  public static JobDocument document(JobDefinition job, Session session) {
+    JobSpec spec = job.spec();
+    Map<String, Object> keys =
+        JobWriter.document(spec.as(spec.name(), JobSpec.QUEUE_DEFAULT, spec.timeoutMs()), 0);
+    JobDocument.Builder document = JobDocument.newBuilder();
+    byte[] text = job.text().getBytes(StandardCharsets.UTF_8);
+    // The specification has only the small assets, so they are sent as the file names them.
+    if (new YamlReader(new Problems()).read(text).orElse(null) instanceof YamlNode.Mapping root
+        && plain(root) instanceof Map<?, ?> written
+        && written.get(JobKeys.ASSETS.name()) instanceof Object paths) {
+      AssetFiles assets = new AssetFiles(Path.of(job.directory()));
+      JobFile.parse(text, new JobFile.Defaults(spec.name(), job.directory(), assets));
+      assets.addTo(document, session);
+      keys.put(JobKeys.ASSETS.name(), paths);
+    }
+    return document.setText(JsonWriter.of(keys)).build();
+  }
+
+  private static Object plain(YamlNode node) {
+    return switch (node) {
+      case YamlNode.Scalar scalar -> scalar.text();
+      case YamlNode.Sequence list -> list.items().stream().map(TestedJob::plain).toList();
+      case YamlNode.Mapping map ->
+          map.entries().stream()
+              .collect(
+                  Collectors.toMap(
+                      entry -> entry.key().text(),
+                      entry -> plain(entry.value()),
+                      (first, _) -> first));
+    };
+  }
+}
