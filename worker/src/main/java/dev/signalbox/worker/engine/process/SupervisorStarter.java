@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 record SupervisorStarter(Path directory, List<String> command) {
   private static final long START_MS_MAX = 20_000;
 
-  /** The system's own limit is 108 with a zero at the end. */
-  private static final int SOCKET_PATH_BYTES_MAX = 107;
+  /** The JDK's limit, which is one byte below that of Linux. */
+  private static final int SOCKET_PATH_BYTES_MAX = 106;
 
   /** What a JVM and its start script need; a supervisor has no use for the server's secrets. */
   private static final Set<String> VARIABLES =
