@@ -37,7 +37,6 @@ import dev.signalbox.core.registry.Window;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
-import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunCodec;
@@ -490,12 +489,7 @@ class DiskFormatTest {
         new Command.ChangeAuth(
             List.of(new GroupBinding("g", Grants.of(Role.RUNNER, "etl"))),
             List.of(new SsoProvider("id", client, new SsoProvider.Claims("u", "g"), "url", 5))));
-    all.put(
-        "ReportChildren",
-        new Command.ReportChildren(
-            KEY,
-            List.of(
-                new ChildTask("orders", "model", TaskState.FAILED, 1, 5, 7, "ab", "no table"))));
+    all.put("ReportChildren", Story.failedChild(KEY));
     all.put("ReportWaiting", new Command.ReportWaiting(KEY, "no node"));
     all.put("LoseWorkerAndHandOver", new Command.LoseWorker(WORKER, 0.125, true));
     all.put("LoseWorker", new Command.LoseWorker(WORKER, 0.125));

@@ -10,12 +10,14 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.WorkerId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -196,5 +198,11 @@ final class Story {
     return state.workers().stream()
         .flatMap(worker -> Effect.due(state, worker.id()).stream())
         .toList();
+  }
+
+  static Command failedChild(AttemptKey key) {
+    return new Command.ReportChildren(
+        key,
+        List.of(new ChildTask("orders", "model", TaskState.FAILED, 1, 5, 7, "ab", "no table")));
   }
 }

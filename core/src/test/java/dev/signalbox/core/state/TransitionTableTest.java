@@ -14,7 +14,6 @@ import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Cause;
-import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -326,14 +325,7 @@ class TransitionTableTest {
     all.put("AssignAttempt, no such worker", s -> assign(s, 0, 0, new WorkerId("w9")));
     all.put("FillSlots", s -> new Command.FillSlots(List.of(Story.WORKER)));
     all.put("FillSlots, no such worker", s -> new Command.FillSlots(List.of(new WorkerId("w9"))));
-    all.put(
-        "ReportChildren",
-        s ->
-            new Command.ReportChildren(
-                key(s, 0),
-                List.of(
-                    new ChildTask(
-                        "orders", "model", TaskState.FAILED, 1, 5, 7, "ab", "no table"))));
+    all.put("ReportChildren", s -> Story.failedChild(key(s, 0)));
     all.put("ReportWaiting", s -> new Command.ReportWaiting(key(s, 0), "no node"));
     all.put("ReportStarted", s -> new Command.ReportStarted(key(s, 0), s.nowMs));
     all.put("ReportStarted, stale", s -> new Command.ReportStarted(key(s, 1), s.nowMs));
@@ -357,16 +349,16 @@ class TransitionTableTest {
     all.put("RegisterWorker, other slots", s -> register(5));
     all.put("LoseWorker", s -> new Command.LoseWorker(Story.WORKER, 0.5));
     jobs(all);
+    settings(all);
+    return all;
+  }
+
+  private static void settings(Map<String, Function<Story, Command>> all) {
     all.put("ShareValue", s -> new Command.ShareValue(SharedValue.Kind.SECRET, "a/b", "x", "ann"));
     all.put(
         "ShareValue, away", s -> new Command.ShareValue(SharedValue.Kind.SECRET, "a/b", null, ""));
     all.put("ConfigureAlerts", s -> AlertsTest.channels(AlertsTest.OPS));
     all.put("AlertTried", s -> new Command.AlertTried("ops", Story.START_MS + 3_000, ""));
-    queues(all);
-    return all;
-  }
-
-  private static void queues(Map<String, Function<Story, Command>> all) {
     all.put("ConfigureQueue", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 7));
     all.put("ConfigureQueue, away", s -> new Command.ConfigureQueue(JobSpec.QUEUE_DEFAULT, 0));
     all.put("ConfigureEngines", s -> PodsTest.ON_ARGO);

@@ -41,7 +41,7 @@ public final class TaskListReader {
     this.graph = new GraphCheck(problems);
     this.forEach = new ForEach(problems, graph);
     this.files = new FilesReader(problems, assets);
-    this.reader = new TaskReader(job, directory, namespace, graph, forEach, files);
+    this.reader = new TaskReader(directory, namespace, graph, forEach, files);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class TaskListReader {
    */
   public List<TaskSpec> read(String name, boolean mayBeEmpty) {
     if (JobKeys.DEFAULTS.isIn(job)) {
-      reader.readDefaults();
+      reader.readDefaults(job);
     }
     List<TaskSpec> own =
         JobKeys.TASKS.node(job).map(this::several).orElseGet(() -> single(name, mayBeEmpty));
@@ -73,7 +73,7 @@ public final class TaskListReader {
     if (TaskKeys.ACTIONS.stream().anyMatch(key -> key.isIn(job))) {
       // A missing name is already reported. The task's own problems are still of interest.
       String task = name.isEmpty() ? "unnamed" : name;
-      return List.of(reader.read(task, job.only(JobKeys.SINGLE_TASK.names())));
+      return List.of(reader.read(task, job.only(JobKeys.SINGLE_TASK.names()), job));
     }
     if (mayBeEmpty) {
       return List.of(TaskSpec.of("nothing", new Action.Script("true")));
@@ -124,7 +124,8 @@ public final class TaskListReader {
         Fields.duplicate(problems, entry.key(), "\"tasks\"");
       } else {
         tasks.add(
-            reader.read(name, Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names())));
+            reader.read(
+                name, Fields.of(problems, what, entry.value(), TaskKeys.TABLE.names()), job));
         inherited += inheritableSize(tasks.getLast());
       }
       if (inherited > YamlReader.BYTES_MAX) {
@@ -210,6 +211,6 @@ public final class TaskListReader {
     if (tasks.stream().anyMatch(task -> task.name().equals(key.name()))) {
       hook.report(ErrorCode.JOB_DUPLICATE, "has the name of a task; rename the task");
     }
-    return Optional.of(reader.read(key.name(), hook));
+    return Optional.of(reader.read(key.name(), hook, job));
   }
 }

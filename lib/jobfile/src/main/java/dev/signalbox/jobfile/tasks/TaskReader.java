@@ -61,7 +61,6 @@ final class TaskReader {
       List.of(TaskKeys.REPEAT, TaskKeys.ON_TIMEOUT);
   private static final int ROUNDS_MAX = 100;
 
-  private final Fields job;
   private final String directory;
   private final String namespace;
   private final GraphCheck graph;
@@ -71,13 +70,8 @@ final class TaskReader {
   private Map<String, String> defaultEnv = Map.of();
 
   TaskReader(
-      Fields job,
-      String directory,
-      String namespace,
-      GraphCheck graph,
-      ForEach forEach,
-      FilesReader files) {
-    this.job = job;
+      String directory, String namespace, GraphCheck graph, ForEach forEach, FilesReader files) {
+
     this.directory = directory;
     this.namespace = namespace;
     this.graph = graph;
@@ -86,7 +80,7 @@ final class TaskReader {
   }
 
   /** Sets the defaults for later tasks. Invalid defaults are reported once, and not inherited. */
-  void readDefaults() {
+  void readDefaults(Fields job) {
     int before = job.problems().count();
     Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
     program(TaskSpec.of("defaults", sql(fields)), fields);
@@ -96,7 +90,7 @@ final class TaskReader {
     }
   }
 
-  TaskSpec read(String name, Fields fields) {
+  TaskSpec read(String name, Fields fields, Fields job) {
     graph.addTask(name, fields.place());
     List<String> needs = needs(name, fields);
     if (defaults != null) {
@@ -107,7 +101,7 @@ final class TaskReader {
       }
     }
     FanOut fanOut = forEach.read(name, fields);
-    TaskSpec task = TaskSpec.of(name, fields.isMap() ? action(fields) : INVALID);
+    TaskSpec task = TaskSpec.of(name, fields.isMap() ? action(fields, job) : INVALID);
     if (task.action() instanceof Action.WaitFor) {
       task = settings(task, fields, TaskKeys.WAIT_SETTINGS);
     } else if (!(task.action() instanceof Action.SubJob)) {
@@ -243,7 +237,7 @@ final class TaskReader {
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
   }
 
-  private Action action(Fields fields) {
+  private Action action(Fields fields, Fields job) {
     List<Key<TaskSpec, ?>> given = ACTIONS.stream().filter(key -> key.isIn(fields)).toList();
     if (given.isEmpty()) {
       if (!fields.hasUnknown()) {
