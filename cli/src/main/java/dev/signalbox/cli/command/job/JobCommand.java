@@ -132,7 +132,7 @@ public final class JobCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "pack", hidden = true, description = "The task of a sync. Servers run it.")
+  @Command(name = "pack", hidden = true, description = "Pack a commit, as the task of a sync.")
   void pack(
       @Option(names = "--allow-local") boolean allowLocal,
       @Parameters(arity = "3") List<String> source)
