@@ -274,6 +274,15 @@ final class SupervisorFaultTest {
   }
 
   @Test
+  void aSocketPathThatOnlyTheJdkRejectsIsNoProblem() throws Exception {
+    int length =
+        SupervisorDirectory.own(worker()).resolve(SupervisorDirectory.SOCKET).toString().length();
+    // With the slash, the path has 107 bytes.
+    directory = Files.createDirectories(directory.resolve("d".repeat(Math.max(1, 106 - length))));
+    assertThat(open().recover(Set.of(KEY))).containsExactly(KEY);
+  }
+
+  @Test
   void limitsAreTheOperatingSystems() throws Exception {
     ProcessEngine engine = open();
     engine.recover(Set.of());
