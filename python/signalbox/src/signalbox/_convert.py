@@ -46,7 +46,7 @@ def run_info(run: Any) -> models.RunInfo:
 
 def _task_info(task: Any) -> models.TaskInfo:
     return models.TaskInfo(
-        **_copy(task, "name kind state message reused_from optional_failure"),
+        **_copy(task, "name kind state message reused_from optional_failure child_of"),
         awaits_approval=task.approval.open,
         question=task.approval.question,
         needs=tuple(task.needs),

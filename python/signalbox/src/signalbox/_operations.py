@@ -353,9 +353,9 @@ def logs(run: Handle, task: str | None, follow: bool) -> Steps[None]:
     while cursor.more:
         lines = []
         for response in (yield from cursor.next()):
-            if task is not None and response.task != task:
+            if task is not None and not f"{task}.".startswith(f"{response.task}."):
                 continue
-            task_exists |= response.attempt > 0
+            task_exists |= response.attempt > 0 and response.task == task
             if response.HasField("log"):
                 line = _convert.log_line(response)
                 key = line.task, line.attempt, line.stream
@@ -368,10 +368,21 @@ def logs(run: Handle, task: str | None, follow: bool) -> Steps[None]:
             elif response.HasField("status") and response.status.state != "RUNNING":
                 ended = [key for key in parts if key[:2] == (response.task, response.attempt)]
                 lines += [_join(parts.pop(key)) for key in ended]
-        yield Emit(lines, None if parts else cursor.token)
-    yield Emit(map(_join, parts.values()))
+        yield Emit(_of_task(lines, task), None if parts else cursor.token)
+    yield Emit(_of_task([_join(each) for each in parts.values()], task))
     if not task_exists:
         yield from check_task(run, task)
+
+
+def _of_task(lines: list[events.LogLine], task: str | None) -> list[events.LogLine]:
+    """The log of a child task is the lines of its parent that start with its name."""
+    return [
+        line
+        for line in lines
+        if task is None
+        or line.task == task
+        or line.text.startswith(f"[{task[len(line.task) + 1 :]}] ")
+    ]
 
 
 def _join(parts: list[events.LogLine]) -> events.LogLine:

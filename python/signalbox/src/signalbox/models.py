@@ -32,7 +32,7 @@ class AttemptInfo:
 class TaskInfo:
     name: str
     kind: str
-    """command, script, sql, job or wait-for."""
+    """command, script, sql, python, dbt, job or wait-for. For a child task: model, test and so on."""
     state: str
     message: str
     needs: tuple[str, ...]
@@ -46,6 +46,8 @@ class TaskInfo:
     """The question of an approval."""
     optional_failure: bool = False
     """Whether the task has failed without failing the run."""
+    child_of: str = ""
+    """For a child task, such as a dbt model: the task whose process runs it."""
 
 
 @dataclass(frozen=True)

@@ -87,10 +87,7 @@ public final class DataSourceCommand extends CommandGroup {
   @Command(
       name = "list",
       sortOptions = false,
-      description = {
-        "List the data sources of one namespace, and those of the server that it may use.",
-        ""
-      })
+      description = {"List the data sources that a namespace may use.", ""})
   void list(@Mixin NamespaceOption namespace, @Mixin TargetOptions target) {
     var request = ListDataSourcesRequest.newBuilder().setNamespace(namespace.given(context));
     List<DataSource> all =
