@@ -1,5 +1,9 @@
 """Child tasks, reported by a script that takes the place of the dbt runner."""
 
+import pytest
+
+import signalbox
+
 RUNNER = """#!/bin/sh
 echo '[orders] :: RUNNING model 2026-03-01T10:00:00.000Z 0ms f1 '
 echo '[orders_2] other'
@@ -7,6 +11,12 @@ printf '[orders] :: FAILED model 2026-03-01T10:00:00.000Z'
 echo between >&2
 echo ' 5ms f1 no table'
 """
+
+
+@pytest.fixture
+def client(server):
+    with signalbox.Client(server.address) as connected:
+        yield connected
 
 
 def test_a_child_task_has_its_own_state_and_log(client, tmp_path):
@@ -19,3 +29,5 @@ def test_a_child_task_has_its_own_state_and_log(client, tmp_path):
     child = run.info().tasks[1]
     assert (child.name, child.child_of, child.kind) == ("m.orders", "m", "model")
     assert (child.state, child.message) == ("FAILED", "no table")
+    with pytest.raises(signalbox.errors.SignalboxError, match="is a child task"):
+        run.retry(tasks=["m.orders"])

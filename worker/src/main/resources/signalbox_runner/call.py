@@ -72,10 +72,16 @@ def _find(source: str, name: str) -> Any:
 
 
 def _call(function: Callable[..., Any], params: Params) -> object:
+    plain = function
+    while hasattr(plain, "__wrapped__"):
+        plain = plain.__wrapped__
     arguments = {}
     for name, (text, typed) in params.items():
         try:
-            arguments[name] = _convert(_annotation(function, name), json.loads(typed), text)
+            hint, value = _annotation(plain, name), json.loads(typed)
+            arguments[name] = (
+                _convert(hint, value, text) if hint else _like_default(plain, name, value)
+            )
         except (ValueError, TypeError, ArithmeticError) as error:
             _fail(f'the argument "{name}" has the invalid value {text[:80]!r}: {error}')
     try:
@@ -92,8 +98,6 @@ def _call(function: Callable[..., Any], params: Params) -> object:
 
 
 def _annotation(function: Any, name: str) -> Any:
-    while hasattr(function, "__wrapped__"):
-        function = function.__wrapped__
     try:
         hint = getattr(function, "__annotations__", {}).get(name)
         while isinstance(hint, str):
@@ -101,6 +105,17 @@ def _annotation(function: Any, name: str) -> Any:
     except NameError as error:
         _fail(f'cannot read the type of "{name}": {error}; import it outside of TYPE_CHECKING')
     return hint
+
+
+def _like_default(function: Any, name: str, value: object) -> object:
+    """Without an annotation, the string "false" would be true where the default is False."""
+    code, defaults = getattr(function, "__code__", None), getattr(function, "__defaults__", None)
+    names = code.co_varnames[: code.co_argcount] if code else ()
+    known = dict(zip(reversed(names), reversed(defaults or ())))
+    kind = type({**known, **(getattr(function, "__kwdefaults__", None) or {})}.get(name))
+    if not isinstance(value, str) or kind not in (bool, int, float):
+        return value
+    return _union((bool,) if kind is bool else (kind, float), value, value)
 
 
 def _convert(hint: Any, value: Any, text: str) -> Any:

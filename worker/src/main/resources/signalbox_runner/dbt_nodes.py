@@ -18,6 +18,9 @@ from . import one_line
 
 _NAME_CHARS_MAX = 100
 _LINE_CHARS_MAX = 3_000
+# Appended to the fingerprint of a node with a warning, so that a retry counts it too.
+_WARNED = "w"
+_OF_ATTEMPT = ("SIGNALBOX_RUN", "SIGNALBOX_ATTEMPT_NUMBER", "SIGNALBOX_ASSETS")
 _SUCCESSES = ("success", "pass", "warn", "no-op", "reused")
 _DEFINITION = ("raw_code", "config", "relation_name", "test_metadata", "given", "expect")
 
@@ -47,10 +50,19 @@ class Nodes:
         self._parents = {
             key: sorted(nodes.keys() & node.depends_on_nodes) for key, node in nodes.items()
         }
+        env = sorted(each for each in manifest.env_vars.items() if each[0] not in _OF_ATTEMPT)
+        own, mentioned = {}, set()
+        for key, node in nodes.items():
+            text = repr((settings, self._definition(node)))
+            used = [each for each in env if each[0] in text]
+            own[key] = _hash(key, text, used)
+            mentioned.update(used)
+        # Any node may read a variable whose name is computed.
+        shared = [each for each in env if each not in mentioned]
         self.fingerprints: dict[str, str] = {}
         for key in graphlib.TopologicalSorter(self._parents).static_order():
             upstream = [self.fingerprints[parent] for parent in self._parents[key]]
-            self.fingerprints[key] = _hash(key, settings, upstream, self._definition(nodes[key]))
+            self.fingerprints[key] = _hash(own[key], shared, upstream)
         # dbt reports the end of each batch like that of its model.
         self.batched = {
             key
@@ -83,7 +95,7 @@ class Nodes:
         """The selected nodes that have succeeded, and follow none that runs again."""
         outdated = set()
         for key, fingerprint in self.fingerprints.items():
-            runs = key in selected and fingerprint not in done
+            runs = key in selected and done.isdisjoint((fingerprint, fingerprint + _WARNED))
             if runs or any(parent in outdated for parent in self._parents[key]):
                 outdated.add(key)
         return [key for key in self.fingerprints if key in selected and key not in outdated]
@@ -100,6 +112,8 @@ class Log:
 
     def __init__(self, debug: bool) -> None:
         self.nodes: Nodes | None = None
+        self.interrupted = False
+        self.warned: set[str] = set()
         self._debug = debug
         self._lock = threading.RLock()
         self._starts: dict[str, float] = {}
@@ -122,22 +136,29 @@ class Log:
 
     def finish(self, key: str, result: Any) -> None:
         state, query = state_of(result.status), self._queries.pop(key, "")
-        if state != self._states.get(key):
+        if state != self._states.get(key) and (state == "SUCCEEDED" or not self.interrupted):
             if state == "FAILED":
                 self._write(key, f"{result.message}\n{query and 'Last statement:'}\n{query}")
-            warning = "warning: " if str(result.status) == "warn" else ""
+            if str(result.status) == "warn":
+                self.warned.add(key)
             message = "" if str(result.message) == "None" else one_line(result.message)
-            self.report(key, state, result.execution_time, warning + message)
+            self.report(key, state, result.execution_time, message)
+
+    def reuse(self, key: str, done: set[str]) -> None:
+        if self.nodes and self.nodes.fingerprints[key] + _WARNED in done:
+            self.warned.add(key)
+        self.report(key, "REUSED", message="reused from an earlier run")
 
     def report(self, key: str, state: str, seconds: float = 0, message: str = "") -> None:
         if self.nodes and key in self.nodes.names:
             self._states[key] = state
+            warning = f"{_WARNED} warning:" if key in self.warned else ""
             began = self._starts.setdefault(key, time.time() - seconds)
             start = dt.datetime.fromtimestamp(began, dt.timezone.utc)
             sys.stdout.write(
                 f"[{self.nodes.names[key]}] :: {state} {key.partition('.')[0]} "
                 f"{start.isoformat(timespec='milliseconds')[:-6]}Z {round(seconds * 1000)}ms "
-                f"{self.nodes.fingerprints[key]} {message[:_LINE_CHARS_MAX]}\n"
+                f"{self.nodes.fingerprints[key]}{warning} {message[:_LINE_CHARS_MAX]}\n"
             )
 
     def _write(self, key: str, text: str) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import collections
 import gc
 import json
 import os
@@ -22,7 +21,6 @@ _RESOURCE_TYPES = {
     "seed": ("seed",),
     "snapshot": ("snapshot",),
 }
-_OF_ATTEMPT = ("SIGNALBOX_RUN", "SIGNALBOX_ATTEMPT_NUMBER", "SIGNALBOX_ASSETS")
 
 
 def _fail(message: object) -> NoReturn:
@@ -42,10 +40,11 @@ def run(options: Options, params: Params, done: set[str]) -> None:
         _fail('"schema" needs a "datasource"; otherwise the profile sets the schema')
     os.chdir(project.parent)
     os.environ.setdefault("DBT_SEND_ANONYMOUS_USAGE_STATS", "false")
-    # dbt cancels its queries when it is interrupted.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    with tempfile.TemporaryDirectory(prefix="signalbox-dbt-") as scratch:
-        _Invocation(options, params, connection, scratch).run(done)
+    try:
+        with tempfile.TemporaryDirectory(prefix="signalbox-dbt-") as scratch:
+            _Invocation(options, params, connection, scratch).run(done)
+    except KeyboardInterrupt:
+        _fail("dbt was interrupted")
 
 
 class _Invocation:
@@ -59,6 +58,7 @@ class _Invocation:
         self.vars = {name: json.loads(each[1]) for name, each in params.items()}
         self.log = Log(os.environ.get("DBT_LOG_LEVEL") == "debug")
         self.manifest: Any = None
+        signal.signal(signal.SIGTERM, self._interrupt)
         self.profile = (
             dbt_profile.write(connection, scratch) if connection else self._flags("target")
         )
@@ -72,6 +72,11 @@ class _Invocation:
         gc.freeze()
         gc.enable()
         self.yaml, self.runner = yaml, dbtRunner
+
+    def _interrupt(self, *_: object) -> NoReturn:
+        """dbt cancels its queries, and reports their nodes as failed."""
+        self.log.interrupted = True
+        raise KeyboardInterrupt
 
     def _flags(self, *names: str) -> list[str]:
         return [f"--{name}={self.options[name]}" for name in names if self.options.get(name)]
@@ -99,14 +104,27 @@ class _Invocation:
         if done and self._keeps_results():
             selected = self._list(selection)
             reused = nodes.reusable(selected, done)
-            if len(reused) == len(selected) and self._has_end_hook():
-                # The hook has not succeeded, and dbt runs no hook without a node.
-                reused = reused[:-1]
+            if reused and len(reused) == len(selected) and self._has_end_hook():
+                reused.remove(self._harmless(reused))
+            print(
+                f"Reusing {len(reused)} of {len(selected)} nodes; the others are unfinished or changed"
+            )
             for key in reused:
-                self.log.report(key, "REUSED")
+                self.log.reuse(key, done)
             selection = self._select_exactly(selected.difference(reused))
         outcome = self._invoke(self.command, *selection, *self._flags("threads"), *self._refresh())
         self._conclude(outcome, nodes, len(reused))
+
+    def _harmless(self, nodes: list[str]) -> str:
+        """A node that can run twice, because dbt runs no hook without a node."""
+        tests = [key for key in nodes if key.startswith("test.")]
+        last = self.manifest.nodes.get(nodes[-1])
+        if not tests and not (last and last.config.materialized in ("view", "table", "seed")):
+            _fail(
+                "only the on-run-end hooks are left, which dbt cannot run alone; "
+                "use retry --task to run all nodes again, or retry --done"
+            )
+        return (tests or nodes)[-1]
 
     def _has_end_hook(self) -> bool:
         return any("on-run-end" in node.tags for node in self.manifest.nodes.values())
@@ -124,9 +142,6 @@ class _Invocation:
             (
                 self.vars,
                 project.get("vars"),
-                sorted(
-                    each for each in self.manifest.env_vars.items() if each[0] not in _OF_ATTEMPT
-                ),
                 {**self.connection, "password": ""},
                 self._flags("target", "full-refresh"),
             )
@@ -177,5 +192,4 @@ class _Invocation:
             _fail(f"dbt {self.command} failed")
         if not results and not reused:
             _fail(f"dbt {self.command} selected no node; check the selection with dbt list")
-        counts = collections.Counter(str(each.status) for each in results.values())
-        call.write_outputs({"nodes": len(results) + reused, "warnings": counts["warn"]})
+        call.write_outputs({"nodes": len(results) + reused, "warnings": len(self.log.warned)})

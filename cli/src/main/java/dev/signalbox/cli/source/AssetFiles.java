@@ -140,7 +140,7 @@ public final class AssetFiles implements AssetSource {
     // A cache directory must not push .env off the list.
     ignored.sort(
         Comparator.comparing((String name) -> !name.matches("(.*/)?\\.[^/]*"))
-            .thenComparing(name -> Path.of(name).getNameCount()));
+            .thenComparingInt(name -> Path.of(name).getNameCount()));
     return ignored.isEmpty()
         ? Optional.empty()
         : Optional.of(

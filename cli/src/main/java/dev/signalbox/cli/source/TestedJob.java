@@ -14,6 +14,7 @@ import dev.signalbox.jobfile.yaml.YamlReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
@@ -32,11 +33,11 @@ public final class TestedJob {
     // The specification has only the small assets, so they are sent as the file names them.
     if (new YamlReader(new Problems()).read(text).orElse(null) instanceof YamlNode.Mapping root
         && plain(root) instanceof Map<?, ?> written
-        && written.get(JobKeys.ASSETS.name()) instanceof Object paths) {
+        && written.containsKey(JobKeys.ASSETS.name())) {
       AssetFiles assets = new AssetFiles(Path.of(job.directory()));
       JobFile.parse(text, new JobFile.Defaults(spec.name(), job.directory(), assets));
       assets.addTo(document, session);
-      keys.put(JobKeys.ASSETS.name(), paths);
+      keys.put(JobKeys.ASSETS.name(), Objects.requireNonNull(written.get(JobKeys.ASSETS.name())));
     }
     return document.setText(JsonWriter.of(keys)).build();
   }

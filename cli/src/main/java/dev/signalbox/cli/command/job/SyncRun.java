@@ -40,7 +40,8 @@ record SyncRun(ProcessContext context, Session session, String job) implements F
 
   /** Returns the exit code. */
   int sync(SyncOptions options, Printer printer) {
-    register(options);
+    Optional<KeptJob> before = find();
+    register(options, before);
     Job started =
         session.submit(
             RunRequest.newBuilder().setJob(job).setRequestId(UUID.randomUUID().toString()).build());
@@ -54,6 +55,13 @@ record SyncRun(ProcessContext context, Session session, String job) implements F
     context.terminal().flush();
     if (code != ExitCode.SUCCEEDED) {
       notice(Outcomes.summary(started.getId(), status, ""));
+      if (before.isPresent()
+          && !before.map(KeptJob::getVersion).equals(find().map(KeptJob::getVersion))) {
+        notice(
+            "the sync keeps its new options; restore the earlier ones with: signalbox job rollback "
+                + session.options()
+                + job);
+      }
     }
     find()
         .map(KeptJob::getSchedule)
@@ -69,8 +77,7 @@ record SyncRun(ProcessContext context, Session session, String job) implements F
     return code;
   }
 
-  private void register(SyncOptions options) {
-    Optional<KeptJob> existing = find();
+  private void register(SyncOptions options, Optional<KeptJob> existing) {
     if (existing.filter(KeptJob::getPaused).isPresent()) {
       throw SyncTask.invalid(job + " is paused; resume it first with: signalbox job resume " + job);
     }

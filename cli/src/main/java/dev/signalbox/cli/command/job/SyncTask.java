@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
 record SyncTask(ProcessContext context, GitSync sync) {
@@ -56,6 +57,7 @@ record SyncTask(ProcessContext context, GitSync sync) {
       Path checkout = Files.createDirectory(scratch.resolve("repository"));
       commit = remote.checkOut(head, checkout);
       log("fetched commit " + commit);
+      clearIgnoreRules(checkout);
       Files.write(
           scratch.resolve(GitSync.REQUEST),
           ApplyJobsRequest.newBuilder()
@@ -66,6 +68,19 @@ record SyncTask(ProcessContext context, GitSync sync) {
     Files.write(
         Path.of(context.variable("SIGNALBOX_VALUES", "")),
         List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
+  }
+
+  /** Git does not ignore a committed file, and the checkout has no others. */
+  private static void clearIgnoreRules(Path checkout) throws IOException {
+    try (Stream<Path> found =
+        Files.find(
+            checkout,
+            Integer.MAX_VALUE,
+            (file, attributes) -> attributes.isRegularFile() && file.endsWith(".gitignore"))) {
+      for (Path file : found.toList()) {
+        Files.writeString(file, "");
+      }
+    }
   }
 
   private String identity(String commit) {

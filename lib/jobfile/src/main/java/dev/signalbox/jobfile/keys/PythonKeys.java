@@ -105,11 +105,12 @@ public final class PythonKeys {
     Set<String> typed = new HashSet<>();
     for (YamlNode.Entry declared : entries(JobKeys.PARAMS.node(job).orElse(null))) {
       String reference = "${params." + declared.key().text() + "}";
-      if (entries(declared.value()).stream()
-          .anyMatch(
-              each ->
-                  each.key().text().equals("type")
-                      && each.value().text().matches("integer|number|boolean"))) {
+      if (declared.value().text().matches("true|false")
+          || entries(declared.value()).stream()
+              .anyMatch(
+                  each ->
+                      each.key().text().equals("type")
+                          && each.value().text().matches("integer|number|boolean"))) {
         typed.add(reference);
       }
       if (task.place().equals(job.place())) {

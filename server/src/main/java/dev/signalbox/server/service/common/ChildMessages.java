@@ -29,7 +29,7 @@ public final class ChildMessages {
             .setOptionalFailure(
                 child.state() == TaskState.FAILED
                     && RunMessages.isOptionalFailure(run, found.task()))
-            .setMessage(child.isReused() ? "reused from an earlier run" : child.message());
+            .setMessage(child.message());
     if (!child.isReused() && child.state() != TaskState.SKIPPED) {
       Attempt.Builder attempt =
           task.addAttemptsBuilder()

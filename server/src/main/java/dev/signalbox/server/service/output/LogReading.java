@@ -83,6 +83,14 @@ public final class LogReading {
     return new LogReading(run, request, runs, output, pages);
   }
 
+  private static String hint(Run run, String task, List<String> names) {
+    return ChildTasks.all(run).stream()
+        .filter(each -> each.child().name().equals(task))
+        .findFirst()
+        .map(each -> " Did you mean " + Quoting.quote(each.name()) + "?")
+        .orElseGet(() -> Nearest.hint(task, names));
+  }
+
   /** Throws if the run has no such task. */
   public static int taskIndex(Run run, String task) {
     List<String> names = run.spec().tasks().stream().map(TaskSpec::name).toList();
@@ -90,7 +98,7 @@ public final class LogReading {
       throw new ServiceException(
           ErrorCode.TASK_NOT_FOUND,
           "run %s has no task %s.%s"
-              .formatted(run.id(), Quoting.quote(task), Nearest.hint(task, names)));
+              .formatted(run.id(), Quoting.quote(task), hint(run, task, names)));
     }
     int index = names.indexOf(task);
     Optional<Reuse.Result> result = Reuse.resultOf(run, index);

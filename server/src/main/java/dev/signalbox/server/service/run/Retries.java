@@ -17,6 +17,7 @@ import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Rerun;
@@ -195,6 +196,14 @@ final class Retries {
     }
     if (request.getUnfinished() && options.getTasksCount() > 0) {
       throw rejected("tasks", "retry either these tasks or all failed tasks, not both");
+    }
+    for (String task : options.getTasksList()) {
+      if (ChildTasks.find(before, task).isPresent()) {
+        throw rejected(
+            "tasks",
+            task
+                + " is a child task; name its dbt task, or use --failed to run the unfinished nodes");
+      }
     }
     if (options.getDownstream() && options.getTasksCount() == 0) {
       throw rejected("downstream", "name the tasks whose downstream tasks should run");

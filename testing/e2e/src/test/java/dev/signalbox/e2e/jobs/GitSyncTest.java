@@ -89,7 +89,7 @@ class GitSyncTest {
 
     String second =
         git.push(
-            "git tag main; rm jobs/b.yaml; seq 500000 >data; echo '{assets: {root: .., paths: [data]}, script: grep -q 500000 $SIGNALBOX_ASSETS/data}' >jobs/a.yaml");
+            "git tag main; rm jobs/b.yaml; seq 500000 >data; git add data; echo data >.gitignore; echo '{assets: {root: .., paths: [data]}, script: grep -q 500000 $SIGNALBOX_ASSETS/data}' >jobs/a.yaml");
     assertThat(sync(0)).containsPattern("deleted +" + full("b") + "\n");
     git.push("touch README");
     assertThat(runSync().getTasks(0).getValuesMap()).containsEntry("unchanged", "1");
@@ -142,6 +142,8 @@ class GitSyncTest {
     assertThat(sync(1, "--name", "second")).contains("SB-SYNC-409");
     assertThat(run(RunRequest.newBuilder().setDocument(job(SYNC).getDocument())).getMessage())
         .contains("registered sync");
+    assertThat(cli(1, "job", "sync", git.url(), "--ref=mian", "--path=jobs/", "--token-secret=git"))
+        .contains("job rollback");
     setToken("an-expired-token");
     assertThat(sync(1))
         .contains("SB-SYNC-502", "Authentication failed")

@@ -116,6 +116,29 @@ class DbtTasksTest {
     }
   }
 
+  @Test
+  void aRetryNeverAppendsTheRowsOfAnUnchangedModelAgain() throws Exception {
+    project.write("h/dbt_project.yml", "name: h\nprofile: h\non-run-end: ['select nope']\n");
+    project.write("h/models/rated.sql", "select {{ env_var('RATE') }} as rate");
+    project.write(
+        "h/models/events.sql",
+        "{{ config(materialized='incremental') }} select * from {{ ref('base') }}");
+    project.write("h/models/base.sql", "select 1 as id");
+    String job =
+        "assets: {paths: [h/]}\ntasks: {m: {dbt: {project: h}, datasource: 'duckdb:%s/h.duckdb', env: {RATE: 1, PATH: '%s/bin:/usr/bin'}}}"
+            .formatted(temp, Project.dbtEnvironment());
+    project.write("h.yaml", job);
+    project.cli().succeeds("job", "apply", "h.yaml");
+    project.cli().fails("run", "h");
+    assertThat(project.cli().fails("retry", "h", "--failed")).contains("only the on-run-end hooks");
+
+    project.write("h/dbt_project.yml", "name: h\nprofile: h\n");
+    project.write("h.yaml", job.replace("RATE: 1", "RATE: 7"));
+    project.cli().succeeds("job", "apply", "h.yaml");
+    project.cli().succeeds("retry", "h", "--failed", "--latest");
+    assertThat(executed(project.latest("h"))).containsOnlyKeys("rated");
+  }
+
   private void failAndContinue(String url, Callable<?> openGate) throws Exception {
     project.cli().succeeds("datasource", "set", "warehouse", url);
     project.cli().succeeds("job", "apply", "shop.yaml");
@@ -149,7 +172,9 @@ class DbtTasksTest {
     project.cli().succeeds("job", "apply", "shop.yaml");
     Run fixed = retry();
     assertThat(executed(fixed)).containsOnlyKeys("broken", "after", "prices", "positive");
-    assertThat(task(fixed, "m").getValuesMap()).containsEntry("nodes", "8");
+    assertThat(task(fixed, "m").getValuesMap())
+        .containsEntry("nodes", "8")
+        .containsEntry("warnings", "1");
     assertThat(
             project
                 .cli()

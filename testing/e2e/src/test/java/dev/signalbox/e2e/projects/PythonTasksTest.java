@@ -100,7 +100,8 @@ class PythonTasksTest {
         return {"got": repr((day, code, on, ids, money, none)), "day": day,
                 "code": "7", "rows": [{"n": 1}], "count": 2**70}
 
-    async def plain(**given):
+    async def plain(n=1, **given):
+        assert n == 5
         return {"got": ascii(given)}
     """);
     Run run =
@@ -108,7 +109,7 @@ class PythonTasksTest {
             "types",
             defaults("pip")
                 + """
-    params: {n: {type: integer, default: 5}, text: "5"}
+    params: {n: {type: integer, default: 5}, text: "5", dry: false}
     tasks:
       typed:
         python: etl.steps:typed
@@ -118,7 +119,8 @@ class PythonTasksTest {
         for-each: ${tasks.typed.rows}
         python: etl.steps:plain
         params: {a: "${params.n}", b: "${params.text}", c: "${tasks.typed.code}",
-                 d: "${tasks.typed.count}", e: "${each}", f: null, g: "\\"]) é😀\\n"}
+                 d: "${tasks.typed.count}", e: "${each}", f: null,
+                             n: "${params.text}", h: "${params.dry}", g: "\\"]) é😀\\n"}
     """);
     assertThat(task(run, "typed").getValuesMap())
         .as(run.getMessage())
@@ -128,7 +130,7 @@ class PythonTasksTest {
     assertThat(task(run, "plain.1").getValuesMap())
         .containsEntry(
             "got",
-            "{'a': 5, 'b': '5', 'c': '7', 'd': 1180591620717411303424, 'e': {'n': 1}, 'f': None, 'g': '\"]) \\xe9\\U0001f600\\n'}");
+            "{'a': 5, 'b': '5', 'c': '7', 'd': 1180591620717411303424, 'e': {'n': 1}, 'f': None, 'g': '\"]) \\xe9\\U0001f600\\n', 'h': False}");
   }
 
   @Test
