@@ -27,9 +27,10 @@ const ROUTINE = /^(runs on |waits for (other items:|approval:|[\w.-]+(, |$)))/;
 
 /** @param {{ run: Api.Run, task: Api.Task }} props */
 export const RetryFromTask = ({ run, task }) =>
+  !task.childOf &&
   !isLive(run.state) &&
   canOn('runner', run.name) &&
-  html`<${Button} icon="retry" onClick=${() => openRetryForm(run, task.childOf ?? task.name)}>Retry from here…<//>`;
+  html`<${Button} icon="retry" onClick=${() => openRetryForm(run, task.name)}>Retry from here…<//>`;
 
 /** @param {{ run: Api.Run, task: Api.Task }} props */
 function Failure({ run, task }) {

@@ -161,7 +161,7 @@ class PackageContentsTest {
         """
         cd "$1" && touch report.sql
         HOME=$1 fish --no-config -c 'source $argv[1]; for line in $argv[2..]; complete -C $line; end' \
-          "$0/share/fish/vendor_completions.d/signalbox.fish" 'signalbox stat' 'signalbox job ap' \
+          "$0/share/fish/vendor_completions.d/signalbox.fish" 'signalbox statu' 'signalbox job ap' \
           'signalbox fetch x --foll' 'signalbox list --state f' 'signalbox run rep' | cut -f 1
         """;
     assertThat(
@@ -181,7 +181,7 @@ class PackageContentsTest {
         zmodload zsh/zpty
         TERM=xterm zpty shell zsh -fi
         zpty -w shell 'source ./setup'
-        for line in stat 'job ap' 'fetch x --foll' 'list --state f' 'run -q rep'; do
+        for line in statu 'job ap' 'fetch x --foll' 'list --state f' 'run -q rep'; do
           zpty -r shell seen '*ready> *\\[\\?2004h'
           zpty -w shell "signalbox $line"$'\\t'
         done

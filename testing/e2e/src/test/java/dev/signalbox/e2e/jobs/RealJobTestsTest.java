@@ -8,7 +8,8 @@ import dev.signalbox.e2e.support.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;import java.time.Duration;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,7 +124,10 @@ class RealJobTestsTest {
             "tests: {a: {run: j, real: true, secrets: {key: hunter22}, expect: {}}}");
     List<ProcessHandle> processes;
     try {
-      Await.until("the task runs", Duration.ofMinutes(3), () -> Files.exists(project.resolve("started")) || !command.isAlive());
+      Await.until(
+          "the task runs",
+          Duration.ofMinutes(3),
+          () -> Files.exists(project.resolve("started")) || !command.isAlive());
       processes = command.descendants().toList();
     } finally {
       Shell.signal(signal, command.pid());
