@@ -44,7 +44,7 @@
     <ratis.version>3.3.0</ratis.version>
     <jetty.version>12.1.15</jetty.version>
     <arrow.version>19.0.0</arrow.version>
-    <duckdb.version>1.5.6.0</duckdb.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
     <jackson.version>2.22.4</jackson.version>
     <kubernetes-client.version>7.3.1</kubernetes-client.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -90,10 +90,11 @@
         <groupId>org.mariadb.jdbc</groupId><artifactId>mariadb-java-client</artifactId><version>3.5.6</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
       </dependency>
-      <!-- What Arrow's metadata is made of; its vectors read what we write, in tests. -->
+      <!-- What Arrow's metadata is made of; its vectors receive DuckDB's results. -->
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-format</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>com.google.flatbuffers</groupId><artifactId>flatbuffers-java</artifactId><version>25.2.10</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId><version>${arrow.version}</version></dependency>
+      <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-c-data</artifactId><version>${arrow.version}</version></dependency>
       <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId><version>${arrow.version}</version></dependency>
       <!-- Renders templates. Of what it needs there is what our templates can reach; its Guava must be the one for servers. -->
       <dependency>

@@ -79,7 +79,7 @@ image_sql_program() { # FILE JAVA_COMMAND CLASS_PATH
   cat >"$1" <<END
 #!/bin/sh
 exec $2 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \\
-  -XX:+UseSerialGC -XX:-UsePerfData -Xmx1g \$SIGNALBOX_SQL_OPTS \\
+  -XX:+UseSerialGC -XX:-UsePerfData -Xmx1g --add-opens=java.base/java.nio=ALL-UNNAMED \$SIGNALBOX_SQL_OPTS \\
   -cp $3 dev.signalbox.sql.child.ContainerProgram 0>&1 1>&2
 END
   chmod +x "$1"

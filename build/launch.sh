@@ -93,6 +93,8 @@ launch() { # PROGRAM ARGS...
       # for long ones. With the quick compiler alone a million rows take twice as long, for a child goes on to the next program.
       # Beyond that the statement fails, and says why.
       flags+=(-Xms256m -Xmx1g -Dsignalbox.sql.frames=/dev/fd/3)
+      # Arrow's library reads the addresses of buffers.
+      flags+=(--add-opens=java.base/java.nio=ALL-UNNAMED)
       # Its frames keep the true stdout. What a program writes to /dev/stdout must not get between them: it goes to stderr.
       exec 3>&1 1>&2
       ;;

@@ -16,11 +16,10 @@
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
     <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version><classifier>${duckdb.classifier}</classifier></dependency>
     <dependency><groupId>com.github.jsqlparser</groupId><artifactId>jsqlparser</artifactId></dependency>
-    <dependency>
-      <groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId>
-      <!-- Without it the driver is silent, as a child must be. -->
-      <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></exclusion></exclusions>
-    </dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-c-data</artifactId></dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-vector</artifactId></dependency>
+    <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-memory-unsafe</artifactId></dependency>
+    <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>
     <!-- The annotations of that driver's classes, which a compile with all warnings wants to see. -->
     <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>3.48.3</version><scope>provided</scope></dependency>

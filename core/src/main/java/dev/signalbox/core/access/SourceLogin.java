@@ -4,6 +4,7 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -20,13 +21,28 @@ import java.util.TreeMap;
  * @param password before that, the name of its secret
  * @param policyEntries the namespace's policy must allow one of them
  * @param problem why the task cannot connect, with its code; empty if it can
+ * @param options further settings of the SQL process
  */
 public record SourceLogin(
-    String url, String user, String password, List<String> policyEntries, String problem) {
+    String url,
+    String user,
+    String password,
+    List<String> policyEntries,
+    String problem,
+    Map<String, String> options) {
+  /** The option that lets the SQL process store rows by columns. */
+  public static final String COLUMN_BATCHES = "SIGNALBOX_SQL_COLUMN_BATCHES";
+
   public static final SourceLogin NONE = new SourceLogin("", "", "", List.of(), "");
 
   public SourceLogin {
     policyEntries = List.copyOf(policyEntries);
+    options = Bounds.copy(options);
+  }
+
+  public SourceLogin(
+      String url, String user, String password, List<String> policyEntries, String problem) {
+    this(url, user, password, policyEntries, problem, Map.of());
   }
 
   /** Looks up a name or URL, whose variables have been replaced. */
@@ -63,7 +79,13 @@ public record SourceLogin(
   }
 
   public SourceLogin with(String otherUrl, String otherUser, String otherPassword) {
-    return new SourceLogin(otherUrl, otherUser, otherPassword, policyEntries, "");
+    return new SourceLogin(otherUrl, otherUser, otherPassword, policyEntries, "", options);
+  }
+
+  public SourceLogin withOption(String name, String value) {
+    Map<String, String> more = new TreeMap<>(options);
+    more.put(name, value);
+    return new SourceLogin(url, user, password, policyEntries, problem, more);
   }
 
   public SourceLogin failing(String why) {
@@ -72,7 +94,7 @@ public record SourceLogin(
 
   /** For the SQL process: see {@code dev.signalbox.sql.database.Source}. */
   public Map<String, String> settings() {
-    Map<String, String> all = new TreeMap<>();
+    Map<String, String> all = new TreeMap<>(options);
     all.put("SIGNALBOX_SQL_URL", url);
     all.put("SIGNALBOX_SQL_USER", user);
     all.put("SIGNALBOX_SQL_PASSWORD", password);
@@ -83,14 +105,15 @@ public record SourceLogin(
   public byte[] toBytes() {
     ByteWriter out = new ByteWriter(64);
     out.string(url).string(user).string(password).strings(policyEntries, policyEntries.size());
-    return out.string(problem).toByteArray();
+    return out.string(problem).map(options).toByteArray();
   }
 
   public static SourceLogin fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     return bytes.length == 0
         ? NONE
-        : new SourceLogin(in.string(), in.string(), in.string(), in.strings(), in.string());
+        : new SourceLogin(
+            in.string(), in.string(), in.string(), in.strings(), in.string(), in.map());
   }
 
   /** Without the password. */

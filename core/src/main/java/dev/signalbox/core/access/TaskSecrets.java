@@ -8,6 +8,8 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.sql.RunStage;
 import java.util.List;
@@ -169,5 +171,12 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
   @Override
   public String toString() {
     return "secrets of " + namespace + ": " + values.keySet();
+  }
+
+  /** Adds what the SQL process may use at the cluster's feature level. */
+  public TaskSecrets at(FeatureLevel level) {
+    return (level.has(Feature.COLUMN_BATCHES) && !source.url().isEmpty())
+        ? new TaskSecrets(namespace, values, source.withOption(SourceLogin.COLUMN_BATCHES, "true"))
+        : this;
   }
 }

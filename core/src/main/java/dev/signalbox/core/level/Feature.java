@@ -66,7 +66,9 @@ public enum Feature {
       FeatureLevel.L4,
       "data sources of namespaces and commands, and variables in data sources, images and defaults"),
   GIT_SYNC(FeatureLevel.L4, "deployment from git"),
-  JOB_RETENTION(FeatureLevel.L4, "a job's own retention");
+  JOB_RETENTION(FeatureLevel.L4, "a job's own retention"),
+  COLUMN_BATCHES(FeatureLevel.L4, "results that are stored by columns"),
+  COPYING(FeatureLevel.L4, "SQL tasks that copy their result");
 
   private final FeatureLevel since;
   private final String description;

@@ -115,6 +115,20 @@ public sealed interface Frame {
    */
   record Notice(String text, long droppedBytes) implements Frame {}
 
-  /** A column of a result: its name and the database's own name of its type. */
-  record Column(String name, String type) {}
+  /**
+   * A column of a result.
+   *
+   * @param type the database's own name of its type
+   * @param logical the text of its {@link ColumnType}; empty in results of earlier releases
+   */
+  record Column(String name, String type, String logical) {
+    public Column(String name, String type) {
+      this(name, type, "");
+    }
+
+    /** Falls back on the name of its type. */
+    public ColumnType logicalType() {
+      return ColumnType.parse(logical.isEmpty() ? type : logical);
+    }
+  }
 }

@@ -23,8 +23,13 @@ public final class FrameCheck {
       case FrameCodec.KIND_STDOUT, FrameCodec.KIND_STDERR -> in.skip(in.remaining());
       case FrameCodec.KIND_HEAD -> {
         in.count(Integer.MAX_VALUE);
-        for (int count = in.count(in.remaining()); count > 0; count--) {
+        int columns = in.count(in.remaining());
+        for (int i = 0; i < 2 * columns; i++) {
           skip(in);
+        }
+        for (int logicalTypes = in.remaining() > 0 ? columns : 0;
+            logicalTypes > 0;
+            logicalTypes--) {
           skip(in);
         }
       }

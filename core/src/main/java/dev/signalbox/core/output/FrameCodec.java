@@ -55,6 +55,10 @@ public final class FrameCodec {
       case Frame.Head head -> {
         out.u8(KIND_HEAD).varint(head.statement()).varint(head.columns().size());
         head.columns().forEach(column -> out.string(column.name()).string(column.type()));
+        // Earlier releases ignore the rest of the frame.
+        if (head.columns().stream().anyMatch(column -> !column.logical().isEmpty())) {
+          head.columns().forEach(column -> out.string(column.logical()));
+        }
       }
       case Frame.Rows rows -> out.u8(KIND_ROWS).raw(rows.packed(), 0, rows.packed().length);
       case Frame.RowPiece piece ->
@@ -97,6 +101,9 @@ public final class FrameCodec {
         List<Frame.Column> columns = new ArrayList<>();
         for (int count = reader.count(reader.remaining()); count > 0; count--) {
           columns.add(new Frame.Column(reader.string(), reader.string()));
+        }
+        if (reader.remaining() > 0) {
+          columns.replaceAll(each -> new Frame.Column(each.name(), each.type(), reader.string()));
         }
         yield new Frame.Head(statement, columns);
       }

@@ -83,6 +83,7 @@ public final class SqlProgram {
   static void prepareProcess() {
     // Drivers log by themselves, URLs among it: what they have to say comes as exceptions.
     System.setProperty("java.util.logging.config.file", "/dev/null");
+    System.setProperty("slf4j.internal.verbosity", "ERROR");
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
   }
 

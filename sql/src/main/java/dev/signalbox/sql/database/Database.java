@@ -2,6 +2,7 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
@@ -136,6 +137,15 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
    */
   default String typeName(ResultSetMetaData columns, int column) throws SQLException {
     return columns.getColumnTypeName(column);
+  }
+
+  /**
+   * The logical type of a column. A value that does not fit it still reaches readers unchanged.
+   *
+   * @param column from 1
+   */
+  default ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
+    return ColumnType.parse(typeName(columns, column));
   }
 
   /**

@@ -1,6 +1,8 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.sql.Connection;
 import java.sql.Date;
 import java.sql.Driver;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
@@ -157,6 +160,11 @@ public final class DropIn extends JdbcDatabase {
     } catch (SQLException | RuntimeException | AbstractMethodError e) {
       return value; // A driver of before Java 8 has nothing better.
     }
+  }
+
+  @Override
+  public ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
+    return TypeNames.loose(typeName(columns, column));
   }
 
   @Override

@@ -22,7 +22,11 @@ final class JdbcRows implements Rows {
     this.rows = rows;
     ResultSetMetaData meta = rows.getMetaData();
     for (int i = 1; i <= meta.getColumnCount(); i++) {
-      columns.add(new Column(meta.getColumnLabel(i), database.typeName(meta, i)));
+      columns.add(
+          new Column(
+              meta.getColumnLabel(i),
+              database.typeName(meta, i),
+              database.logicalType(meta, i).toString()));
       readers.add(database.reader(meta.getColumnTypeName(i)));
     }
   }

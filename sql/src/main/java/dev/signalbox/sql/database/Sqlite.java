@@ -1,11 +1,14 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
@@ -133,6 +136,11 @@ final class Sqlite extends JdbcDatabase {
           default -> Kind.STRING;
         };
     return new Value.Text(kind, kind == Kind.TIMESTAMP ? text.replace(' ', 'T') : text);
+  }
+
+  @Override
+  public ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
+    return TypeNames.loose(typeName(columns, column));
   }
 
   @Override

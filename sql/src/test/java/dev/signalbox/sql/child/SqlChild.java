@@ -164,6 +164,8 @@ public final class SqlChild {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1"));
     command.add("-Dsignalbox.sql.frames=/dev/fd/3");
+    command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(List.of(jvmFlags));
     command.addAll(List.of("-cp", classPath(), "dev.signalbox.sql.child.SqlProgram"));
     ProcessBuilder builder = new ProcessBuilder(command).directory(workdir.toFile());
@@ -189,6 +191,7 @@ public final class SqlChild {
       if (path.endsWith("/classes")
           || path.matches(
               ".*/(signalbox-core|signalbox-sql|jsqlparser|sqlite-jdbc|postgresql|mariadb-java-client"
+                  + "|arrow|flatbuffers|slf4j-api|commons-codec"
                   // The libraries of ml, when its tests use this class.
                   + "|xgboost4j_2.12|kryo|reflectasm|objenesis|minlog|commons-logging|ortools|jna"
                   + "|protobuf-java|jackson)-[^/]*(?<!-tests\\.jar)")) {

@@ -124,7 +124,12 @@ public final class AttachedWorker {
             : FilePlan.NONE;
     var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
     return new WorkerPort.Held(
-        key, given, task, TaskSecrets.of(given, task, state.values()), files, policy);
+        key,
+        given,
+        task,
+        TaskSecrets.of(given, task, state.values()).at(state.level()),
+        files,
+        policy);
   }
 
   /**

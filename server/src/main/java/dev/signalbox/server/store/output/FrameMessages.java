@@ -15,7 +15,11 @@ public final class FrameMessages {
   public static Head head(Frame.Head head) {
     Head.Builder builder = Head.newBuilder().setStatement(head.statement());
     for (Frame.Column column : head.columns()) {
-      builder.addColumns(Column.newBuilder().setName(column.name()).setType(column.type()));
+      builder.addColumns(
+          Column.newBuilder()
+              .setName(column.name())
+              .setType(column.type())
+              .setLogicalType(column.logical()));
     }
     return builder.build();
   }

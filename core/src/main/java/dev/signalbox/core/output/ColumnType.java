@@ -1,0 +1,108 @@
+package dev.signalbox.core.output;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The logical type of a column, which means the same for every database. Its text is part of the
+ * API and of stored results.
+ *
+ * @param precision of a decimal; 0 if its values may have any number of digits
+ * @param fields the element of a list, the key and value of a map, or the fields of a struct
+ */
+public record ColumnType(Id id, int precision, int scale, List<Field> fields) {
+  /** The names are those in the text of a type. */
+  public enum Id {
+    BOOLEAN,
+    TINYINT,
+    SMALLINT,
+    INTEGER,
+    BIGINT,
+    UTINYINT,
+    USMALLINT,
+    UINTEGER,
+    UBIGINT,
+    FLOAT,
+    DOUBLE,
+    DECIMAL,
+    VARCHAR,
+    BLOB,
+    DATE,
+    TIME,
+    TIME_NS,
+    TIMETZ,
+    TIMESTAMP,
+    TIMESTAMP_NS,
+    TIMESTAMPTZ,
+    INTERVAL,
+    UUID,
+    JSON,
+    /** Its values are {@link Value.Array}s. */
+    LIST,
+    /** Its values are JSON objects, or arrays if the fields have no names. */
+    STRUCT,
+    /** Its values are JSON objects, with the text of each key. */
+    MAP,
+    /** Each value has its own type, as in SQLite. */
+    ANY,
+    /** A type that the model lacks. Its values are the database's text. */
+    OTHER
+  }
+
+  /** Only the fields of a struct can have names. */
+  public record Field(String name, ColumnType type) {}
+
+  public ColumnType {
+    fields = List.copyOf(fields);
+  }
+
+  /** A type without parameters. */
+  public static ColumnType of(Id id) {
+    return new ColumnType(id, 0, 0, List.of());
+  }
+
+  /** Unconstrained, unless the scale is between 0 and the precision. */
+  public static ColumnType decimal(int precision, int scale) {
+    return (scale >= 0 && scale <= precision)
+        ? new ColumnType(Id.DECIMAL, precision, scale, List.of())
+        : of(Id.DECIMAL);
+  }
+
+  public static ColumnType list(ColumnType element) {
+    return new ColumnType(Id.LIST, 0, 0, List.of(new Field("", element)));
+  }
+
+  public static ColumnType map(ColumnType key, ColumnType value) {
+    return new ColumnType(Id.MAP, 0, 0, List.of(new Field("", key), new Field("", value)));
+  }
+
+  public static ColumnType struct(List<Field> fields) {
+    return new ColumnType(Id.STRUCT, 0, 0, fields);
+  }
+
+  /** Reads the text of a type, or a type name of DuckDB, PostgreSQL or MySQL. Never fails. */
+  public static ColumnType parse(String name) {
+    return TypeNames.parse(name, 0);
+  }
+
+  /** The element of a list, or the value of a map. */
+  public ColumnType element() {
+    return fields.getLast().type();
+  }
+
+  @Override
+  public String toString() {
+    return switch (id) {
+      case DECIMAL -> precision == 0 ? "DECIMAL" : "DECIMAL(" + precision + "," + scale + ")";
+      case LIST -> element() + "[]";
+      case STRUCT, MAP ->
+          fields.stream().map(ColumnType::text).collect(Collectors.joining(", ", id + "(", ")"));
+      default -> id.name();
+    };
+  }
+
+  private static String text(Field field) {
+    return (field.name().isEmpty() ? "" : '"' + field.name().replace("\"", "\"\"") + "\" ")
+        + field.type();
+  }
+}
