@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.Properties;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
@@ -31,6 +32,15 @@ public final class DuckDbEngine implements AutoCloseable {
         select 'cached ' || count(*) from duckdb_external_file_cache()
       )
       """;
+
+  /** Programs for DuckDB 1.5 keep their meaning, and DuckDB 1.5 can open new files. */
+  private static final Map<String, String> COMPATIBILITY =
+      Map.of(
+          "storage_compatibility_version", "v0.10.2",
+          "lambda_syntax", "ENABLE_SINGLE_ARROW",
+          "error_on_division_by_zero", "false",
+          "legacy_disable_null_type", "true",
+          "regex_match_operator_semantics", "full");
 
   private final DuckDBConnection root;
   private final String newState;
@@ -64,6 +74,7 @@ public final class DuckDbEngine implements AutoCloseable {
    */
   static DuckDBConnection connect(String path, Path beside) throws SQLException, IOException {
     Properties settings = new Properties();
+    COMPATIBILITY.forEach(settings::setProperty);
     settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
     settings.setProperty("memory_limit", System.getProperty("signalbox.sql.memory", "1GB"));
     settings.setProperty("threads", System.getProperty("signalbox.sql.threads", "2"));
