@@ -61,8 +61,7 @@ final class AdoptedResults extends ResultFilter {
 
   @Override
   public void rows(Response response) {
-    int count =
-        response.hasRow() ? 1 : new ByteReader(Rows.packed(response)).count(Integer.MAX_VALUE);
+    int count = response.hasRow() ? 1 : FrameCodec.countRows(new ByteReader(Rows.packed(response)));
     int known = counts(response).known(count);
     if (known == 0) {
       results.rows(renumbered(response));

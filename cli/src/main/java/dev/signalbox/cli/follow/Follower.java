@@ -75,6 +75,7 @@ public final class Follower {
         FetchRequest.newBuilder()
             .setToken(from)
             .setPackedRows(view.takesPackedRows())
+            .setColumnBatches(true)
             .setRepeatHeads(first && view.takesPackedRows());
     first = false;
     return link.call(

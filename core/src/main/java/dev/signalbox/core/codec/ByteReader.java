@@ -1,5 +1,6 @@
 package dev.signalbox.core.codec;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,6 +110,13 @@ public final class ByteReader {
     byte[] value = Arrays.copyOfRange(bytes, at, at + length);
     at += length;
     return value;
+  }
+
+  /** As {@link #bytes}, without a copy. */
+  public ByteBuffer buffer() {
+    int count = count(remaining());
+    skip(count);
+    return ByteBuffer.wrap(bytes, position() - count, count);
   }
 
   /** All bytes that are left, without a length before them. */

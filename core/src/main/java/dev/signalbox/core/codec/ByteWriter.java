@@ -1,6 +1,7 @@
 package dev.signalbox.core.codec;
 
 import dev.signalbox.core.level.Feature;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -99,6 +100,15 @@ public final class ByteWriter {
 
   public ByteWriter bytes(byte[] value) {
     return varint(value.length).raw(value, 0, value.length);
+  }
+
+  /** As {@link #bytes}, from 0 to the buffer's limit. */
+  public ByteWriter buffer(ByteBuffer value) {
+    varint(value.limit());
+    ensure(value.limit());
+    value.get(0, bytes, size, value.limit());
+    size += value.limit();
+    return this;
   }
 
   /** Bytes without a length before them. */

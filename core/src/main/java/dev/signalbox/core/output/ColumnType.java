@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * @param fields the element of a list, the key and value of a map, or the fields of a struct
  */
 public record ColumnType(Id id, int precision, int scale, List<Field> fields) {
-  /** The names are those in the text of a type. */
+  /** The names are those in the text of a type, and column batches store the ordinals. */
   public enum Id {
     BOOLEAN,
     TINYINT,

@@ -59,7 +59,11 @@ public final class FrameCheck {
   }
 
   static void checkRows(ByteReader in) {
-    for (int count = in.count(in.remaining()); count > 0; count--) {
+    int count = in.count(in.remaining());
+    if (count == 0 && in.remaining() > 0) {
+      ColumnBatch.read(in);
+    }
+    for (; count > 0; count--) {
       checkValues(in, 0);
     }
   }

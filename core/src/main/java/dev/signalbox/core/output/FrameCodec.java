@@ -6,6 +6,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.output.Value.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The bytes of frames. A frame is its length (4 bytes, most significant first, of what follows),
@@ -148,6 +149,17 @@ public final class FrameCodec {
     return out.toByteArray();
   }
 
+  /** The number of rows in the body of a rows frame. Its first six bytes suffice. */
+  public static int countRows(ByteReader body) {
+    int count = body.count(Integer.MAX_VALUE);
+    return (count == 0 && body.remaining() > 0) ? body.count(Integer.MAX_VALUE) : count;
+  }
+
+  /** The body of a rows frame, for a reader that does not know {@link ColumnBatch}es. */
+  public static byte[] inRowLayout(byte[] packed) {
+    return ColumnBatch.isLayoutOf(packed) ? packRows(unpackRows(packed)) : packed;
+  }
+
   /** Appends a row, as it is in a rows frame. */
   public static void writeRow(List<Value> row, ByteWriter out) {
     writeValues(row, out);
@@ -170,6 +182,10 @@ public final class FrameCodec {
    * @throws MalformedException if the bytes are none
    */
   public static List<List<Value>> unpackRows(byte[] packed) {
+    if (ColumnBatch.isLayoutOf(packed)) {
+      ColumnBatch batch = ColumnBatch.read(packed);
+      return IntStream.range(0, batch.rows()).mapToObj(batch::row).toList();
+    }
     ByteReader reader = new ByteReader(packed);
     List<List<Value>> rows = new ArrayList<>();
     for (int count = reader.count(reader.remaining()); count > 0; count--) {
@@ -186,6 +202,9 @@ public final class FrameCodec {
    * @throws MalformedException if the bytes are none
    */
   public static int visitRows(byte[] packed, long rowsMax, RowVisitor visitor) {
+    if (ColumnBatch.isLayoutOf(packed)) {
+      return ColumnBatch.read(packed).visit(rowsMax, visitor);
+    }
     ByteReader reader = new ByteReader(packed);
     int count = reader.count(reader.remaining());
     for (int row = 0; row < Math.min(count, rowsMax); row++) {

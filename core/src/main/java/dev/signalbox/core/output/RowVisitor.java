@@ -1,6 +1,7 @@
 package dev.signalbox.core.output;
 
 import dev.signalbox.core.output.Value.Kind;
+import java.nio.charset.StandardCharsets;
 
 /** Takes packed rows value by value, without an object for each. */
 public interface RowVisitor {
@@ -25,4 +26,20 @@ public interface RowVisitor {
   void text(Kind kind, byte[] utf8, int offset, int count);
 
   void array(Value.Array value);
+
+  /** Calls the method for the value's type. */
+  default void value(Value value) {
+    switch (value) {
+      case Value.Null _ -> nothing();
+      case Value.Bool bool -> bool(bool.value());
+      case Value.Int number -> number(number.value());
+      case Value.Real real -> real(real.value());
+      case Value.Bytes bytes -> bytes(bytes.value(), 0, bytes.value().length);
+      case Value.Array array -> array(array);
+      case Value.Text text -> {
+        byte[] utf8 = text.value().getBytes(StandardCharsets.UTF_8);
+        text(text.kind(), utf8, 0, utf8.length);
+      }
+    }
+  }
 }

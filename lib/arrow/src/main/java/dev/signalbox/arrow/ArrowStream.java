@@ -2,18 +2,25 @@ package dev.signalbox.arrow;
 
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.api.v1.Row;
+import dev.signalbox.core.column.BatchBuilder;
+import dev.signalbox.core.column.ValueText;
+import dev.signalbox.core.column.Vector;
+import dev.signalbox.core.output.ColumnBatch;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnView;
 import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Writes a result as an Arrow IPC stream: the schema at once, then record batches, and the end. The
- * types come from the columns' type names alone, so all streams of a result have the same schema. A
+ * types come from the columns' types alone, so all streams of a result have the same schema. A
  * value is written exactly or refused, never approximated. Not safe for several threads.
  */
 public final class ArrowStream implements AutoCloseable {
@@ -31,14 +38,15 @@ public final class ArrowStream implements AutoCloseable {
 
   private final OutputStream out;
   private final List<Column> columns;
-  private final List<Vector> vectors = new ArrayList<>();
+  private final List<ColumnType> types;
+  private final BatchBuilder gathered;
   private final Metadata metadata = new Metadata();
-  private int gathered;
+  private boolean textOnly;
   private long rows;
   private boolean broken;
   private boolean closed;
 
-  /** What the names of types promise. */
+  /** What the name of a type promises, in a result that was stored without logical types. */
   public enum Typing {
     /** The database keeps its columns to their types: DuckDB, PostgreSQL, MySQL and MariaDB. */
     STATIC,
@@ -58,10 +66,23 @@ public final class ArrowStream implements AutoCloseable {
   public ArrowStream(OutputStream out, List<Column> columns, Typing typing) throws IOException {
     this.out = out;
     this.columns = List.copyOf(columns);
-    for (Column column : columns) {
-      vectors.add(Types.vector(column.getType(), typing));
+    this.types = columns.stream().map(column -> type(column, typing)).toList();
+    this.gathered = new BatchBuilder(types);
+    writeMetadata(metadata.schema(columns, types));
+  }
+
+  private static ColumnType type(Column column, Typing typing) {
+    if (!column.getLogicalType().isEmpty()) {
+      return ColumnType.parse(column.getLogicalType());
     }
-    writeMetadata(metadata.schema(columns, vectors));
+    return typing == Typing.STATIC
+        ? ColumnType.parse(column.getType())
+        : TypeNames.loose(column.getType());
+  }
+
+  /** Rejects a number in a column of the type ANY, instead of writing its text. */
+  public void rejectUntypedNumbers() {
+    textOnly = true;
   }
 
   /** Adds a row as the API has it; see {@link #row(List)}. */
@@ -77,8 +98,8 @@ public final class ArrowStream implements AutoCloseable {
    */
   public void row(List<Value> row) throws IOException, UnfitValueException {
     begin();
-    for (int i = 0; i < row.size() && i < vectors.size(); i++) {
-      if (!vectors.get(i).append(row.get(i))) {
+    for (int i = 0; i < row.size() && i < columns.size(); i++) {
+      if (!append(i, row.get(i))) {
         throw unfit(i, row.get(i));
       }
     }
@@ -94,10 +115,33 @@ public final class ArrowStream implements AutoCloseable {
    * @return how many there are
    */
   public int packed(byte[] packed, long rowsMax) throws IOException, UnfitValueException {
+    if (ColumnBatch.isLayoutOf(packed) && !broken && !closed) {
+      ColumnBatch batch = ColumnBatch.read(packed);
+      if (batch.rows() <= rowsMax
+          && labels(batch.columns().stream().map(ColumnView::type))
+              .equals(labels(types.stream()))) {
+        writeGathered();
+        write(batch);
+        rows += batch.rows();
+        return batch.rows();
+      }
+    }
     PackedAppender appender = new PackedAppender(this);
     int count = FrameCodec.visitRows(packed, rowsMax, appender);
     appender.check();
     return count;
+  }
+
+  private static List<String> labels(Stream<ColumnType> types) {
+    return types.map(type -> ArrowType.of(type).label()).toList();
+  }
+
+  boolean append(int column, Value value) {
+    return vector(column).append(value)
+        && (!textOnly
+            || types.get(column).id() != ColumnType.Id.ANY
+            || value instanceof Value.Text
+            || value instanceof Value.Null);
   }
 
   /** A row begins, and its values are appended to the vectors in their order. */
@@ -110,17 +154,17 @@ public final class ArrowStream implements AutoCloseable {
   }
 
   Vector vector(int column) {
-    if (column >= vectors.size()) {
+    if (column >= columns.size()) {
       throw new IllegalArgumentException("a row of more values than the result has columns");
     }
-    return vectors.get(column);
+    return gathered.vector(column);
   }
 
   UnfitValueException unfit(int column, Value value) {
     return new UnfitValueException(
         columns.get(column).getName(),
         columns.get(column).getType(),
-        vectors.get(column).label(),
+        ArrowType.of(types.get(column)).label(),
         ValueText.of(value),
         rows);
   }
@@ -131,25 +175,17 @@ public final class ArrowStream implements AutoCloseable {
       throw new IllegalArgumentException(
           "a row of " + values + " values in a result of " + columns.size());
     }
-    gathered++;
-    if (gathered == BATCH_ROWS_MAX || bytes() >= BATCH_BYTES_MAX) {
-      writeBatch();
+    gathered.endRow();
+    if (gathered.rows() == BATCH_ROWS_MAX || gathered.bytes() >= BATCH_BYTES_MAX) {
+      writeGathered();
     }
     broken = false;
   }
 
-  private long bytes() {
-    long bytes = 0;
-    for (Vector vector : vectors) {
-      bytes += vector.bytes();
-    }
-    return bytes;
-  }
-
   /** Writes the rows gathered so far as a record batch, if there are any, and flushes. */
   public void flush() throws IOException {
-    if (gathered > 0 && !broken) {
-      writeBatch();
+    if (!broken) {
+      writeGathered();
     }
     out.flush();
   }
@@ -169,16 +205,20 @@ public final class ArrowStream implements AutoCloseable {
     }
   }
 
-  private void writeBatch() throws IOException {
-    List<Block> buffers = new ArrayList<>();
-    vectors.forEach(vector -> vector.buffers(buffers::add));
-    writeMetadata(metadata.recordBatch(gathered, vectors, buffers));
-    for (Block buffer : buffers) {
-      buffer.writeTo(out);
-      pad(buffer.size());
+  private void writeGathered() throws IOException {
+    if (gathered.rows() > 0) {
+      write(gathered.take());
     }
-    vectors.forEach(Vector::clear);
-    gathered = 0;
+  }
+
+  private void write(ColumnBatch batch) throws IOException {
+    List<ColumnView> nodes = batch.flattened();
+    List<ByteBuffer> buffers = nodes.stream().flatMap(node -> node.buffers().stream()).toList();
+    writeMetadata(metadata.recordBatch(batch.rows(), nodes, buffers));
+    for (ByteBuffer buffer : buffers) {
+      out.write(buffer.array(), buffer.arrayOffset(), buffer.limit());
+      pad(buffer.limit());
+    }
   }
 
   private void writeMetadata(ByteBuffer message) throws IOException {

@@ -1,6 +1,8 @@
 package dev.signalbox.arrow;
 
 import com.google.flatbuffers.FlatBufferBuilder;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.Layout;
 import java.util.function.ToIntFunction;
 import org.apache.arrow.flatbuf.Date;
 import org.apache.arrow.flatbuf.DateUnit;
@@ -21,14 +23,28 @@ import org.apache.arrow.flatbuf.Type;
  * @param table writes the type's table, and returns the offset
  */
 record ArrowType(byte tag, String label, ToIntFunction<FlatBufferBuilder> table) {
-  static final int DECIMAL_PRECISION_MAX = 38;
-
-  static final ArrowType BOOL = plain(Type.Bool, "bool");
-  static final ArrowType UTF8 = plain(Type.Utf8, "utf8");
-  static final ArrowType BINARY = plain(Type.Binary, "binary");
-  static final ArrowType LIST = plain(Type.List, "list");
-  static final ArrowType DATE32 =
-      new ArrowType(Type.Date, "date32", to -> Date.createDate(to, DateUnit.DAY));
+  static ArrowType of(ColumnType type) {
+    int bits = Byte.SIZE * Layout.width(type);
+    return switch (Layout.of(type)) {
+      case BITS -> plain(Type.Bool, "bool");
+      case INTEGER -> integer(bits, !Layout.isUnsigned(type));
+      case FLOATING -> floating(bits);
+      case DECIMAL -> decimal128(type.precision(), type.scale());
+      case BINARY -> plain(Type.Binary, "binary");
+      case TEXT -> plain(Type.Utf8, "utf8");
+      case LIST -> plain(Type.List, "list<" + of(type.element()).label() + ">");
+      case TEMPORAL ->
+          switch (type.id()) {
+            case DATE ->
+                new ArrowType(Type.Date, "date32", to -> Date.createDate(to, DateUnit.DAY));
+            case TIME, TIME_NS -> time64(type.id() == ColumnType.Id.TIME_NS);
+            default ->
+                timestamp(
+                    type.id() == ColumnType.Id.TIMESTAMP_NS,
+                    type.id() == ColumnType.Id.TIMESTAMPTZ);
+          };
+    };
+  }
 
   /** A type without parameters has an empty table. */
   private static ArrowType plain(byte tag, String label) {

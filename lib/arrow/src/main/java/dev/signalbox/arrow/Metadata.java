@@ -2,6 +2,8 @@ package dev.signalbox.arrow;
 
 import com.google.flatbuffers.FlatBufferBuilder;
 import dev.signalbox.api.v1.Column;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnView;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,19 +23,20 @@ final class Metadata {
   /** Under this key each field has the database's own name of its type. */
   static final String TYPE_KEY = "signalbox.type";
 
+  private static final String LOGICAL_TYPE_KEY = "signalbox.logical_type";
   private static final String ELEMENT = "item";
 
   private final FlatBufferBuilder builder = new FlatBufferBuilder();
 
-  ByteBuffer schema(List<Column> columns, List<Vector> vectors) {
+  ByteBuffer schema(List<Column> columns, List<ColumnType> types) {
     builder.clear();
     int[] fields = new int[columns.size()];
     for (int i = 0; i < fields.length; i++) {
-      int key = builder.createString(TYPE_KEY);
-      int type = builder.createString(columns.get(i).getType());
-      int[] pairs = {KeyValue.createKeyValue(builder, key, type)};
+      int[] pairs = {
+        pair(TYPE_KEY, columns.get(i).getType()), pair(LOGICAL_TYPE_KEY, types.get(i).toString())
+      };
       int pairsAt = Field.createCustomMetadataVector(builder, pairs);
-      fields[i] = field(columns.get(i).getName(), vectors.get(i), pairsAt);
+      fields[i] = field(columns.get(i).getName(), types.get(i), pairsAt);
     }
     int fieldsAt = Schema.createFieldsVector(builder, fields);
     Schema.startSchema(builder);
@@ -42,16 +45,23 @@ final class Metadata {
     return message(MessageHeader.Schema, Schema.endSchema(builder), 0);
   }
 
-  private int field(String name, Vector vector, int pairsAt) {
+  private int pair(String key, String value) {
+    return KeyValue.createKeyValue(builder, builder.createString(key), builder.createString(value));
+  }
+
+  private int field(String name, ColumnType logical, int pairsAt) {
+    ArrowType type = ArrowType.of(logical);
     int[] children =
-        vector.children().stream().mapToInt(child -> field(ELEMENT, child, 0)).toArray();
+        logical.id() == ColumnType.Id.LIST
+            ? new int[] {field(ELEMENT, logical.element(), 0)}
+            : new int[0];
     int childrenAt = Field.createChildrenVector(builder, children);
     int nameAt = builder.createString(name);
-    int typeAt = vector.type().table().applyAsInt(builder);
+    int typeAt = type.table().applyAsInt(builder);
     Field.startField(builder);
     Field.addName(builder, nameAt);
     Field.addNullable(builder, true);
-    Field.addTypeType(builder, vector.type().tag());
+    Field.addTypeType(builder, type.tag());
     Field.addType(builder, typeAt);
     Field.addChildren(builder, childrenAt);
     if (pairsAt != 0) {
@@ -60,28 +70,23 @@ final class Metadata {
     return Field.endField(builder);
   }
 
-  /**
-   * @param vectors of the columns
-   * @param buffers of all vectors, in the order of the body
-   */
-  ByteBuffer recordBatch(int rows, List<Vector> vectors, List<Block> buffers) {
+  ByteBuffer recordBatch(int rows, List<ColumnView> nodes, List<ByteBuffer> buffers) {
     builder.clear();
-    List<Vector> nodes = Vector.flat(vectors);
     RecordBatch.startNodesVector(builder, nodes.size());
     // Vectors of structs are built from their end.
-    for (Vector node : nodes.reversed()) {
+    for (ColumnView node : nodes.reversed()) {
       FieldNode.createFieldNode(builder, node.length(), node.nulls());
     }
     int nodesAt = builder.endVector();
     List<Long> offsets = new ArrayList<>();
     long bodyBytes = 0;
-    for (Block buffer : buffers) {
+    for (ByteBuffer buffer : buffers) {
       offsets.add(bodyBytes);
-      bodyBytes += padded(buffer.size());
+      bodyBytes += padded(buffer.limit());
     }
     RecordBatch.startBuffersVector(builder, buffers.size());
     for (int i = buffers.size() - 1; i >= 0; i--) {
-      Buffer.createBuffer(builder, offsets.get(i), buffers.get(i).size());
+      Buffer.createBuffer(builder, offsets.get(i), buffers.get(i).limit());
     }
     int buffersAt = builder.endVector();
     RecordBatch.startRecordBatch(builder);

@@ -1,5 +1,6 @@
 package dev.signalbox.arrow;
 
+import dev.signalbox.core.output.Layout;
 import dev.signalbox.core.output.RowVisitor;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
@@ -72,7 +73,7 @@ final class PackedAppender implements RowVisitor {
   @Override
   public void bytes(byte[] from, int offset, int count) {
     append(
-        ArrowType.BINARY,
+        Layout.BINARY,
         from,
         offset,
         count,
@@ -82,7 +83,7 @@ final class PackedAppender implements RowVisitor {
   @Override
   public void text(Kind kind, byte[] utf8, int offset, int count) {
     append(
-        ArrowType.UTF8,
+        Layout.TEXT,
         utf8,
         offset,
         count,
@@ -99,11 +100,9 @@ final class PackedAppender implements RowVisitor {
   }
 
   /** A column of this type has these very bytes; any other asks the value. */
-  private void append(ArrowType type, byte[] from, int offset, int count, Supplier<Value> value) {
-    if (goesOn()
-        && stream.vector(column) instanceof Vector.Variable vector
-        && vector.type().equals(type)) {
-      vector.append(from, offset, count);
+  private void append(Layout layout, byte[] from, int offset, int count, Supplier<Value> value) {
+    if (goesOn() && stream.vector(column).layout() == layout) {
+      stream.vector(column).appendBytes(from, offset, count);
       column++;
     } else {
       append(value.get());
@@ -114,7 +113,7 @@ final class PackedAppender implements RowVisitor {
     if (!goesOn()) {
       return;
     }
-    if (!stream.vector(column).append(value)) {
+    if (!stream.append(column, value)) {
       unfit = stream.unfit(column, value);
     }
     column++;

@@ -23,6 +23,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.arrow.ArrowStream.Typing;
+import dev.signalbox.core.column.ValueText;
+import dev.signalbox.core.output.ColumnType;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.List;
@@ -231,7 +233,7 @@ final class TypesTest {
   @Test
   void arraysDeeperThanSixteenAreJson() {
     String deep = "INTEGER" + "[]".repeat(17);
-    String label = Types.vector(deep, Typing.STATIC).label();
+    String label = ArrowType.of(ColumnType.parse(deep)).label();
     assertThat(label).isEqualTo("list<".repeat(16) + "utf8" + ">".repeat(16));
   }
 

@@ -1,14 +1,17 @@
 package dev.signalbox.ml.read;
 
+import dev.signalbox.core.output.ColumnBatch;
+import dev.signalbox.core.output.ColumnView;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.DuckDbChunks;
 import dev.signalbox.sql.database.Rows;
-import java.nio.IntBuffer;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A result that is read forward once, in batches of at most 2,048 rows. */
@@ -27,9 +30,9 @@ public final class Batches {
   private long count;
   private boolean ended;
 
-  Batches(Rows rows, Cancellation cancellation) {
+  Batches(Rows rows, @Nullable DuckDbChunks chunks, Cancellation cancellation) {
     this.rows = rows;
-    this.chunks = DuckDbChunks.of(rows).orElse(null);
+    this.chunks = chunks;
     this.cancellation = cancellation;
   }
 
@@ -90,41 +93,42 @@ public final class Batches {
   }
 
   private Batch fetchChunk(DuckDbChunks from) throws SQLException {
-    int length = from.next();
-    ended = length == 0;
-    List<ColumnData> columns = new ArrayList<>();
-    for (int column = 0; !ended && column < columns().size(); column++) {
-      columns.add(read(from, column, length));
-    }
-    return new Batch(length, columns);
+    ColumnBatch batch = from.next();
+    ended = batch == null;
+    return batch == null
+        ? new Batch(0, List.of())
+        : new Batch(batch.rows(), batch.columns().stream().map(Batches::read).toList());
   }
 
-  private ColumnData read(DuckDbChunks from, int column, int length) throws SQLException {
-    return switch (columns().get(column).type()) {
-      case "DOUBLE" -> {
+  private static ColumnData read(ColumnView column) {
+    int length = column.length();
+    ByteBuffer data = column.buffers().getLast();
+    boolean[] nulls = new boolean[length];
+    for (int row = column.nulls() == 0 ? length : 0; row < length; row++) {
+      nulls[row] = column.isNull(row);
+    }
+    return switch (column.type().id()) {
+      case DOUBLE -> {
         double[] values = new double[length];
-        from.data(column).asDoubleBuffer().get(values);
-        yield new ColumnData.Doubles(values, from.nulls(column));
+        data.asDoubleBuffer().get(values);
+        yield new ColumnData.Doubles(values, nulls);
       }
-      case "FLOAT" -> {
+      case FLOAT -> {
         float[] values = new float[length];
-        from.data(column).asFloatBuffer().get(values);
-        yield new ColumnData.Floats(values, from.nulls(column));
+        data.asFloatBuffer().get(values);
+        yield new ColumnData.Floats(values, nulls);
       }
-      case "BIGINT" -> {
+      case BIGINT -> {
         long[] values = new long[length];
-        from.data(column).asLongBuffer().get(values);
-        yield new ColumnData.Longs(values, from.nulls(column));
+        data.asLongBuffer().get(values);
+        yield new ColumnData.Longs(values, nulls);
       }
-      case "INTEGER" -> {
-        long[] values = new long[length];
-        IntBuffer data = from.data(column).asIntBuffer();
-        for (int row = 0; row < length; row++) {
-          values[row] = data.get(row);
-        }
-        yield new ColumnData.Longs(values, from.nulls(column));
-      }
-      default -> new ColumnData.Values(from.values(column));
+      case INTEGER ->
+          new ColumnData.Longs(
+              IntStream.range(0, length).mapToLong(data.asIntBuffer()::get).toArray(), nulls);
+      default ->
+          new ColumnData.Values(
+              IntStream.range(0, length).mapToObj(column::value).toArray(Value[]::new));
     };
   }
 }

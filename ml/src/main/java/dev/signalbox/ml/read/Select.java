@@ -5,6 +5,7 @@ import dev.signalbox.sql.child.Extension.Context;
 import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.DuckDbChunks;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
@@ -33,12 +34,14 @@ public final class Select {
             throw new ExtendedException(
                 ErrorCode.MODEL_INVALID_ROWS, "the query returns more than one result.");
           }
-          Batches batches = new Batches(rows, cancellation);
-          results.add(reader.read(batches));
-          while (batches.next() != null) {
-            checkCancelled(cancellation);
+          try (DuckDbChunks chunks = DuckDbChunks.of(rows).orElse(null)) {
+            Batches batches = new Batches(rows, chunks, cancellation);
+            results.add(reader.read(batches));
+            while (batches.next() != null) {
+              checkCancelled(cancellation);
+            }
+            return batches.count();
           }
-          return batches.count();
         };
     try {
       run(context, sql, first);

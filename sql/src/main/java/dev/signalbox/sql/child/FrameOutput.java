@@ -1,12 +1,15 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.column.BatchBuilder;
+import dev.signalbox.core.output.ColumnBatch;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.RowPieces;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.database.LimitExceeded;
+import dev.signalbox.sql.database.Rows;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes frames: rows gathered into large ones, but no row kept back for longer than {@link
  * #FLUSH_EVERY_MS}. A reader that is slow holds the writer up; nothing piles up in between.
+ *
+ * <p>Where it is allowed, a result goes on in column batches after each full frame of rows, up to a
+ * row that they cannot hold exactly.
  */
 public final class FrameOutput implements AutoCloseable {
   static final int ROWS_MAX = 1_000;
@@ -29,6 +35,9 @@ public final class FrameOutput implements AutoCloseable {
 
   /** Of the limit; for the ends of statements, and the log. */
   private static final int PART_FOR_OTHERS = 16;
+
+  /** Smaller batches are not worth their header. */
+  private static final int BATCH_ROWS_MIN = 16;
 
   private final OutputStream out;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -42,6 +51,14 @@ public final class FrameOutput implements AutoCloseable {
   private long flushed;
   private int rowCount;
   private @Nullable IOException broken;
+  private boolean batchesAllowed;
+  private List<Frame.Column> columns = List.of();
+
+  /** Set while rows go into batches. {@link #rows} is empty then. */
+  private @Nullable BatchBuilder builder;
+
+  /** At least what the batches take beyond the same rows in the row layout. */
+  private long batchOverhead;
 
   /**
    * @param bytesMax what the frames of a program may have together; a part of it is kept for what
@@ -53,10 +70,77 @@ public final class FrameOutput implements AutoCloseable {
     Thread.ofPlatform().name("frame-flusher").daemon().start(this::flushLoop);
   }
 
+  synchronized void allowColumnBatches() {
+    batchesAllowed = true;
+  }
+
   public synchronized void write(Frame frame) throws IOException {
     gatherRows();
+    if (frame instanceof Frame.Head head) {
+      columns = head.columns();
+      builder = null;
+    }
     FrameCodec.write(frame, buffer);
     flushIfLarge();
+  }
+
+  /**
+   * Whether another batch may be written. A result that fits the limit as rows must also fit as
+   * batches, so their overhead comes out of the part for other frames, up to half of it.
+   */
+  synchronized boolean takesBatch() {
+    return batchesAllowed
+        && batchOverhead + FrameCodec.FRAME_BYTES_MAX <= bytesMax / PART_FOR_OTHERS / 2
+        && !isBeyond(FrameCodec.FRAME_BYTES_MAX);
+  }
+
+  /**
+   * Writes the first rows of a batch without lists, and returns their number. The rest need {@link
+   * #row}.
+   */
+  synchronized int batch(ColumnBatch batch) throws IOException {
+    if (batch.rows() < BATCH_ROWS_MIN || !takesBatch()) {
+      return 0;
+    }
+    if (Math.max(batch.bytes(), batch.rowLayoutBytesMin()) > BYTES_MAX) {
+      int half = batch.rows() / 16 * 8;
+      int written = batch(batch.slice(0, half));
+      return written < half ? written : half + batch(batch.slice(half, batch.rows()));
+    }
+    if (!batch.fitsArrow()) {
+      return 0;
+    }
+    gatherRows();
+    builder = null;
+    gather(batch);
+    flush();
+    return batch.rows();
+  }
+
+  /** Adds the current row without making its values. After false, it needs {@link #row}. */
+  synchronized boolean rowFrom(Rows source) throws IOException {
+    return builder != null && endRow(builder, source.appendTo(builder));
+  }
+
+  private boolean addToBatch(BatchBuilder batch, List<Value> row) throws IOException {
+    boolean fits = bytesAtLeast(row) < BYTES_MAX;
+    for (int i = 0; fits && i < row.size(); i++) {
+      fits = batch.vector(i).appendExactly(row.get(i));
+    }
+    return endRow(batch, fits);
+  }
+
+  private boolean endRow(BatchBuilder batch, boolean fits) throws IOException {
+    long bytes = batch.bytes();
+    if (!fits || bytes > 2 * BYTES_MAX) {
+      batch.discardRow();
+      return false;
+    }
+    batch.endRow();
+    if (bytes >= BYTES_MAX) {
+      flush();
+    }
+    return true;
   }
 
   /**
@@ -65,6 +149,13 @@ public final class FrameOutput implements AutoCloseable {
    * @throws LimitExceeded if the row is longer than one may be, or there is no room for it
    */
   synchronized void row(List<Value> row) throws IOException {
+    if (builder != null) {
+      if (addToBatch(builder, row)) {
+        return;
+      }
+      gatherRows();
+      builder = null;
+    }
     if (bytesAtLeast(row) > ROW_BYTES_MAX) {
       longRow(row);
       return;
@@ -81,6 +172,7 @@ public final class FrameOutput implements AutoCloseable {
       rows.truncate(before);
       throw LimitExceeded.ofOutput(bytesMax);
     }
+    boolean full = rows.size() >= BYTES_MAX || rowCount + 1 >= ROWS_MAX;
     if (before > 0 && rows.size() > BYTES_MAX) {
       // It would make the frame too long: it begins the next one.
       byte[] last = Arrays.copyOfRange(rows.array(), before, rows.size());
@@ -89,7 +181,10 @@ public final class FrameOutput implements AutoCloseable {
       rows.raw(last, 0, bytes);
     }
     rowCount++;
-    if (rowCount >= ROWS_MAX) {
+    if (full && takesBatch() && !columns.isEmpty()) {
+      gatherRows();
+      builder = new BatchBuilder(columns.stream().map(Frame.Column::logicalType).toList());
+    } else if (rowCount >= ROWS_MAX) {
       gatherRows();
     }
     flushIfLarge();
@@ -108,7 +203,8 @@ public final class FrameOutput implements AutoCloseable {
 
   /** Whether there is no room for what is gathered and so much more. */
   private boolean isBeyond(long more) {
-    return flushed + buffer.size() + rows.size() + more > bytesMax - bytesMax / PART_FOR_OTHERS;
+    return flushed - batchOverhead + buffer.size() + rows.size() + more
+        > bytesMax - bytesMax / PART_FOR_OTHERS;
   }
 
   /** Less than what the row takes in a frame, without looking at every character. */
@@ -157,7 +253,17 @@ public final class FrameOutput implements AutoCloseable {
     }
   }
 
+  private void gather(ColumnBatch batch) {
+    int before = buffer.size();
+    batch.writeFrame(buffer);
+    batchOverhead += Math.max(0, buffer.size() - before - batch.rowLayoutBytesMin());
+  }
+
   private void gatherRows() {
+    if (builder != null && builder.rows() > 0) {
+      gather(builder.take());
+      builder = takesBatch() ? builder : null;
+    }
     if (rowCount > 0) {
       FrameCodec.writeRows(rowCount, rows, buffer);
       rows.clear();

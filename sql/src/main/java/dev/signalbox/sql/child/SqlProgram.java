@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
@@ -53,6 +54,9 @@ public final class SqlProgram {
   private final Workdir workdir = new Workdir();
   private final DuckDbs duckDbs = new DuckDbs();
   private final ReuseCheck reuse = new ReuseCheck();
+
+  /** Only a handover allows them, because a task can set its own environment. */
+  private boolean columnBatches;
 
   SqlProgram(StderrLog terminal, Cancellation cancellation, OutputStream frames) {
     this.terminal = terminal;
@@ -130,6 +134,7 @@ public final class SqlProgram {
         () -> {
           SqlOrder order = SqlOrder.fromBytes(Files.readAllBytes(Path.of(handover.orderFile())));
           workdir.change(handover.workdir());
+          columnBatches = handover.connection().containsKey(SourceLogin.COLUMN_BATCHES);
           return run(withProgram(order), OrderRunner.Range.ALL, handover.connection(), input);
         });
   }
@@ -198,6 +203,9 @@ public final class SqlProgram {
     terminal.secrets().replace(source.secrets());
     try (FrameOutput output =
         new FrameOutput(frames, Long.getLong("signalbox.sql.output", Long.MAX_VALUE))) {
+      if (columnBatches) {
+        output.allowColumnBatches();
+      }
       OrderRunner runner = new OrderRunner(order, range, output, terminal, cancellation);
       ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
       // Reopening the database for writing repeats the setup, which statement retries must not do.

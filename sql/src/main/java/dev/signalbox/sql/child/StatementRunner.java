@@ -1,5 +1,6 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.output.ColumnBatch;
 import dev.signalbox.core.output.Frame;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.FrameCodec;
@@ -7,6 +8,7 @@ import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.DuckDbChunks;
 import dev.signalbox.sql.database.Failure;
 import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.database.ReadOnlyException;
@@ -195,26 +197,54 @@ final class StatementRunner {
     if (FrameCodec.toBytes(head).length > FrameCodec.FRAME_BYTES_MAX) {
       throw LimitExceeded.ofColumns(columns.size());
     }
+    List<OutputColumn> outputs = handedOn.columns(columns, statement.body().text());
+    if (outputs.isEmpty() && output.takesBatch()) {
+      try (DuckDbChunks chunks = DuckDbChunks.of(rows).orElse(null)) {
+        if (chunks != null) {
+          return copyChunks(head, chunks);
+        }
+      }
+    }
     // A statement that fails before its first row has written nothing.
     boolean more = rows.next();
     hasOutput = true;
     output.write(head);
     long count = 0;
-    List<OutputColumn> outputs = handedOn.columns(columns, statement.body().text());
     for (; more; more = rows.next()) {
-      List<Value> row = rows.values();
       count++;
-      try {
-        output.row(row);
-        for (OutputColumn column : outputs) {
-          column.add(row);
-        }
-      } catch (LimitExceeded e) {
-        throw e.at(count, columns);
+      if (!outputs.isEmpty() || !output.rowFrom(rows)) {
+        copyRow(rows.values(), count, columns, outputs);
       }
     }
     handedOn.put(outputs);
     return count;
+  }
+
+  private long copyChunks(Frame.Head head, DuckDbChunks chunks) throws SQLException, IOException {
+    ColumnBatch batch = chunks.next();
+    hasOutput = true;
+    output.write(head);
+    long count = 0;
+    for (; batch != null; batch = chunks.next()) {
+      for (int row = output.batch(batch); row < batch.rows(); row++) {
+        copyRow(batch.row(row), count + row + 1, head.columns(), List.of());
+      }
+      count += batch.rows();
+    }
+    return count;
+  }
+
+  private void copyRow(
+      List<Value> row, long number, List<Column> columns, List<OutputColumn> outputs)
+      throws IOException {
+    try {
+      output.row(row);
+      for (OutputColumn column : outputs) {
+        column.add(row);
+      }
+    } catch (LimitExceeded e) {
+      throw e.at(number, columns);
+    }
   }
 
   /** An error is for people: a very long one says that there was more. */

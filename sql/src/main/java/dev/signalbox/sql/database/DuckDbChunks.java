@@ -1,98 +1,113 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Value;
-import dev.signalbox.sql.database.Database.ColumnReader;
-import java.lang.reflect.Field;
+import dev.signalbox.core.output.ColumnBatch;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnView;
+import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.Layout;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.arrow.memory.ArrowBuf;
+import org.apache.arrow.memory.BufferAllocator;
+import org.apache.arrow.memory.RootAllocator;
+import org.apache.arrow.vector.BaseFixedWidthVector;
+import org.apache.arrow.vector.BaseVariableWidthVector;
+import org.apache.arrow.vector.BitVector;
+import org.apache.arrow.vector.FieldVector;
+import org.apache.arrow.vector.VectorSchemaRoot;
+import org.apache.arrow.vector.ipc.ArrowReader;
+import org.duckdb.DuckDBResultSet;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a DuckDB result by columns, in the chunks that the driver fetches. The driver's public
- * chunk API supports only some types, so this class reads the fields of its result set.
- */
-public final class DuckDbChunks {
-  private static final Field CHUNK = field("DuckDBResultSet", "currentChunk");
-  private static final Field POSITION = field("DuckDBResultSet", "chunkIdx");
-  private static final Field LENGTH = field("DuckDBVector", "length");
-  private static final Field NULLS = field("DuckDBVector", "nullmask");
-  private static final Field DATA = field("DuckDBVector", "constlen_data");
+/** Reads a DuckDB result in column batches, through the driver's Arrow export. */
+public final class DuckDbChunks implements AutoCloseable {
+  private static final int ROWS_MAX = 4096;
 
-  private final Rows rows;
-  private final ResultSet result;
-  private final List<ColumnReader> readers;
-  private Object[] vectors = {};
-  private int length;
+  /** The types that DuckDB exports without loss, and in the layout of our batches. */
+  private static final Pattern EXPORTED =
+      Pattern.compile(
+          "BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT)|HUGEINT|FLOAT|DOUBLE|DECIMAL\\([\\d,]+\\)|VARCHAR|BLOB"
+              + "|UUID|JSON|DATE|TIME(STAMP)?(_NS)?|TIMESTAMP WITH TIME ZONE");
 
-  DuckDbChunks(Rows rows, ResultSet result, List<ColumnReader> readers) {
-    this.rows = rows;
-    this.result = result;
-    this.readers = readers;
+  /** How Arrow's library quotes the error of the query. */
+  private static final Pattern WRAPPED =
+      Pattern.compile("(?s)^.*?CDataJniException\\{errno=-?\\d+, message=(.*)\\}$");
+
+  private final List<ColumnType> types;
+  private final BufferAllocator allocator = new RootAllocator();
+  private final ArrowReader reader;
+
+  private DuckDbChunks(ResultSet result, List<Column> columns) throws SQLException {
+    types = columns.stream().map(Column::logicalType).toList();
+    reader =
+        (ArrowReader) result.unwrap(DuckDBResultSet.class).arrowExportStream(allocator, ROWS_MAX);
   }
 
-  /** Empty for other databases. No row may have been read yet. */
-  public static Optional<DuckDbChunks> of(Rows rows) {
-    return rows instanceof JdbcRows jdbc ? jdbc.chunks() : Optional.empty();
+  /** Takes over a result of which no row has been read. Empty for other databases and types. */
+  public static Optional<DuckDbChunks> of(Rows rows) throws SQLException {
+    Optional<ResultSet> result =
+        rows instanceof JdbcRows jdbc ? jdbc.duckDbResult() : Optional.empty();
+    return (result.isPresent()
+            && rows.columns().stream().map(Column::type).allMatch(EXPORTED.asMatchPredicate()))
+        ? Optional.of(new DuckDbChunks(result.get(), rows.columns()))
+        : Optional.empty();
   }
 
-  /** Moves to the next chunk, and returns its number of rows: 0 after the last one. */
-  public int next() throws SQLException {
-    moveTo(length);
-    if (!rows.next()) {
-      return 0;
-    }
-    vectors = (Object[]) get(CHUNK, result);
-    length = (Integer) get(LENGTH, vectors[0]);
-    return length;
-  }
-
-  /** The values of a fixed-width column, counted from 0. Valid until {@link #next}. */
-  public ByteBuffer data(int column) {
-    return ((ByteBuffer) get(DATA, vectors[column])).duplicate().order(ByteOrder.nativeOrder());
-  }
-
-  /** Which rows of a column are NULL. */
-  public boolean[] nulls(int column) {
-    return (boolean[]) get(NULLS, vectors[column]);
-  }
-
-  /** The values of a column of any type. */
-  public Value[] values(int column) throws SQLException {
-    Value[] values = new Value[length];
-    for (int row = 0; row < length; row++) {
-      moveTo(row + 1);
-      values[row] = readers.get(column).read(result, column + 1);
-    }
-    return values;
-  }
-
-  /** The driver counts the rows of a chunk from 1. */
-  private void moveTo(int position) {
+  /** The next batch, or null after the last one. The next call frees its memory. */
+  public @Nullable ColumnBatch next() throws SQLException {
     try {
-      POSITION.setInt(result, position);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
+      if (!reader.loadNextBatch()) {
+        return null;
+      }
+      VectorSchemaRoot root = reader.getVectorSchemaRoot();
+      List<ColumnView> columns = new ArrayList<>();
+      for (int i = 0; i < types.size(); i++) {
+        columns.add(view(types.get(i), root.getVector(i), root.getRowCount()));
+      }
+      return new ColumnBatch(root.getRowCount(), columns);
+    } catch (IOException e) {
+      String message = String.valueOf(e.getMessage());
+      throw new SQLException(WRAPPED.matcher(message).replaceFirst("$1"), e);
     }
   }
 
-  private static Object get(Field field, Object owner) {
-    try {
-      return field.get(owner);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
-    }
+  private static ColumnView view(ColumnType type, FieldVector vector, int rows)
+      throws SQLException {
+    Layout layout = Layout.of(type);
+    List<ByteBuffer> buffers = new ArrayList<>();
+    int bitmapBytes = Math.ceilDiv(rows, 8);
+    buffers.add(buffer(vector.getValidityBuffer(), vector.getNullCount() == 0 ? 0 : bitmapBytes));
+    int dataBytes =
+        switch (vector) {
+          case BitVector _ -> bitmapBytes;
+          case BaseFixedWidthVector fixed when fixed.getTypeWidth() == Layout.width(type) ->
+              rows * fixed.getTypeWidth();
+          case BaseVariableWidthVector variable when layout.hasOffsets() -> {
+            buffers.add(buffer(variable.getOffsetBuffer(), Integer.BYTES * (rows + 1)));
+            yield variable.getOffsetBuffer().getInt((long) Integer.BYTES * rows);
+          }
+          default ->
+              throw new SQLException(
+                  "results need the defaults of DuckDB's arrow_* settings", "0A000");
+        };
+    buffers.add(buffer(vector.getDataBuffer(), dataBytes));
+    return new ColumnView(type, rows, buffers, null);
   }
 
-  private static Field field(String type, String name) {
-    try {
-      Field field = Class.forName("org.duckdb." + type).getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("unsupported version of the DuckDB driver", e);
+  private static ByteBuffer buffer(ArrowBuf buffer, int bytes) {
+    return bytes == 0 ? ColumnView.NO_BYTES : buffer.nioBuffer(0, bytes);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (allocator) {
+      reader.close();
     }
   }
 }

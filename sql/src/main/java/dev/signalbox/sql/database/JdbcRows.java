@@ -31,10 +31,8 @@ final class JdbcRows implements Rows {
     }
   }
 
-  Optional<DuckDbChunks> chunks() {
-    return database instanceof DuckDb
-        ? Optional.of(new DuckDbChunks(this, rows, readers))
-        : Optional.empty();
+  Optional<ResultSet> duckDbResult() {
+    return database instanceof DuckDb ? Optional.of(rows) : Optional.empty();
   }
 
   @Override

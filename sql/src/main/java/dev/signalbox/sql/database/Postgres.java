@@ -172,20 +172,28 @@ public final class Postgres extends JdbcDatabase {
         pooled.claim(begin);
       }
     }
-    List<Column> columns = describe(run, body);
-    protocol.execute(body);
+    Field[] fields = protocol.describe(body);
+    List<Column> columns = columns(run, fields);
+    if (protocol.setting("integer_datetimes").equals("on")) {
+      PostgresBinary.request(fields, columns);
+    }
+    protocol.execute(body, fields);
     protocol.sync();
     PostgresProtocol.Reply first = protocol.next();
     long count =
         first instanceof PostgresProtocol.Completed(long changed)
             ? changed
-            : reader.read(new PostgresRows(protocol, columns));
+            : reader.read(
+                new PostgresRows(
+                    protocol,
+                    columns,
+                    first instanceof PostgresProtocol.Columns sent ? sent.fields : fields));
     protocol.drain();
     return count;
   }
 
-  private List<Column> describe(Statement run, String body) throws SQLException {
-    try (ResultSet empty = resultSet(run, protocol.describe(body), List.of())) {
+  private List<Column> columns(Statement run, Field[] fields) throws SQLException {
+    try (ResultSet empty = resultSet(run, fields, List.of())) {
       return new JdbcRows(this, empty).columns();
     }
   }

@@ -123,8 +123,18 @@ final class PostgresProtocol {
 
   /** Queues a statement: unnamed, without parameters, with text results and no row limit. */
   void execute(String sql) throws SQLException {
+    execute(sql, new Field[0]);
+  }
+
+  /** The same, with each column in the format of its field. */
+  void execute(String sql, Field[] fields) throws SQLException {
     parse(sql);
-    send('B', new byte[8]);
+    ByteBuffer bind =
+        ByteBuffer.allocate(8 + 2 * fields.length).position(6).putShort((short) fields.length);
+    for (Field field : fields) {
+      bind.putShort((short) field.getFormat());
+    }
+    send('B', bind.array());
     send('D', new byte[] {'P', 0});
     send('E', new byte[5]);
   }
@@ -230,6 +240,7 @@ final class PostgresProtocol {
       int type = rest.getInt();
       int length = rest.getShort();
       fields[i] = new Field(label, type, length, rest.getInt(), table, position);
+      fields[i].setFormat(rest.getShort());
     }
     return fields;
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.column.BatchBuilder;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Value;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.core.Field;
 import org.postgresql.core.Tuple;
 
 /** A result that is read from the connection row by row, so that a slow reader slows the server. */
@@ -16,7 +19,16 @@ final class PostgresRows implements Rows {
   /** A query that fails within these rows has written no output, and can be retried. */
   private static final int FIRST_ROWS = 4;
 
+  /** A longer row is not copied into a batch. */
+  private static final int ROW_BYTES_MAX = 256 * 1024;
+
+  /** Their values are the text that the server sends. */
+  private static final Set<String> VERBATIM =
+      Set.of("text", "varchar", "bpchar", "name", "uuid", "json", "jsonb", "numeric");
+
   private final PostgresProtocol protocol;
+  private final Field[] fields;
+  private final boolean[] verbatim;
   private final List<Column> columns;
   private final List<String> types = new ArrayList<>();
   private final Deque<Tuple> received = new ArrayDeque<>();
@@ -24,10 +36,14 @@ final class PostgresRows implements Rows {
   private boolean complete;
 
   /** The protocol has just read the description of these columns. */
-  PostgresRows(PostgresProtocol protocol, List<Column> columns) throws SQLException {
+  PostgresRows(PostgresProtocol protocol, List<Column> columns, Field[] fields)
+      throws SQLException {
+    this.fields = fields;
+    this.verbatim = new boolean[columns.size()];
     this.protocol = protocol;
     this.columns = columns;
     for (Column column : columns) {
+      verbatim[types.size()] = VERBATIM.contains(column.type());
       types.add(column.type().replaceFirst("numeric\\(.*\\)$", "numeric"));
     }
     while (!complete && received.size() < FIRST_ROWS) {
@@ -56,13 +72,35 @@ final class PostgresRows implements Rows {
   public List<Value> values() {
     List<Value> row = new ArrayList<>(types.size());
     for (int i = 0; i < types.size(); i++) {
-      byte @Nullable [] text = current.get(i);
-      row.add(
-          text == null
-              ? Value.Null.NULL
-              : PostgresValues.of(new String(text, StandardCharsets.UTF_8), types.get(i)));
+      row.add(value(i));
     }
     return row;
+  }
+
+  private Value value(int column) {
+    byte @Nullable [] bytes = current.get(column);
+    if (bytes == null) {
+      return Value.Null.NULL;
+    }
+    return fields[column].getFormat() == Field.BINARY_FORMAT
+        ? PostgresBinary.value(bytes, fields[column].getOID())
+        : PostgresValues.of(new String(bytes, StandardCharsets.UTF_8), types.get(column));
+  }
+
+  @Override
+  public boolean appendTo(BatchBuilder batch) {
+    boolean fits = current.length() <= ROW_BYTES_MAX;
+    for (int i = 0; fits && i < verbatim.length; i++) {
+      byte @Nullable [] bytes = current.get(i);
+      if (bytes != null && verbatim[i]) {
+        batch.vector(i).appendBytes(bytes, 0, bytes.length);
+      } else if (bytes != null && fields[i].getFormat() == Field.BINARY_FORMAT) {
+        fits = PostgresBinary.append(bytes, fields[i].getOID(), batch.vector(i));
+      } else {
+        fits = batch.vector(i).appendExactly(value(i));
+      }
+    }
+    return fits;
   }
 
   private void receive() throws SQLException {

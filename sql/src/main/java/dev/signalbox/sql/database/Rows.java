@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.column.BatchBuilder;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Value;
 import java.sql.SQLException;
@@ -14,4 +15,12 @@ public interface Rows {
 
   /** The values of the current row. */
   List<Value> values() throws SQLException;
+
+  /**
+   * Gives each vector its value of the current row, if that is faster than {@link #values}. After
+   * false, the row must be discarded.
+   */
+  default boolean appendTo(BatchBuilder batch) {
+    return false;
+  }
 }

@@ -5,6 +5,7 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Stream;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.output.Frame;
+import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.Attempt;
@@ -142,15 +143,15 @@ final class AdoptedOutput {
 
   private static int results(Response response) {
     if (response.hasPackedRows()) {
-      // The count is a varint of at most five bytes.
+
       var data = response.getPackedRows().getData();
-      return rows(data.substring(0, Math.min(data.size(), 5)).toByteArray());
+      return rows(data.substring(0, Math.min(data.size(), 6)).toByteArray());
     }
     return response.hasHead() || response.hasRow() || response.hasStatementEnd() ? 1 : 0;
   }
 
   private static int rows(byte[] packed) {
-    return new ByteReader(packed).count(Integer.MAX_VALUE);
+    return FrameCodec.countRows(new ByteReader(packed));
   }
 
   private static int fingerprint(Response line) {

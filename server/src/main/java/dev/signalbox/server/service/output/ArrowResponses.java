@@ -3,8 +3,12 @@ package dev.signalbox.server.service.output;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.ArrowRows;
 import dev.signalbox.api.v1.Head;
+import dev.signalbox.api.v1.PackedRows;
 import dev.signalbox.api.v1.Response;
+import dev.signalbox.arrow.PackedBytes;
 import dev.signalbox.arrow.UnfitValueException;
+import dev.signalbox.core.output.ColumnBatch;
+import dev.signalbox.core.output.FrameCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -48,7 +52,10 @@ final class ArrowResponses {
           end++;
         }
         List<Response> rows = page.subList(at, end);
-        encoded.addAll(arrow(first, rows).map(List::of).orElse(rows));
+        encoded.addAll(
+            arrow(first, rows)
+                .map(List::of)
+                .orElseGet(() -> rows.stream().map(this::alone).toList()));
       } else {
         encoded.add(first);
       }
@@ -57,16 +64,34 @@ final class ArrowResponses {
     return encoded;
   }
 
+  /** The client reads packed rows, but no column batches. */
+  private Response alone(Response rows) {
+    byte[] packed = PackedBytes.of(rows.getPackedRows());
+    if (!ColumnBatch.isLayoutOf(packed)) {
+      return rows;
+    }
+    return arrow(rows, List.of(rows))
+        .orElseGet(
+            () ->
+                rows.toBuilder()
+                    .setPackedRows(
+                        PackedRows.newBuilder()
+                            .setData(ByteString.copyFrom(FrameCodec.inRowLayout(packed))))
+                    .build());
+  }
+
   private Optional<Response> arrow(Response first, List<Response> rows) {
     Optional<Head> head = heads.computeIfAbsent(source(first), _ -> headOnEarlierPage.apply(first));
-    if (head.isEmpty() || rows.stream().mapToLong(Response::getSerializedSize).sum() > BYTES_MAX) {
+    long bytes = rows.stream().mapToLong(Response::getSerializedSize).sum();
+    if (head.isEmpty() || bytes > BYTES_MAX) {
       return Optional.empty();
     }
     String task = first.getTask();
-    ByteString.Output out = ByteString.newOutput();
+    // A buffer that is filled exactly is not copied again.
+    ByteString.Output out = ByteString.newOutput((int) bytes);
     try {
       new RowPage.Result(task, first.getAttempt(), databaseOfTask.apply(task), head.get(), rows)
-          .writeArrow(out);
+          .writeArrow(out, true);
     } catch (UnfitValueException e) {
       return Optional.empty();
     } catch (IOException e) {

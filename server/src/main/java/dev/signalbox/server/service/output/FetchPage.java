@@ -60,7 +60,6 @@ final class FetchPage {
    *
    * @param bytesMax of the responses together, unless the first one alone has more
    * @param sizing what each takes
-   * @param packed rows may come many in one response
    * @param rule ends the page before
    * @param repeatHeads begin with the heads of results that the reader stands within
    * @param longRowBytes a row that is longer than a frame may have so many
@@ -68,7 +67,7 @@ final class FetchPage {
   record Room(
       int bytesMax,
       Sizing sizing,
-      boolean packed,
+      RowForm rowForm,
       PageRule rule,
       boolean repeatHeads,
       int longRowBytes) {}
@@ -357,7 +356,7 @@ final class FetchPage {
             source(reading),
             given,
             Math.max(0, room.bytesMax() - bytes),
-            room.packed());
+            room.rowForm());
     for (Response response : part.responses()) {
       if (!give(response)) {
         return false;

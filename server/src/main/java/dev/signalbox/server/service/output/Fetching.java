@@ -94,12 +94,12 @@ public final class Fetching {
     Token token = tokens.decode(request.getToken()).orElseThrow(ApiErrors::badToken);
     long deadline = System.nanoTime() + waitFor(request).toNanos();
     int pageBytes = pageBytes(request);
-    boolean packed = request.getPackedRows();
+    RowForm rowForm = RowForm.of(request);
     Filling filling =
         new Filling(
             longRow ->
                 new FetchPage.Room(
-                    pageBytes, sizing, packed, rules.get(), request.getRepeatHeads(), longRow),
+                    pageBytes, sizing, rowForm, rules.get(), request.getRepeatHeads(), longRow),
             turn,
             client,
             Math.max(deadline, System.nanoTime() + LONG_ROW_TIMEOUT.toNanos()));

@@ -83,7 +83,12 @@ public final class Reading implements AutoCloseable {
             token.cursor(),
             output,
             new FetchPage.Room(
-                Integer.MAX_VALUE, response -> 0, false, taker, false, LONG_ROW_BYTES_MAX),
+                Integer.MAX_VALUE,
+                response -> 0,
+                RowForm.MESSAGES,
+                taker,
+                false,
+                LONG_ROW_BYTES_MAX),
             keepsCount || token.holdsDelivered());
     if (page.longRowBytes() > 0) {
       taker.refuse(page.longRowBytes());

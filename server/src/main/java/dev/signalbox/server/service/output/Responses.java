@@ -44,7 +44,7 @@ public final class Responses {
 
   /** All responses of the frame. */
   public static List<Response> all(Frame frame, Source source) {
-    return part(frame, source, 0, Integer.MAX_VALUE, false).responses();
+    return part(frame, source, 0, Integer.MAX_VALUE, RowForm.MESSAGES).responses();
   }
 
   /**
@@ -52,9 +52,9 @@ public final class Responses {
    *
    * @param from how many were given before
    * @param bytesMax stop before this is passed, but not before one
-   * @param packed rows of which none was given yet may come as one response
+   * @param form applies to a frame of which no row was given yet
    */
-  public static Part part(Frame frame, Source source, int from, int bytesMax, boolean packed) {
+  public static Part part(Frame frame, Source source, int from, int bytesMax, RowForm form) {
     Collector out = new Collector(source, from, bytesMax);
     switch (frame) {
       case Frame.Log log -> lines(log, out);
@@ -64,9 +64,11 @@ public final class Responses {
         }
       }
       case Frame.Rows rows -> {
-        if (packed && from == 0) {
+        if (form != RowForm.MESSAGES && from == 0) {
           out.wants();
-          ByteString bytes = UnsafeByteOperations.unsafeWrap(rows.packed());
+          byte[] packed =
+              form == RowForm.PACKED ? FrameCodec.inRowLayout(rows.packed()) : rows.packed();
+          ByteString bytes = UnsafeByteOperations.unsafeWrap(packed);
           out.add(out.response().setPackedRows(PackedRows.newBuilder().setData(bytes)));
           break;
         }

@@ -51,8 +51,16 @@ public record RowPage(
 
     /** Writes the rows as one Arrow stream, and closes the output. */
     public void writeArrow(OutputStream out) throws IOException, UnfitValueException {
+      writeArrow(out, false);
+    }
+
+    /** With a fallback for unfit rows, numbers need not become text. */
+    void writeArrow(OutputStream out, boolean hasFallback) throws IOException, UnfitValueException {
       Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
       try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {
+        if (hasFallback) {
+          stream.rejectUntypedNumbers();
+        }
         for (Response each : rows) {
           if (each.hasRow()) {
             stream.row(each.getRow());

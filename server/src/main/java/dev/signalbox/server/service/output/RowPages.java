@@ -41,7 +41,9 @@ public final class RowPages {
 
   /** The request for the page that {@link #encode} takes. */
   public static FetchRequest source(FetchRequest request) {
-    return request.getArrowRows() ? request.toBuilder().setPackedRows(true).build() : request;
+    return request.getArrowRows()
+        ? request.toBuilder().setPackedRows(true).setColumnBatches(true).build()
+        : request;
   }
 
   /** The page with its rows as Arrow, if the request allows that. */
@@ -78,7 +80,8 @@ public final class RowPages {
 
   /** A page that has the rows of at most one result, with that result's head. */
   public RowPage fetch(FetchRequest request, Presence client) throws InterruptedException {
-    FetchRequest packed = request.toBuilder().setPackedRows(true).clearRepeatHeads().build();
+    FetchRequest packed =
+        request.toBuilder().setPackedRows(true).setColumnBatches(true).clearRepeatHeads().build();
     FetchResponse page =
         fetching.fetch(packed, client, Sizing.PROTOBUF, OneResult::new, CpuPermits.AT_ONCE);
     List<String> notices =

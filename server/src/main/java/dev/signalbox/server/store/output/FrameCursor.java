@@ -115,11 +115,11 @@ public final class FrameCursor {
     return new Slice(buffer, at + FrameCodec.HEADER_BYTES, at + length);
   }
 
-  /** The number that the body of the current frame starts with. */
-  long firstNumber() throws IOException {
+  /** The first bytes of the current frame's body. */
+  ByteReader bodyStart() throws IOException {
     int count = (int) Math.min(end - offset - FrameCodec.HEADER_BYTES, PEEK_BYTES);
     int at = load(offset, FrameCodec.HEADER_BYTES + count);
-    return new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, count).varint();
+    return new ByteReader(buffer, at + FrameCodec.HEADER_BYTES, count);
   }
 
   /** The last byte of the current frame. */

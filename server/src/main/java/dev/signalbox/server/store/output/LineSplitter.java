@@ -142,8 +142,8 @@ final class LineSplitter {
         case FrameCodec.KIND_STDOUT -> more = log(Track.STDOUT, frame.body(), frame.end(), sink);
         case FrameCodec.KIND_STDERR -> more = log(Track.STDERR, frame.body(), frame.end(), sink);
         case FrameCodec.KIND_NOTICE -> more = finish(((Frame.Notice) frame.frame()).text(), sink);
-        case FrameCodec.KIND_ROWS -> rows += frame.firstNumber();
-        case FrameCodec.KIND_ROW_PIECE -> rows += frame.firstNumber() == 0 ? 1 : 0;
+        case FrameCodec.KIND_ROWS -> rows += FrameCodec.countRows(frame.bodyStart());
+        case FrameCodec.KIND_ROW_PIECE -> rows += frame.bodyStart().varint() == 0 ? 1 : 0;
         default -> last[Track.STATEMENT.ordinal()] = frame.offset();
       }
     } catch (MalformedException e) {

@@ -1,5 +1,7 @@
-package dev.signalbox.arrow;
+package dev.signalbox.core.column;
 
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.Layout;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
 import java.math.BigDecimal;
@@ -22,6 +24,27 @@ final class Encoders {
   private static final int FLOAT_DIGITS_MAX = 9;
 
   private Encoders() {}
+
+  /** For a type whose values are not booleans or lists. */
+  static Vector.Encoder of(ColumnType type) {
+    return switch (type.id()) {
+      case FLOAT -> Encoders::float32;
+      case DOUBLE -> Encoders::float64;
+      case DATE -> Encoders::date32;
+      case TIME -> time(false);
+      case TIME_NS -> time(true);
+      case TIMESTAMP -> timestamp(false);
+      case TIMESTAMP_NS -> timestamp(true);
+      case TIMESTAMPTZ -> Encoders::instant;
+      case BLOB -> Encoders::binary;
+      default ->
+          switch (Layout.of(type)) {
+            case INTEGER -> whole(Byte.SIZE * Layout.width(type), !Layout.isUnsigned(type));
+            case DECIMAL -> decimal(type.precision(), type.scale());
+            default -> Encoders::utf8;
+          };
+    };
+  }
 
   // ---- numbers -------------------------------------------------------------------------------
 

@@ -1,4 +1,4 @@
-package dev.signalbox.arrow;
+package dev.signalbox.core.column;
 
 import java.time.LocalDate;
 import java.time.LocalDateTime;

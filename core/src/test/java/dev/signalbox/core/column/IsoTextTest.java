@@ -1,4 +1,4 @@
-package dev.signalbox.arrow;
+package dev.signalbox.core.column;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,8 @@
-package dev.signalbox.arrow;
+package dev.signalbox.core.column;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -24,8 +23,12 @@ final class Block {
     return size;
   }
 
-  void clear() {
-    size = 0;
+  void truncate(int to) {
+    size = to;
+  }
+
+  int i32At(int index) {
+    return (int) I32.get(bytes, Integer.BYTES * index);
   }
 
   void i8(long value) {
@@ -62,13 +65,18 @@ final class Block {
     System.arraycopy(from, offset, bytes, at, count);
   }
 
-  /** Sets a bit of a byte that is there. */
-  void setBit(int index) {
-    bytes[index >> 3] |= (byte) (1 << (index & 7));
+  /** Writes the last bit of a bitmap. */
+  void bit(int index, boolean set) {
+    if ((index & 7) == 0) {
+      i8(0);
+    }
+    int mask = 1 << (index & 7);
+    bytes[index >> 3] = (byte) ((bytes[index >> 3] & (mask - 1)) | (set ? mask : 0));
   }
 
-  void writeTo(OutputStream out) throws IOException {
-    out.write(bytes, 0, size);
+  /** Valid until the next change. */
+  ByteBuffer buffer() {
+    return ByteBuffer.wrap(bytes, 0, size);
   }
 
   private int room(int count) {

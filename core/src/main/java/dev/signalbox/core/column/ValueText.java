@@ -1,14 +1,14 @@
-package dev.signalbox.arrow;
+package dev.signalbox.core.column;
 
 import dev.signalbox.core.output.JsonText;
 import dev.signalbox.core.output.Value;
 import java.util.HexFormat;
 
 /** Values as texts: bytes as {@code \x} and hexadecimal digits, arrays as JSON. */
-final class ValueText {
+public final class ValueText {
   private ValueText() {}
 
-  static String of(Value value) {
+  public static String of(Value value) {
     return switch (value) {
       case Value.Null ignored -> "null";
       case Value.Bool bool -> String.valueOf(bool.value());

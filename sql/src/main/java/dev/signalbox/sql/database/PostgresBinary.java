@@ -1,0 +1,104 @@
+package dev.signalbox.sql.database;
+
+import dev.signalbox.core.column.Vector;
+import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.Value;
+import dev.signalbox.core.output.Value.Kind;
+import java.nio.ByteBuffer;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Set;
+import org.postgresql.core.Field;
+import org.postgresql.core.Oid;
+
+/**
+ * PostgreSQL's binary format of numbers, dates and timestamps, which saves both sides their text.
+ */
+final class PostgresBinary {
+  private static final Set<Integer> TYPES =
+      Set.of(
+          Oid.INT2,
+          Oid.INT4,
+          Oid.INT8,
+          Oid.FLOAT4,
+          Oid.FLOAT8,
+          Oid.DATE,
+          Oid.TIMESTAMP,
+          Oid.TIMESTAMPTZ);
+
+  /** PostgreSQL counts from 2000-01-01. */
+  private static final long EPOCH_DAY = 10_957;
+
+  private static final long EPOCH_MICROS = EPOCH_DAY * 86_400 * 1_000_000;
+
+  private PostgresBinary() {}
+
+  /** Sets the format of the fields that have these types, unless the session shows them as text. */
+  static void request(Field[] fields, List<Column> columns) {
+    for (int i = 0; i < fields.length; i++) {
+      boolean binary = TYPES.contains(fields[i].getOID()) && !columns.get(i).type().equals("text");
+      fields[i].setFormat(binary ? Field.BINARY_FORMAT : Field.TEXT_FORMAT);
+    }
+  }
+
+  /**
+   * Returns false for infinities, and for the last years that PostgreSQL has, which Arrow lacks.
+   */
+  static boolean append(byte[] value, int type, Vector to) {
+    long bits = bits(value);
+    switch (type) {
+      case Oid.DATE -> {
+        to.appendBits(bits + EPOCH_DAY);
+        return bits > Integer.MIN_VALUE && bits < Integer.MAX_VALUE - EPOCH_DAY;
+      }
+      case Oid.TIMESTAMP, Oid.TIMESTAMPTZ -> {
+        to.appendBits(bits + EPOCH_MICROS);
+        return bits > Long.MIN_VALUE && bits < Long.MAX_VALUE - EPOCH_MICROS;
+      }
+      default -> {
+        to.appendBits(bits);
+        return true;
+      }
+    }
+  }
+
+  static Value value(byte[] value, int type) {
+    long bits = bits(value);
+    return switch (type) {
+      // By way of its text, so that 0.1 stays 0.1.
+      case Oid.FLOAT4 ->
+          new Value.Real(Double.parseDouble(Float.toString(Float.intBitsToFloat((int) bits))));
+      case Oid.FLOAT8 -> new Value.Real(Double.longBitsToDouble(bits));
+      case Oid.DATE ->
+          new Value.Text(
+              Kind.DATE,
+              Math.abs(bits) >= Integer.MAX_VALUE
+                  ? infinity(bits)
+                  : LocalDate.ofEpochDay(bits + EPOCH_DAY).toString());
+      case Oid.TIMESTAMP -> new Value.Text(Kind.TIMESTAMP, timestamp(bits, ""));
+      case Oid.TIMESTAMPTZ -> new Value.Text(Kind.TIMESTAMP_TZ, timestamp(bits, "Z"));
+      default -> new Value.Int(bits);
+    };
+  }
+
+  private static String timestamp(long micros, String zone) {
+    return (micros == Long.MIN_VALUE || micros == Long.MAX_VALUE)
+        ? infinity(micros)
+        : IsoText.of(LocalDate.ofEpochDay(EPOCH_DAY).atStartOfDay().plus(micros, ChronoUnit.MICROS))
+            + zone;
+  }
+
+  private static String infinity(long sign) {
+    return sign < 0 ? "-infinity" : "infinity";
+  }
+
+  private static long bits(byte[] value) {
+    ByteBuffer buffer = ByteBuffer.wrap(value);
+    return switch (value.length) {
+      case Long.BYTES -> buffer.getLong(0);
+      case Integer.BYTES -> buffer.getInt(0);
+      default -> buffer.getShort(0);
+    };
+  }
+}
