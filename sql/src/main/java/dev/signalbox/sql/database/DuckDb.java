@@ -3,8 +3,6 @@ package dev.signalbox.sql.database;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -13,13 +11,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.DateTimeException;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.duckdb.DuckDBConnection;
-import org.duckdb.DuckDBResultSet;
 
 /** DuckDB, in this process. */
 public final class DuckDb implements Database {
-  /** What the driver fetches rows with. */
-  private static final Method FETCH = fetch();
+  /** Above this estimate, a query in a transaction streams. See {@link #chooseStreaming}. */
+  private static final long SMALL_PLAN_ROWS = 1_000_000;
+
+  private static final Pattern ESTIMATE = Pattern.compile("\"Estimated Cardinality\": \"(\\d+)");
+
+  private static final Pattern TUPLE = Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(TUPLE\\()");
 
   private final Instance instance;
   private final DuckDBConnection connection;
@@ -33,6 +35,14 @@ public final class DuckDb implements Database {
 
   /** A transaction was begun to learn why a statement has failed. */
   private boolean asking;
+
+  /** Whether the program has ever begun a transaction. */
+  private boolean transactional;
+
+  /** Whether the open transaction is the read-only one of a statement's retry. */
+  private boolean retrying;
+
+  private boolean streaming = true;
 
   /** What a database is open in. */
   interface Instance {
@@ -69,6 +79,8 @@ public final class DuckDb implements Database {
   DuckDb(Instance instance) throws SQLException {
     this.instance = instance;
     this.connection = instance.connect();
+    // The first row waits until this buffer is full. The default is ten times as large.
+    DuckDbEngine.execute(connection, "set max_streaming_buffer_size = '1MB'");
   }
 
   @Override
@@ -115,8 +127,14 @@ public final class DuckDb implements Database {
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
     String body = statement.body().text();
+    String verb = DuckDbStatements.verb(body);
+    transactional |= verb.equals("BEGIN") || verb.equals("START");
+    if (transactional && DuckDbStatements.looksLikeQuery(statement)) {
+      chooseStreaming(body);
+    }
     if (!execute(run, body)) {
-      return changed(run);
+      // Released versions report no count for CREATE TABLE AS.
+      return verb.equals("CREATE") ? -1 : changed(run);
     }
     try (ResultSet rows = run.getResultSet()) {
       ResultSetMetaData columns = rows.getMetaData();
@@ -146,42 +164,50 @@ public final class DuckDb implements Database {
     }
   }
 
-  private static Method fetch() {
-    try {
-      Method fetch = DuckDBResultSet.class.getDeclaredMethod("fetchChunk");
-      fetch.setAccessible(true);
-      return fetch;
-    } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("another version of the driver: is this still needed?", e);
+  /**
+   * The driver loses the message of an error that precedes the first rows of a streamed result. The
+   * error also aborts an open transaction, so {@link #asksWhy} cannot repeat the query there. Small
+   * queries in a transaction therefore do not stream.
+   */
+  private void chooseStreaming(String query) throws SQLException {
+    boolean wanted = !inTransaction() || !hasSmallPlan(query);
+    if (wanted != streaming) {
+      DuckDbEngine.execute(connection, "set session jdbc_stream_results = " + wanted);
+      streaming = wanted;
     }
   }
 
-  /**
-   * The driver takes rows that could not be made for the end of the result, if the error comes
-   * while it fetches them. It only tells that the result is bad when it is asked again, which it
-   * keeps others from doing.
-   */
-  @Override
-  public void ended(ResultSet rows) throws SQLException {
-    try {
-      FETCH.invoke(rows.unwrap(DuckDBResultSet.class));
-    } catch (InvocationTargetException e) {
-      if (e.getCause() instanceof SQLException error && DuckDbErrors.isBadResult(error)) {
-        throw error;
+  private boolean hasSmallPlan(String query) throws SQLException {
+    try (Statement explain = connection.createStatement();
+        ResultSet plan = explain.executeQuery("explain (format json) " + query)) {
+      return plan.next()
+          && ESTIMATE
+              .matcher(plan.getString(2))
+              .results()
+              .allMatch(rows -> Double.parseDouble(rows.group(1)) <= SMALL_PLAN_ROWS);
+    } catch (SQLException e) {
+      if (DuckDbErrors.abortsTransaction(e)) {
+        throw e;
       }
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException(e);
+      return false; // The query itself reports the error, with its position.
     }
   }
 
-  /**
-   * The driver loses the message of an error among the rows; this way there are none. What is not
-   * only a query fails at the transaction.
-   */
+  @Override
+  public void control(String sql) throws SQLException {
+    Database.super.control(sql);
+    retrying = sql.endsWith("read only");
+  }
+
+  /** Repeats the query without a streamed result. The transaction rejects any write. */
   @Override
   public String asksWhy(SQLException error) {
+    String repeat = "begin transaction read only; explain analyze\n";
+    if (retrying && DuckDbErrors.isBadResult(error)) {
+      return "rollback; " + repeat;
+    }
     asking = DuckDbErrors.isBadResult(error) && !inTransaction();
-    return asking ? "begin transaction read only; explain analyze\n" : "";
+    return asking ? repeat : "";
   }
 
   @Override
@@ -194,9 +220,7 @@ public final class DuckDb implements Database {
     boolean asked = asking && inTransaction();
     asking = false;
     if (asked) {
-      try (Statement end = connection.createStatement()) {
-        end.execute("rollback");
-      }
+      DuckDbEngine.execute(connection, "rollback");
     }
   }
 
@@ -244,7 +268,11 @@ public final class DuckDb implements Database {
 
   @Override
   public String typeName(ResultSetMetaData columns, int column) throws SQLException {
-    return DuckDbText.repaired(columns.getColumnTypeName(column));
+    String name = DuckDbText.repaired(columns.getColumnTypeName(column));
+    // DuckDB 1.5 called a tuple STRUCT. Quoted names and labels stay as they are.
+    return name.contains("TUPLE(")
+        ? TUPLE.matcher(name).replaceAll(match -> match.group(1) == null ? "$0" : "STRUCT(")
+        : name;
   }
 
   @Override

@@ -36,11 +36,18 @@ public final class DuckDbEngine implements AutoCloseable {
   /** Programs for DuckDB 1.5 keep their meaning, and DuckDB 1.5 can open new files. */
   private static final Map<String, String> COMPATIBILITY =
       Map.of(
-          "storage_compatibility_version", "v0.10.2",
-          "lambda_syntax", "ENABLE_SINGLE_ARROW",
-          "error_on_division_by_zero", "false",
-          "legacy_disable_null_type", "true",
-          "regex_match_operator_semantics", "full");
+          "storage_compatibility_version",
+          "v0.10.2",
+          "lambda_syntax",
+          "ENABLE_SINGLE_ARROW",
+          "error_on_division_by_zero",
+          "false",
+          "legacy_disable_null_type",
+          "true",
+          "default_transaction_invalidation_policy",
+          "SYNTACTIC_ERRORS_DO_NOT_INVALIDATE",
+          "regex_match_operator_semantics",
+          "full");
 
   private final DuckDBConnection root;
   private final String newState;
@@ -138,7 +145,7 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  private static void execute(DuckDBConnection connection, String statement) throws SQLException {
+  static void execute(DuckDBConnection connection, String statement) throws SQLException {
     try (Statement run = connection.createStatement()) {
       run.execute(statement);
     }

@@ -10,13 +10,8 @@ final class DuckDbErrors {
   private static final String BAD_RESULT = "Invalid Input Error: Invalid result set";
 
   private static final String BAD_RESULT_TOLD =
-      "the statement failed after its first rows, and DuckDB's driver does not report the cause;"
+      "the query failed, and DuckDB's driver does not report the cause;"
           + " to see it, run the query with CREATE TEMP TABLE … AS";
-
-  /** Put before the true message when the statement is bound only on execution. */
-  private static final String WRAPPER =
-      "Invalid Input Error: Attempting to execute an unsuccessful or closed pending query result\n"
-          + "Error: ";
 
   private static final Pattern QUOTED = Pattern.compile("\"([^\"\n]+)\"");
 
@@ -25,7 +20,7 @@ final class DuckDbErrors {
    * goes missing where a message has characters beyond U+FFFF: the driver cuts its end off.
    */
   private static final Pattern PICTURE =
-      Pattern.compile("\n*LINE (\\d+): ([^\n]*)(?:\n([ .]*)(\\^?)\\s*)?");
+      Pattern.compile("\n*LINE (\\d+): ([^\n]*)(?:\n([ .]*)(\\^?)\\^*\\s*)?");
 
   /** The SQL standard's class for what DuckDB names in the first words of a message. */
   private static final Map<String, String> SQL_STATES =
@@ -56,7 +51,11 @@ final class DuckDbErrors {
     return String.valueOf(error.getMessage()).contains("attached in read-only mode");
   }
 
-  /** A result whose first rows were read, and that failed then. */
+  static boolean abortsTransaction(SQLException error) {
+    return !String.valueOf(error.getMessage()).matches("(?s)(Parser|Binder|Catalog) Error.*");
+  }
+
+  /** Whether the driver has lost the message of a streamed query's error. */
   static boolean isBadResult(SQLException error) {
     return BAD_RESULT.equals(error.getMessage());
   }
@@ -66,9 +65,7 @@ final class DuckDbErrors {
       return Failure.withoutPlace(BAD_RESULT_TOLD, "58000");
     }
     String message = DuckDbText.repaired(String.valueOf(error.getMessage()));
-    if (message.startsWith(WRAPPER)) {
-      message = message.substring(WRAPPER.length());
-    }
+
     Matcher picture = PICTURE.matcher(message);
     if (!picture.find()) {
       return Failure.withoutPlace(message.strip(), sqlState(error, message));

@@ -21,12 +21,10 @@ final class DuckDbJson {
   }
 
   private static void appendStruct(DuckDBStruct struct, StringBuilder json) throws SQLException {
-    @Nullable Object[] attributes = struct.getAttributes();
-    Map<String, Object> named = struct.getMap();
-    if (named.size() == attributes.length) {
-      appendObject(named, json);
+    if (struct.getSQLTypeName().startsWith("TUPLE")) {
+      appendArray(struct.getAttributes(), json);
     } else {
-      appendArray(attributes, json); // A row() has no names.
+      appendObject(struct.getMap(), json);
     }
   }
 

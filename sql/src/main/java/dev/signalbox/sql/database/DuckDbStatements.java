@@ -65,8 +65,15 @@ public final class DuckDbStatements {
 
   /** Whether a statement is there for what it does, though it may have something to give, too. */
   static boolean isCommand(String body) {
+    return COMMANDS.contains(verb(body));
+  }
+
+  /** The first word, in upper case. */
+  static String verb(String body) {
     return SqlToken.first(body, Dialect.DUCKDB, 1).stream()
-        .anyMatch(word -> COMMANDS.contains(word.upper()));
+        .map(SqlToken::upper)
+        .findFirst()
+        .orElse("");
   }
 
   /**

@@ -74,12 +74,13 @@ class DuckDbsTest {
         "with a as (select 1 as i) select * from a; show tables; describe kept; summarize kept",
         "copy kept to '/dev/null' (format csv)",
         "from checkpoint()",
+        "copy kept to 'DIR/f.parquet'; from 'DIR/f.parquet'",
       })
   void theEngineStaysAfterAProgramThatOnlyUsesItsDatabase(String program) throws Exception {
     DuckDbEngine engine = duckDbs.kept().orElseThrow();
     String before = view();
 
-    run(program);
+    run(program.replace("DIR", dir.toString()));
 
     assertThat(duckDbs.kept()).containsSame(engine);
     assertThat(view()).isEqualTo(before);
@@ -101,7 +102,7 @@ class DuckDbsTest {
         "call enable_logging(); select write_log('mine'); call disable_logging()",
         "from enable_logging()",
         "from enable_logging(); select write_log('mine'); from disable_logging()",
-        "copy kept to 'DIR/f.parquet'; from 'DIR/f.parquet'",
+        "set cache_local_files = true; copy kept to 'DIR/f.parquet'; from 'DIR/f.parquet'",
         "prepare p as select 1; execute p",
         "use memory",
         "unknown words",
@@ -146,7 +147,7 @@ class DuckDbsTest {
     String query =
         "select cast(case when i > 600000 then 'x' || i else '1' end as int)"
             + " from range(700000) r(i)";
-    // The driver misses one of ten.
+    // The error races with the fetch.
     for (int i = 0; i < 60; i++) {
       try (DuckDb database = duckDbs.openUrl(":memory:", path.toString(), terminal);
           Statement run = database.statement(query)) {
@@ -157,12 +158,11 @@ class DuckDbsTest {
                   while (rows.next()) {
                     assertThat(rows.getInt(1)).isEqualTo(1);
                   }
-                  database.ended(rows);
                 })
             .isInstanceOf(SQLException.class)
             .extracting(e -> database.failure((SQLException) e, query).message())
             .asString()
-            .contains("failed after its first rows");
+            .containsAnyOf("Could not convert", "does not report the cause");
       }
     }
   }
@@ -237,7 +237,6 @@ class DuckDbsTest {
           while (rows.next()) {
             cells.add(rows.getString(1));
           }
-          database.ended(rows);
         }
       }
       database.succeeded();

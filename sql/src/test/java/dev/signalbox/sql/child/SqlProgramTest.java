@@ -81,12 +81,12 @@ class SqlProgramTest {
   @Test
   void aFailureAmongTheRowsIsToldUnlessThatWouldChangeSomething() throws Exception {
     Setup setup = Setup.in(dir);
-    String fails = "select %s,\ncase when i = 90000 then error('boom') end from range(100000) t(i)";
+    String fails = "select %s,\ncase when i = 900 then error('boom') end from range(100000) t(i)";
     assertThat(setup.run("create sequence s").exitCode()).isZero();
 
     assertThat(setup.run(fails.formatted("1")).stderr()).contains("Invalid Input Error: boom");
     assertThat(setup.run(fails.formatted("nextval('s')")).stderr())
-        .contains("failed after its first rows");
+        .contains("does not report the cause");
   }
 
   @Test
