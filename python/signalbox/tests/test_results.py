@@ -98,7 +98,7 @@ def test_large_result_comes_as_arrow_on_every_page(client):
 
     (result,) = run.results()
 
-    assert {each.WhichOneof("kind") for each in result._responses} == {"arrow_rows"}
+    assert {type(each) for each in result._responses} == {bytes}
     assert len(result._responses) > 4
     assert result.to_arrow()["i"].to_pylist() == list(range(100_000))
 

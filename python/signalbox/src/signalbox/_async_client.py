@@ -197,37 +197,40 @@ class AsyncRun(_operations.RunBase):
         return AsyncStream(_operations.logs(self._handle, task, follow), self.token)
 
     def rows(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> AsyncStream[tuple[Any, ...]]:
-        """Streams the rows of one result. The stream raises unless they are complete."""
-        return AsyncStream(_results.rows(self._handle, task, statement), self.token)
+        """Streams the rows of one result. The stream raises unless they are complete.
+
+        With `native`, structs and maps are dicts, and intervals are timedeltas, instead of text.
+        """
+        return AsyncStream(_results.rows(self._handle, task, statement, native), self.token)
 
     async def results(self, *, task: str | None = None) -> list[Result]:
         """Waits for the run's success, and returns all results."""
         return await _steps.run_async(_results.results(self._handle, task))
 
     async def to_arrow(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> pyarrow.Table:
-        """Waits for the run's success, and returns one whole result."""
+        """Waits for the run's success, and returns one whole result. See `Result.to_arrow`."""
         return await _steps.run_async(
-            _results.table(self._handle, task, statement, Result.to_arrow)
+            _results.table(self._handle, task, statement, Result.to_arrow, native)
         )
 
     async def to_pandas(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> pandas.DataFrame:
-        """Waits for the run's success, and returns one whole result."""
+        """Waits for the run's success, and returns one whole result. See `Result.to_pandas`."""
         return await _steps.run_async(
-            _results.table(self._handle, task, statement, Result.to_pandas)
+            _results.table(self._handle, task, statement, Result.to_pandas, native)
         )
 
     async def to_polars(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> polars.DataFrame:
-        """Waits for the run's success, and returns one whole result."""
+        """Waits for the run's success, and returns one whole result. See `Result.to_polars`."""
         return await _steps.run_async(
-            _results.table(self._handle, task, statement, Result.to_polars)
+            _results.table(self._handle, task, statement, Result.to_polars, native)
         )
 
     async def artifacts(self, *, task: str | None = None) -> list[Artifact]:

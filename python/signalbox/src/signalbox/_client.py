@@ -192,30 +192,35 @@ class Run(_operations.RunBase):
         return Stream(_operations.logs(self._handle, task, follow), self.token)
 
     def rows(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> Stream[tuple[Any, ...]]:
-        """Streams the rows of one result. The stream raises unless they are complete."""
-        return Stream(_results.rows(self._handle, task, statement), self.token)
+        """Streams the rows of one result. The stream raises unless they are complete.
+
+        With `native`, structs and maps are dicts, and intervals are timedeltas, instead of text.
+        """
+        return Stream(_results.rows(self._handle, task, statement, native), self.token)
 
     def results(self, *, task: str | None = None) -> list[Result]:
         """Waits for the run's success, and returns all results."""
         return _steps.run(_results.results(self._handle, task))
 
-    def to_arrow(self, *, task: str | None = None, statement: int | None = None) -> pyarrow.Table:
-        """Waits for the run's success, and returns one whole result."""
-        return _steps.run(_results.table(self._handle, task, statement, Result.to_arrow))
+    def to_arrow(
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
+    ) -> pyarrow.Table:
+        """Waits for the run's success, and returns one whole result. See `Result.to_arrow`."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_arrow, native))
 
     def to_pandas(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> pandas.DataFrame:
-        """Waits for the run's success, and returns one whole result."""
-        return _steps.run(_results.table(self._handle, task, statement, Result.to_pandas))
+        """Waits for the run's success, and returns one whole result. See `Result.to_pandas`."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_pandas, native))
 
     def to_polars(
-        self, *, task: str | None = None, statement: int | None = None
+        self, *, task: str | None = None, statement: int | None = None, native: bool = False
     ) -> polars.DataFrame:
-        """Waits for the run's success, and returns one whole result."""
-        return _steps.run(_results.table(self._handle, task, statement, Result.to_polars))
+        """Waits for the run's success, and returns one whole result. See `Result.to_polars`."""
+        return _steps.run(_results.table(self._handle, task, statement, Result.to_polars, native))
 
     def artifacts(self, *, task: str | None = None) -> list[Artifact]:
         """Lists the artifacts of the tasks that have ended."""

@@ -106,7 +106,7 @@ def identity(token: Any) -> models.Identity:
 
 
 def columns(head: Any) -> tuple[events.Column, ...]:
-    return tuple(events.Column(column.name, column.type) for column in head.columns)
+    return tuple(events.Column(each.name, each.type, each.logical_type) for each in head.columns)
 
 
 def page_events(responses: Iterable[Any]) -> list[events.Event]:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from signalbox import _convert, _operations, _tables, _values
+from signalbox import _convert, _operations, _tables, _types, _values
 from signalbox._operations import Cursor, Handle
 from signalbox._steps import Blocking, Emit, Steps
 from signalbox.errors import IncompleteResult, InvalidRequest, NotFound
@@ -31,19 +31,21 @@ class Result:
     statement: int
     columns: tuple[Column, ...]
     _responses: list[Any] = field(default_factory=list, repr=False)
+    """Responses with rows, and Arrow streams as bytes."""
     _ended: bool = field(default=False, repr=False)
 
-    def to_arrow(self) -> pyarrow.Table:
-        return _tables.to_arrow(self.columns, self._responses)
+    def to_arrow(self, *, native: bool = False) -> pyarrow.Table:
+        """With `native`, structs, maps and intervals have their own types instead of text."""
+        return _tables.to_arrow(self.columns, self._responses, native)
 
-    def to_pandas(self) -> pandas.DataFrame:
-        _tables.require("pandas")
-        frame: pandas.DataFrame = _tables.to_pandas(self.to_arrow())
+    def to_pandas(self, *, native: bool = False) -> pandas.DataFrame:
+        """With `native`, the frame has dicts, timedeltas and floats instead of text and Decimal."""
+        frame: pandas.DataFrame = _tables.to_pandas(self.columns, self._responses, native)
         return frame
 
-    def to_polars(self) -> polars.DataFrame:
-        _tables.require("polars")
-        frame: polars.DataFrame = _tables.to_polars(self.to_arrow())
+    def to_polars(self, *, native: bool = False) -> polars.DataFrame:
+        """With `native`, structs, maps and intervals have their own types instead of text."""
+        frame: polars.DataFrame = _tables.to_polars(self.columns, self._responses, native)
         return frame
 
 
@@ -70,6 +72,10 @@ class _Collector:
     def results(self) -> list[Result]:
         return [result for attempt in self.attempts.values() for result in attempt.results]
 
+    @property
+    def tables(self) -> list[Result]:
+        return [result for result in self.results if not _types.is_picture(result.columns)]
+
     def add(self, response: Any) -> None:
         if not response.attempt or self._task not in (None, response.task):
             return
@@ -79,7 +85,10 @@ class _Collector:
         elif attempt.number > response.attempt:
             return
         match response.WhichOneof("kind"):
-            case "row" | "packed_rows" | "arrow_rows" if attempt.current:
+            case "arrow_rows" if attempt.current:
+                # Reading the field copies it. Doing so now frees the page's memory for the next.
+                attempt.current._responses.append(response.arrow_rows.data)
+            case "row" | "packed_rows" if attempt.current:
                 attempt.current._responses.append(response)
             case "row" | "packed_rows" | "arrow_rows" if not attempt.has_head:
                 attempt.loss = "rows came without their head; read the run from its beginning"
@@ -129,7 +138,7 @@ class _Collector:
         )
 
     def only(self) -> Result:
-        results = self.results
+        results = self.tables or self.results
         if len(results) > 1:
             found = "; ".join(f"task={r.task!r}, statement={r.statement}" for r in results[:10])
             raise InvalidRequest(
@@ -161,14 +170,14 @@ def results(run: Handle, task: str | None) -> Steps[list[Result]]:
 
 
 def table(
-    run: Handle, task: str | None, statement: int | None, convert: Callable[[Result], T]
+    run: Handle, task: str | None, statement: int | None, convert: Callable[..., T], native: bool
 ) -> Steps[T]:
     result = (yield from _collect(run, task, statement)).only()
-    converted: T = yield Blocking(lambda: convert(result))
+    converted: T = yield Blocking(lambda: convert(result, native=native))
     return converted
 
 
-def rows(run: Handle, task: str | None, statement: int | None) -> Steps[None]:
+def rows(run: Handle, task: str | None, statement: int | None, native: bool) -> Steps[None]:
     """Emits rows as they arrive. Those of a task that may run again wait for its success."""
     spec = (yield from _operations.get(run)).spec
     ended: set[str] = set()
@@ -186,7 +195,7 @@ def rows(run: Handle, task: str | None, statement: int | None) -> Steps[None]:
             raise collector.incomplete(emitted.task, "it was restarted after rows were delivered")
         ready = [
             result
-            for result in collector.results
+            for result in (collector.tables if cursor.more else collector.results)
             if result.task in tried_once
             or (
                 collector.attempts[result.task].state == "SUCCEEDED"
@@ -198,11 +207,15 @@ def rows(run: Handle, task: str | None, statement: int | None) -> Steps[None]:
         if not ready:
             yield Emit((), None if collector.results else token)
             continue
+        if not emitted:
+            for column in collector.only().columns:
+                _types.report_text(column, native)
         emitted = collector.only()
+        decode = partial(_types.native_rows, emitted.columns) if native else _values.all_rows
         responses, emitted._responses = emitted._responses, []
         for start in range(0, len(responses), _RESPONSES_PER_BATCH):
             batch = responses[start : start + _RESPONSES_PER_BATCH]
-            decoded = yield Blocking(partial(_values.all_rows, batch))
+            decoded = yield Blocking(partial(decode, batch))
             last = start + _RESPONSES_PER_BATCH >= len(responses)
             yield Emit(decoded, token if last else None)
     yield from collector.verify(cursor)

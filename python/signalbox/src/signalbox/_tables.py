@@ -1,17 +1,19 @@
 """Builds Arrow tables and data frames. The libraries are optional, and imported on first use."""
 
-import importlib
-import json
-import warnings
-from collections.abc import Sequence
-from itertools import groupby
-from typing import Any
+from __future__ import annotations
 
-from signalbox import _values
+import importlib
+from collections.abc import Sequence
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from signalbox import _types, _values
 from signalbox.events import Column
 
-# Arrow has UUIDs as text.
-_PARSERS = {kind: parse for kind, parse in _values.PARSERS.items() if kind != "uuid"}
+if TYPE_CHECKING:
+    from signalbox._columns import ColumnData
+
+_PANDAS_PARSERS: _values.Parsers = {**_types.NATIVE_PARSERS, "decimal": float}
 
 
 def require(module: str) -> Any:
@@ -22,114 +24,68 @@ def require(module: str) -> Any:
         raise ImportError(f"this needs {module}; run: pip install {packages}") from error
 
 
-def to_arrow(columns: Sequence[Column], responses: Sequence[Any]) -> Any:
-    """Servers send plain rows if they are old, and for values that do not fit their Arrow type."""
+def _read(columns: Sequence[Column], responses: Sequence[Any]) -> list[ColumnData]:
+    require("pyarrow")
+    from signalbox import _columns
+
+    return _columns.read(columns, responses)
+
+
+def to_arrow(
+    columns: Sequence[Column], responses: Sequence[Any], native: bool, for_frame: bool = False
+) -> Any:
     pa = require("pyarrow")
-    schema = None
-    parts: list[Any] = []
-    for plain, group in groupby(responses, _values.has_rows):
-        if plain:
-            parts.append(_PlainRows(list(group)))
-        else:
-            parts += [pa.ipc.open_stream(each.arrow_rows.data).read_all() for each in group]
-            schema = parts[-1].schema
-    if parts and not any(isinstance(part, _PlainRows) for part in parts):
-        return pa.concat_tables(parts)
-    arrays = [
-        _column(pa, parts, index, column, schema.field(index).type if schema else None)
-        for index, column in enumerate(columns)
-    ]
-    fields = [
-        pa.field(column.name, array.type, metadata={"signalbox.type": column.type})
-        for column, array in zip(columns, arrays)
-    ]
+    arrays = [data.array(native, for_frame) for data in _read(columns, responses)]
+    fields = []
+    for column, array in zip(columns, arrays):
+        metadata = {"signalbox.type": column.type}
+        if column.logical_type:
+            metadata["signalbox.logical_type"] = column.logical_type
+        fields.append(pa.field(column.name, array.type, metadata=metadata))
     return pa.Table.from_arrays(arrays, schema=pa.schema(fields))
 
 
-class _PlainRows:
-    def __init__(self, responses: list[Any]) -> None:
-        self.typed = _values.all_rows(responses, _PARSERS)
-        self.untyped = _values.all_rows(responses, {})
-
-
-def _column(pa: Any, parts: list[Any], index: int, column: Column, arrow_type: Any) -> Any:
-    """A column of its Arrow type, which is inferred if it is None. Failing that, it is text."""
-
-    def chunks(convert_plain: Any, convert_arrow: Any) -> list[Any]:
-        return [
-            convert_plain(part)
-            if isinstance(part, _PlainRows)
-            else convert_arrow(part.column(index))
-            for part in parts
-        ]
-
-    def typed(part: _PlainRows) -> Any:
-        values = [row[index] for row in part.typed]
-        if len({type(value) for value in values if value is not None}) > 1:
-            return text(part).cast(arrow_type or pa.decimal128(38, 0))
-        array = pa.array(values)
-        return array if arrow_type is None else array.cast(arrow_type)
-
-    def text(part: _PlainRows) -> Any:
-        return pa.array([_text(row[index]) for row in part.untyped], pa.string())
-
-    if arrow_type != pa.string():
-        try:
-            return _concat(pa, chunks(typed, lambda array: array))
-        except (pa.ArrowException, OverflowError):
-            warnings.warn(
-                f"column {column.name!r} is text, because Arrow cannot hold all of its values as"
-                f" {column.type}",
-                stacklevel=2,
-            )
-    return _concat(pa, chunks(text, lambda array: _as_text(pa, array)))
-
-
-def _concat(pa: Any, arrays: list[Any]) -> Any:
-    chunks = [chunk for array in arrays for chunk in getattr(array, "chunks", [array])]
-    return pa.chunked_array(chunks, arrays[0].type if arrays else pa.null())
-
-
-def _as_text(pa: Any, array: Any) -> Any:
-    if pa.types.is_list(array.type) or pa.types.is_binary(array.type):
-        return pa.array(map(_text, array.to_pylist()), pa.string())
-    return array.cast(pa.string())
-
-
-def _text(value: Any) -> str | None:
-    if value is None or isinstance(value, str):
-        return value
-    if isinstance(value, bytes):
-        return "\\x" + value.hex()
-    if isinstance(value, (list, bool)):
-        return json.dumps(value, ensure_ascii=False, separators=(",", ":"), default=_text)
-    return str(value)
-
-
-def to_pandas(table: Any) -> Any:
-    """Differs from pyarrow's defaults where those lose information, as for NULL in integers."""
-    pa, pd = require("pyarrow"), require("pandas")
-    series = {}
-    for index, column in enumerate(table.columns):
-        kind = column.type
-        if column.null_count and (pa.types.is_integer(kind) or pa.types.is_boolean(kind)):
-            name = str(kind).replace("uint", "UInt").replace("int", "Int")
-            dtype = pd.api.types.pandas_dtype("boolean" if name == "bool" else name)
-            series[index] = column.to_pandas(types_mapper={kind: dtype}.get)
-        elif pa.types.is_list(kind):
-            series[index] = pd.Series(column.to_pylist(), dtype=object)
-        elif kind == pa.time64("ns"):
-            series[index] = column.to_pandas(types_mapper=pd.ArrowDtype)
-        else:
-            series[index] = column.to_pandas(date_as_object=False)
-    # The copy makes the frame writable: a column may be a view of Arrow's read-only buffer.
-    frame = pd.DataFrame(series, copy=True)
-    frame.columns = table.column_names
+def to_pandas(columns: Sequence[Column], responses: Sequence[Any], native: bool) -> Any:
+    pd = require("pandas")
+    series = [_series(data, native) for data in _read(columns, responses)]
+    frame = pd.DataFrame(dict(enumerate(series)), copy=False)
+    frame.columns = [column.name for column in columns]
     return frame
 
 
-def to_polars(table: Any) -> Any:
+def _series(data: ColumnData, native: bool) -> Any:
+    """Differs from pyarrow's defaults where those lose information, as for NULL in integers."""
+    pa, pd = require("pyarrow"), require("pandas")
+    logical = data.type
+    if native and logical.id == "DECIMAL":
+        with suppress(pa.ArrowInvalid):
+            # Arrow's direct cast does not always give the nearest float.
+            return data.text().cast(pa.float64()).to_pandas().copy()
+    if native and logical.id != "INTERVAL" and logical.has(*_types.NATIVE_ONLY, "DECIMAL", "UUID"):
+        _types.report_text(data.column, native)
+        return pd.Series(data.values(_PANDAS_PARSERS), dtype=object)
+    if logical.element.id == "DECIMAL" and not data.is_ready(native):
+        return pd.Series(data.values(_values.PARSERS), dtype=object)
+    array = data.array(native, for_frame=True)
+    kind = array.type
+    if array.null_count and (pa.types.is_integer(kind) or pa.types.is_boolean(kind)):
+        name = str(kind).replace("uint", "UInt").replace("int", "Int")
+        dtype = pd.api.types.pandas_dtype("boolean" if name == "bool" else name)
+        series = array.to_pandas(types_mapper={kind: dtype}.get)
+    elif pa.types.is_list(kind):
+        series = pd.Series(array.to_pylist(), dtype=object)
+    elif kind == pa.time64("ns"):
+        series = array.to_pandas(types_mapper=pd.ArrowDtype)
+    else:
+        series = array.to_pandas(date_as_object=False)
+    # Several chunks have been copied already. A single one may be a read-only view.
+    return series if getattr(array, "num_chunks", 1) > 1 else series.copy()
+
+
+def to_polars(columns: Sequence[Column], responses: Sequence[Any], native: bool) -> Any:
     """Polars needs unique names, so a repeated one gets a suffix."""
+    polars = require("polars")
+    table = to_arrow(columns, responses, native, for_frame=True)
     names: list[str] = []
     for name in table.column_names:
         unique, count = name, 0
@@ -137,4 +93,4 @@ def to_polars(table: Any) -> Any:
             count += 1
             unique = f"{name}_{count}"
         names.append(unique)
-    return require("polars").from_arrow(table.rename_columns(names))
+    return polars.from_arrow(table.rename_columns(names))

@@ -51,10 +51,6 @@ PARSERS: Parsers = {
 }
 
 
-def has_rows(response: Any) -> bool:
-    return response.WhichOneof("kind") in ("row", "packed_rows")
-
-
 def rows(response: Any, parsers: Parsers = PARSERS) -> list[Row]:
     """The rows of a response, which has one row or packed rows."""
     if response.HasField("row"):
@@ -72,7 +68,7 @@ def all_rows(responses: Iterable[Any], parsers: Parsers = PARSERS) -> list[Row]:
     return [row for response in responses for row in rows(response, parsers)]
 
 
-def _parse(text: str, kind: str, parsers: Parsers) -> Any:
+def parse(text: str, kind: str, parsers: Parsers) -> Any:
     parser = parsers.get(kind)
     try:
         return parser(text) if parser else text
@@ -86,7 +82,7 @@ def _value(value: Any, parsers: Parsers) -> Any:
         return None
     if kind == "array":
         return [_value(each, parsers) for each in value.array.values]
-    return _parse(getattr(value, kind), kind, parsers)
+    return parse(getattr(value, kind), kind, parsers)
 
 
 def _varint(data: bytes, at: int) -> tuple[int, int]:
@@ -116,7 +112,7 @@ def _packed_values(data: bytes, at: int, parsers: Parsers) -> tuple[list[Any], i
             if kind != _BYTES:
                 value = value.decode("utf-8", "replace")
             if kind > _FIRST_TEXT:
-                value = _parse(value, _TEXT_KINDS[kind - _FIRST_TEXT], parsers)
+                value = parse(value, _TEXT_KINDS[kind - _FIRST_TEXT], parsers)
         elif kind == _DOUBLE:
             value = _unpack_double(data, at)[0]
             at += 8

@@ -1,4 +1,4 @@
-"""The client's exceptions. All of them derive from `SignalboxError`, and can be pickled."""
+"""The client's exceptions. All errors derive from `SignalboxError`, and can be pickled."""
 
 
 class SignalboxError(Exception):
@@ -11,6 +11,10 @@ class SignalboxError(Exception):
 
     def __str__(self) -> str:
         return f"{self.code}: {self.message}"
+
+
+class ConversionWarning(UserWarning):
+    """A column of a result is text or floats instead of its type in the database."""
 
 
 class InvalidRequest(SignalboxError):

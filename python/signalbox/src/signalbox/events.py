@@ -1,6 +1,6 @@
 """The events of a run, as `Run.events` and `Client.execute` deliver them."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -40,6 +40,8 @@ class Column:
     name: str
     type: str
     """The database's name for the type, such as DECIMAL(18,3)."""
+    logical_type: str = field(default="", compare=False)
+    """The same for every database, such as BIGINT[]. Empty in results before release 0.4.0."""
 
 
 @dataclass(frozen=True)

@@ -92,13 +92,11 @@ def _image(svg: str, description: str) -> str:
 
 
 def _table(progress: Progress, table: Table) -> str:
-    styles = [
-        f"white-space:pre-wrap;text-align:{'right' if _NUMERIC.match(kind.upper()) else 'left'}"
-        for _, kind in table.columns
-    ]
+    numeric = [_NUMERIC.match(each.logical_type or each.type.upper()) for each in table.columns]
+    styles = [f"white-space:pre-wrap;text-align:{'right' if each else 'left'}" for each in numeric]
     head = "".join(
-        f'<th title="{escape(kind)}" style="{style}">{escape(name)}</th>'
-        for (name, kind), style in zip(table.columns, styles, strict=True)
+        f'<th title="{escape(column.type)}" style="{style}">{escape(column.name)}</th>'
+        for column, style in zip(table.columns, styles, strict=True)
     )
     body = "".join(f"<tr>{''.join(map(_cell, row, styles))}</tr>" for row in table.rows)
     return (

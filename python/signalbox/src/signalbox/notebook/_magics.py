@@ -12,12 +12,13 @@ from IPython.core.error import UsageError
 from signalbox import _operations, _requests, _tables
 from signalbox._client import Client, Run
 from signalbox._requests import RunOptions
+from signalbox._types import is_picture
 from signalbox.errors import NotFound, SignalboxError
 from signalbox.models import Status
 
 from . import _files, _line
 from ._follow import Follower
-from ._progress import ROWS_DEFAULT, Progress, is_picture, printable
+from ._progress import ROWS_DEFAULT, Progress, printable
 
 FETCH_TIMEOUT_S = 60
 
@@ -61,6 +62,7 @@ def _parser(name: str, description: str) -> _Parser:
     add = parser.add_argument
     add("-o", "--out", type=_variable, metavar="VAR", help="store the last table as a data frame")
     add("--polars", action="store_true", help="with --out, use Polars instead of pandas")
+    add("--native", action="store_true", help="with --out, convert types as DuckDB does")
     add("--run", type=_variable, metavar="VAR", help="store the signalbox.Run")
     add("--rows", type=_count, default=ROWS_DEFAULT, metavar="N", help="rows to show of a table")
     add("--client", type=_variable, metavar="VAR", help="use this signalbox.Client")
@@ -122,7 +124,7 @@ def execute(line: str, cell: str | None, variables: dict[str, Any]) -> None:
         Follower(run, progress).follow(cancel_on_interrupt=cell is not None)
         _operations.check(run._handle, Status(progress.state, progress.message))
         if arguments.out:
-            variables[arguments.out] = _last_table(run, arguments.polars)
+            variables[arguments.out] = _last_table(run, arguments.polars, arguments.native)
     except (SignalboxError, KeyboardInterrupt) as error:
         # IPython shows these lines instead of a traceback through the client.
         text = printable(f"{type(error).__name__}: {error}".removesuffix(": "))
@@ -186,8 +188,8 @@ def _param(text: str, variables: dict[str, Any]) -> tuple[str, object]:
     return name, variables[name]
 
 
-def _last_table(run: Run, polars: bool) -> object:
+def _last_table(run: Run, polars: bool, native: bool) -> object:
     tables = [result for result in run.results() if not is_picture(result.columns)]
     if not tables:
         raise NotFound("SB-PYTHON-404", f"run {run.id} has no result for --out")
-    return tables[-1].to_polars() if polars else tables[-1].to_pandas()
+    return (tables[-1].to_polars if polars else tables[-1].to_pandas)(native=native)

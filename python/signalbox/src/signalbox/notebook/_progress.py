@@ -4,9 +4,10 @@ import datetime as dt
 import json
 import re
 from collections import deque
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from signalbox import events
+from signalbox._types import is_picture
 
 from ._training import Training, parse_report
 
@@ -16,7 +17,6 @@ CELL_CHARS_MAX = 300
 LOG_LINES_MAX = 200
 LINE_CHARS_MAX = 2000
 BLOCKS_MAX = 50
-PICTURE_TYPE = "image/svg+xml"
 
 _TERMINAL_SEQUENCE = re.compile(r"\x1b\[[0-?]*[ -/]*[@-~]")
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
@@ -25,10 +25,6 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 def printable(text: str) -> str:
     """Replaces the control characters, except for tabs and line feeds."""
     return _CONTROL.sub("\ufffd", text.replace("\r\n", "\n"))
-
-
-def is_picture(columns: tuple[events.Column, ...]) -> bool:
-    return [column.type for column in columns] == [PICTURE_TYPE]
 
 
 @dataclass
@@ -49,8 +45,8 @@ class Picture:
 class Table:
     task: str
     statement: int
-    columns: list[tuple[str, str]]
-    """The name and type of each column that is shown."""
+    columns: list[events.Column]
+    """The columns that are shown."""
     column_count: int
     rows: list[list[str | None]] = field(default_factory=list)
     truncated: bool = False
@@ -185,7 +181,7 @@ class Progress:
     def _head(self, event: events.Head) -> None:
         result: Table | Picture = Picture(event.task, event.statement)
         if not is_picture(event.columns):
-            columns = [(_shorten(c.name), c.type) for c in event.columns[:COLUMNS_MAX]]
+            columns = [replace(c, name=_shorten(c.name)) for c in event.columns[:COLUMNS_MAX]]
             result = Table(event.task, event.statement, columns, len(event.columns))
         self._results.setdefault(event.task, []).append(result)
         self._append(result)

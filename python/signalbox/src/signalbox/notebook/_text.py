@@ -18,7 +18,7 @@ def render(progress: Progress) -> str:
 
 
 def _table(table: Table) -> list[str]:
-    rows = [[name for name, _ in table.columns]]
+    rows = [[column.name for column in table.columns]]
     rows += [["NULL" if cell is None else cell for cell in row] for row in table.rows]
     widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
     return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
