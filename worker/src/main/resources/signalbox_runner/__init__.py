@@ -25,9 +25,8 @@ def main(kind: str, options: Options, params: Params, done: list[str]) -> None:
     if sys.argv[1:] != [_INSIDE]:
         from . import environment
 
-        python = environment.activate(options)
-        if python:
-            os.execv(python, [python, sys.argv[0], _INSIDE])
+        python = environment.activate(options) or sys.executable
+        os.execv(python, [python, sys.argv[0], _INSIDE])
     del sys.argv[1:]
     sys.stdout.reconfigure(line_buffering=True)  # type: ignore[union-attr]
     if kind == "dbt":

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """The start of an attempt's script. The worker appends a call of `start`."""
 
 from __future__ import annotations

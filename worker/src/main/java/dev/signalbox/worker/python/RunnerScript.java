@@ -31,10 +31,18 @@ public final class RunnerScript {
   private static final List<String> MODULES =
       List.of("__init__", "call", "environment", "install", "dbt_nodes", "dbt_profile", "dbt_task");
 
+  /**
+   * A command for the shell, and for Python the start of a docstring. The first interpreter only
+   * finds the environment, so it skips the machine's site packages, whose hooks can take longer
+   * than the task.
+   */
+  private static final String SHELL_START = "#!/bin/sh\n\"\"\"exec\" python3 -S \"$0\"\n";
+
   /** Read when the first Python task starts. */
   private static final class Head {
     static final String TEXT =
-        source("bootstrap")
+        SHELL_START
+            + source("bootstrap").substring(3)
             + "\nstart("
             + dictionary(
                 MODULES,
