@@ -1,6 +1,6 @@
 """to_pandas.py CLIENT ADDRESS TRIES QUERY: prints the best time in seconds from a query to a frame.
 
-CLIENT is signalbox, sqlflow or duckdb. ADDRESS is that of the server. Imports are not timed.
+CLIENT is signalbox or sqlflow. ADDRESS is that of the server. Imports are not timed.
 """
 
 import importlib
@@ -15,9 +15,6 @@ ROWS = 1_000_000
 def reader(client: str, address: str) -> Callable[[str], Any]:
     importlib.import_module("pandas")
     module = importlib.import_module(client)
-    if client == "duckdb":
-        connection = module.connect()
-        return lambda query: connection.sql(query).df()
     if client == "sqlflow":
         released = module.Client(server_url=address)
         return lambda query: released.execute(query).get(0).to_dataframe()

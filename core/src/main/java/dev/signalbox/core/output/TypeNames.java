@@ -115,7 +115,7 @@ public final class TypeNames {
       case "INTERVAL" -> Id.INTERVAL;
       case "UUID" -> Id.UUID;
       case "JSON", "JSONB", "STRUCT", "TUPLE", "MAP" -> Id.JSON;
-      case "ANY", "UNION", "VARIANT", "NULL" -> Id.ANY;
+      case "ANY", "UNION", "VARIANT", "NULL", "\"NULL\"" -> Id.ANY;
       default -> Id.OTHER;
     };
   }

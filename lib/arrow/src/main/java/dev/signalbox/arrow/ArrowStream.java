@@ -80,8 +80,8 @@ public final class ArrowStream implements AutoCloseable {
         : TypeNames.loose(column.getType());
   }
 
-  /** Rejects a number in a column of the type ANY, instead of writing its text. */
-  public void rejectUntypedNumbers() {
+  /** Rejects a number or date in a column of the type ANY, instead of writing its text. */
+  public void rejectConversionsToText() {
     textOnly = true;
   }
 
@@ -136,11 +136,15 @@ public final class ArrowStream implements AutoCloseable {
     return types.map(type -> ArrowType.of(type).label()).toList();
   }
 
+  static boolean isText(Value.Kind kind) {
+    return kind == Value.Kind.STRING || kind == Value.Kind.JSON || kind == Value.Kind.UUID;
+  }
+
   boolean append(int column, Value value) {
     return vector(column).append(value)
         && (!textOnly
             || types.get(column).id() != ColumnType.Id.ANY
-            || value instanceof Value.Text
+            || (value instanceof Value.Text text && isText(text.kind()))
             || value instanceof Value.Null);
   }
 

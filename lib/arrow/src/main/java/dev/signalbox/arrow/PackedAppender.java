@@ -82,12 +82,13 @@ final class PackedAppender implements RowVisitor {
 
   @Override
   public void text(Kind kind, byte[] utf8, int offset, int count) {
-    append(
-        Layout.TEXT,
-        utf8,
-        offset,
-        count,
-        () -> new Value.Text(kind, new String(utf8, offset, count, StandardCharsets.UTF_8)));
+    Supplier<Value> value =
+        () -> new Value.Text(kind, new String(utf8, offset, count, StandardCharsets.UTF_8));
+    if (ArrowStream.isText(kind)) {
+      append(Layout.TEXT, utf8, offset, count, value);
+    } else {
+      append(value.get());
+    }
   }
 
   @Override

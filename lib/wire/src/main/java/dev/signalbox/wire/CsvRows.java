@@ -87,13 +87,18 @@ public final class CsvRows implements RowVisitor {
 
   @Override
   public void number(long value) {
-    ascii(Long.toString(value));
+    separate();
+    out.number(value);
   }
 
   @Override
   public void real(double value) {
-    String text = Double.toString(value);
-    ascii(forSpreadsheets && !Double.isFinite(value) ? Formulas.disarm(text) : text);
+    if (forSpreadsheets && !Double.isFinite(value)) {
+      ascii(Formulas.disarm(Double.toString(value)));
+    } else {
+      separate();
+      out.real(value);
+    }
   }
 
   @Override
@@ -165,7 +170,7 @@ public final class CsvRows implements RowVisitor {
   private static boolean isPlain(byte[] utf8, int offset, int count) {
     for (int at = offset; at < offset + count; at++) {
       byte b = utf8[at];
-      if (b == ',' || b == '"' || b == '\n' || b == '\r') {
+      if (b <= ',' && (b == ',' || b == '"' || b == '\n' || b == '\r')) {
         return false;
       }
     }

@@ -113,7 +113,7 @@ public final class FrameOutput implements AutoCloseable {
     gatherRows();
     builder = null;
     gather(batch);
-    flush();
+    flushBurst();
     return batch.rows();
   }
 
@@ -138,7 +138,8 @@ public final class FrameOutput implements AutoCloseable {
     }
     batch.endRow();
     if (bytes >= BYTES_MAX) {
-      flush();
+      gatherRows();
+      flushBurst();
     }
     return true;
   }
@@ -245,6 +246,13 @@ public final class FrameOutput implements AutoCloseable {
   public void close() throws IOException {
     closed.countDown();
     flush();
+  }
+
+  /** Batches go out about a page at a time, because each write wakes the readers. */
+  private void flushBurst() throws IOException {
+    if (buffer.size() > FrameCodec.FRAME_BYTES_MAX - BYTES_MAX) {
+      flush();
+    }
   }
 
   private void flushIfLarge() throws IOException {

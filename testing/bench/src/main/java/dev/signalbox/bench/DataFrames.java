@@ -3,7 +3,7 @@ package dev.signalbox.bench;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A million rows into pandas, compared with SQLFlow's released client and with DuckDB itself. */
+/** A million rows into pandas, compared with SQLFlow's released client . */
 final class DataFrames {
   private static final int TRIES = 5;
   private static final int SPEEDUP_AIM = 50;
@@ -20,11 +20,10 @@ final class DataFrames {
             .resolve("sqlflow");
     try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
       double ours = seconds(client, "signalbox", server, TRIES);
-      double duckdb = seconds(client, "duckdb", server, TRIES);
+
       // It takes minutes, so it runs once, on the server that is warm by now.
       double released = seconds(sqlflow, "sqlflow", server, 1);
       return List.of(
-          new Figure("to_pandas", ours, "s", duckdb, "DuckDB's df() in process", "none", true),
           new Figure(
               "to_pandas_sqlflow",
               released,
@@ -36,7 +35,7 @@ final class DataFrames {
     }
   }
 
-  private static Path environment(String script, String directory) throws Exception {
+  static Path environment(String script, String directory) throws Exception {
     Path path = BenchServer.root().resolve(directory);
     Models.execute(BenchServer.root().resolve(script).toString(), path.toString());
     return path;

@@ -99,7 +99,7 @@ public final class Main {
     all.put("fan_out", Jobs::fanOut);
     all.put("chain", Jobs::chain);
     all.put("sql_small", SqlPrograms::small);
-    all.put("sql_rows", SqlPrograms::rows);
+    all.put("sql_rows", LargeResults::all);
     all.put("to_pandas", DataFrames::all);
     all.put("models", Models::all);
     all.put("python", PythonTasks::all);

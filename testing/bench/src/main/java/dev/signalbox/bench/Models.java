@@ -132,14 +132,14 @@ final class Models {
     }
   }
 
-  private static List<ProcessHandle> sqlProcesses(BenchServer server) {
+  static List<ProcessHandle> sqlProcesses(BenchServer server) {
     return ProcessHandle.of(server.pid()).stream()
         .flatMap(ProcessHandle::descendants)
         .filter(process -> proc(process, "cmdline").contains("sql.child.SqlProgram"))
         .toList();
   }
 
-  private static double peakBytes(ProcessHandle process) {
+  static double peakBytes(ProcessHandle process) {
     return proc(process, "status")
         .lines()
         .filter(line -> line.startsWith("VmHWM:"))

@@ -16,6 +16,7 @@ public final class PipeReader {
   /** Much more than a pipe holds: who still writes then is none of ours. */
   private static final int STEPS_MAX = 1024;
 
+  private static final int BURST_STEPS_MAX = 16;
   private static final int SET_PIPE_SIZE = 1031;
 
   /** What all pipes share. */
@@ -123,8 +124,12 @@ public final class PipeReader {
     }
   }
 
+  /** A burst of results is announced once, so that readers get it as one page. */
   private void ready() {
-    step();
+    int steps = 1;
+    while (step() && widened && !file.cut() && !file.blocked() && steps < BURST_STEPS_MAX) {
+      steps++;
+    }
     changed.run();
   }
 
@@ -134,10 +139,7 @@ public final class PipeReader {
   private boolean step() {
     long count;
     if (file.cut()) {
-      if (!widened) {
-        widened = true;
-        shared.libc().fcntl(fd, SET_PIPE_SIZE, SPLICE_BYTES);
-      }
+      widen();
       count = shared.libc().splice(fd, shared.devNull(), SPLICE_BYTES);
       if (count > 0) {
         file.drop(count);
@@ -148,6 +150,9 @@ public final class PipeReader {
       MemorySegment data = shared.buffer().asSlice(Sink.DATA_AT);
       count = shared.libc().read(fd, data, room);
       if (count > 0) {
+        if (count == room && sink instanceof Sink.Frames) {
+          widen();
+        }
         long heldWithoutLineEnd = sink.held() + count;
         sink.accept(shared.buffer(), (int) count);
         lineEnded |= sink.held() < heldWithoutLineEnd;
@@ -159,6 +164,13 @@ public final class PipeReader {
       return false;
     }
     return count > 0;
+  }
+
+  private void widen() {
+    if (!widened) {
+      widened = true;
+      shared.libc().fcntl(fd, SET_PIPE_SIZE, SPLICE_BYTES);
+    }
   }
 
   private void holdLater() {

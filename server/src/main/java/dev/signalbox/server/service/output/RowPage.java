@@ -59,7 +59,7 @@ public record RowPage(
       Typing typing = STATIC_DATABASES.contains(database) ? Typing.STATIC : Typing.DYNAMIC;
       try (ArrowStream stream = new ArrowStream(out, head.getColumnsList(), typing)) {
         if (hasFallback) {
-          stream.rejectUntypedNumbers();
+          stream.rejectConversionsToText();
         }
         for (Response each : rows) {
           if (each.hasRow()) {

@@ -165,14 +165,14 @@ public final class OutputStore implements OutputSource {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       long size = channel.size();
       int wanted = Math.clamp(bytesMax, FrameCodec.HEADER_BYTES, PAGE_BYTES_MAX);
-      byte[] bytes = Disk.read(channel, offset, Math.clamp(size - offset, 0, wanted));
-      if (bytes.length >= LENGTH_BYTES) {
-        long first = LENGTH_BYTES + (long) new ByteReader(bytes).i32();
-        boolean longer = first > bytes.length && first <= FrameCodec.FRAME_BYTES_MAX;
-        if (longer && size - offset >= first) {
-          bytes = Disk.read(channel, offset, (int) first);
+      if (size - offset > wanted) {
+        long first =
+            LENGTH_BYTES + (long) new ByteReader(Disk.read(channel, offset, LENGTH_BYTES)).i32();
+        if (first > wanted && first <= Math.min(FrameCodec.FRAME_BYTES_MAX, size - offset)) {
+          wanted = (int) first;
         }
       }
+      byte[] bytes = Disk.read(channel, offset, Math.clamp(size - offset, 0, wanted));
       return parse(bytes, offset, size);
     } catch (NoSuchFileException e) {
       return List.of();
