@@ -120,7 +120,7 @@ public final class LocalWorker implements AutoCloseable {
         new SqlEngine.Child(
             launcher("sql-program"),
             dataDir.defaultDatabase(),
-            sqlEnvironment(dataDir),
+            sqlEnvironment(config, dataDir),
             config.sql().memory().value());
     var staging = new StagingEngine.Factory(directory, new Blobs(server));
     worker =
@@ -176,10 +176,13 @@ public final class LocalWorker implements AutoCloseable {
     return List.of(Path.of(launcher).toAbsolutePath().toString(), program);
   }
 
-  private static Map<String, String> sqlEnvironment(DataDir dataDir) throws IOException {
+  private static Map<String, String> sqlEnvironment(ServerConfig config, DataDir dataDir)
+      throws IOException {
     return Map.of(
         "SIGNALBOX_SQL_DRIVERS",
         dataDir.dir("drivers").toString(),
+        "SIGNALBOX_SQL_EXTENSIONS",
+        config.sql().extensions().map(Path::toString).orElse(""),
         // The history has unpacked SQLite's library; children load it from there.
         "SIGNALBOX_SQL_SQLITE",
         System.getProperty("org.sqlite.lib.path", ""));

@@ -10,18 +10,18 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.DateTimeException;
+import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.duckdb.DuckDBConnection;
 
 /** DuckDB, in this process. */
 public final class DuckDb implements Database {
-  /** Above this estimate, a query in a transaction streams. See {@link #chooseStreaming}. */
+  /** Above this estimate, a query always streams. See {@link #chooseStreaming}. */
   private static final long SMALL_PLAN_ROWS = 1_000_000;
 
   private static final Pattern ESTIMATE = Pattern.compile("\"Estimated Cardinality\": \"(\\d+)");
-
-  private static final Pattern TUPLE = Pattern.compile("\"[^\"]*\"|'[^']*'|\\b(TUPLE\\()");
 
   private final Instance instance;
   private final DuckDBConnection connection;
@@ -38,6 +38,9 @@ public final class DuckDb implements Database {
 
   /** Whether the program has ever begun a transaction. */
   private boolean transactional;
+
+  /** Whether the program has named nextval, so that repeating a query could change a sequence. */
+  private boolean usesSequences;
 
   /** Whether the open transaction is the read-only one of a statement's retry. */
   private boolean retrying;
@@ -126,10 +129,14 @@ public final class DuckDb implements Database {
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
-    String body = statement.body().text();
+    String body = DuckDbCompatibility.withGroupedJsonPaths(statement.body().text());
     String verb = DuckDbStatements.verb(body);
+    if (verb.equals("CREATE")) {
+      body = DuckDbCompatibility.withOldColumnTypes(body, this);
+    }
     transactional |= verb.equals("BEGIN") || verb.equals("START");
-    if (transactional && DuckDbStatements.looksLikeQuery(statement)) {
+    usesSequences |= body.toLowerCase(Locale.ROOT).contains("nextval");
+    if ((transactional || usesSequences) && DuckDbStatements.looksLikeQuery(statement)) {
       chooseStreaming(body);
     }
     if (!execute(run, body)) {
@@ -165,12 +172,12 @@ public final class DuckDb implements Database {
   }
 
   /**
-   * The driver loses the message of an error that precedes the first rows of a streamed result. The
-   * error also aborts an open transaction, so {@link #asksWhy} cannot repeat the query there. Small
-   * queries in a transaction therefore do not stream.
+   * The driver loses the message of an error that precedes the first rows of a streamed result.
+   * {@link #asksWhy} cannot repeat a query that has aborted a transaction or used a sequence, so
+   * such a query streams only if it is large.
    */
   private void chooseStreaming(String query) throws SQLException {
-    boolean wanted = !inTransaction() || !hasSmallPlan(query);
+    boolean wanted = (!usesSequences && !inTransaction()) || !hasSmallPlan(query);
     if (wanted != streaming) {
       DuckDbEngine.execute(connection, "set session jdbc_stream_results = " + wanted);
       streaming = wanted;
@@ -178,18 +185,29 @@ public final class DuckDb implements Database {
   }
 
   private boolean hasSmallPlan(String query) throws SQLException {
-    try (Statement explain = connection.createStatement();
-        ResultSet plan = explain.executeQuery("explain (format json) " + query)) {
-      return plan.next()
-          && ESTIMATE
-              .matcher(plan.getString(2))
-              .results()
-              .allMatch(rows -> Double.parseDouble(rows.group(1)) <= SMALL_PLAN_ROWS);
+    return inspect("explain (format json) " + query).values().stream()
+        .anyMatch(
+            plan ->
+                ESTIMATE
+                    .matcher(plan)
+                    .results()
+                    .allMatch(rows -> Double.parseDouble(rows.group(1)) <= SMALL_PLAN_ROWS));
+  }
+
+  /** The first two columns of an EXPLAIN or DESCRIBE. Empty if the inspected query is invalid. */
+  Map<String, String> inspect(String sql) throws SQLException {
+    try (Statement ask = connection.createStatement();
+        ResultSet rows = ask.executeQuery(sql)) {
+      Map<String, String> pairs = new LinkedHashMap<>();
+      while (rows.next()) {
+        pairs.put(rows.getString(1), rows.getString(2));
+      }
+      return pairs;
     } catch (SQLException e) {
-      if (DuckDbErrors.abortsTransaction(e)) {
+      if (DuckDbErrors.abortsTransaction(e) && inTransaction()) {
         throw e;
       }
-      return false; // The query itself reports the error, with its position.
+      return Map.of(); // The statement itself reports the error, with its position.
     }
   }
 
@@ -268,11 +286,7 @@ public final class DuckDb implements Database {
 
   @Override
   public String typeName(ResultSetMetaData columns, int column) throws SQLException {
-    String name = DuckDbText.repaired(columns.getColumnTypeName(column));
-    // DuckDB 1.5 called a tuple STRUCT. Quoted names and labels stay as they are.
-    return name.contains("TUPLE(")
-        ? TUPLE.matcher(name).replaceAll(match -> match.group(1) == null ? "$0" : "STRUCT(")
-        : name;
+    return DuckDbCompatibility.typeName(DuckDbText.repaired(columns.getColumnTypeName(column)));
   }
 
   @Override

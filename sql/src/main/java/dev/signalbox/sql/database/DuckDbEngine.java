@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.Map;
 import java.util.Properties;
 import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
@@ -32,22 +31,6 @@ public final class DuckDbEngine implements AutoCloseable {
         select 'cached ' || count(*) from duckdb_external_file_cache()
       )
       """;
-
-  /** Programs for DuckDB 1.5 keep their meaning, and DuckDB 1.5 can open new files. */
-  private static final Map<String, String> COMPATIBILITY =
-      Map.of(
-          "storage_compatibility_version",
-          "v0.10.2",
-          "lambda_syntax",
-          "ENABLE_SINGLE_ARROW",
-          "error_on_division_by_zero",
-          "false",
-          "legacy_disable_null_type",
-          "true",
-          "default_transaction_invalidation_policy",
-          "SYNTACTIC_ERRORS_DO_NOT_INVALIDATE",
-          "regex_match_operator_semantics",
-          "full");
 
   private final DuckDBConnection root;
   private final String newState;
@@ -81,7 +64,13 @@ public final class DuckDbEngine implements AutoCloseable {
    */
   static DuckDBConnection connect(String path, Path beside) throws SQLException, IOException {
     Properties settings = new Properties();
-    COMPATIBILITY.forEach(settings::setProperty);
+    DuckDbCompatibility.SETTINGS.forEach(settings::setProperty);
+    String extensions = System.getenv("SIGNALBOX_SQL_EXTENSIONS");
+    if (extensions != null && !extensions.isEmpty()) {
+      // Extensions load in place. As the repository, the directory also prevents downloads.
+      settings.setProperty("extension_directory", extensions);
+      settings.setProperty("custom_extension_repository", extensions);
+    }
     settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
     settings.setProperty("memory_limit", System.getProperty("signalbox.sql.memory", "1GB"));
     settings.setProperty("threads", System.getProperty("signalbox.sql.threads", "2"));
@@ -151,7 +140,7 @@ public final class DuckDbEngine implements AutoCloseable {
     }
   }
 
-  private static String quoted(String name) {
+  static String quoted(String name) {
     return "\"" + name.replace("\"", "\"\"") + "\"";
   }
 }

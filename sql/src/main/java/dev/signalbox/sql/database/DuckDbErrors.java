@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -12,6 +13,11 @@ final class DuckDbErrors {
   private static final String BAD_RESULT_TOLD =
       "the query failed, and DuckDB's driver does not report the cause;"
           + " to see it, run the query with CREATE TEMP TABLE … AS";
+
+  private static final Pattern MISSING_EXTENSION =
+      Pattern.compile(
+          "(?:Failed to (?:download|install local) extension|Extension(?= \"[^\"]+\" not found))"
+              + ".*?/(v[^/]+/\\w+/(\\w+)\\.duckdb_extension)");
 
   private static final Pattern QUOTED = Pattern.compile("\"([^\"\n]+)\"");
 
@@ -66,16 +72,26 @@ final class DuckDbErrors {
     }
     String message = DuckDbText.repaired(String.valueOf(error.getMessage()));
 
+    String state = sqlState(error, message);
+    Matcher missing = MISSING_EXTENSION.matcher(message);
+    if (missing.find()) {
+      message =
+          ErrorCode.SQL_EXTENSION_MISSING.message(
+                  "the DuckDB extension \"%s\" is not installed. Put %s into the directory that sql.extensions names."
+                      .formatted(missing.group(2), missing.group(1)))
+              + "\n"
+              + message.substring(missing.start());
+    }
     Matcher picture = PICTURE.matcher(message);
     if (!picture.find()) {
-      return Failure.withoutPlace(message.strip(), sqlState(error, message));
+      return Failure.withoutPlace(message.strip(), state);
     }
     String rest = message.substring(0, picture.start()) + "\n" + message.substring(picture.end());
     int line = Integer.parseInt(picture.group(1));
     boolean caret = "^".equals(picture.group(4));
     String code = lineOf(body, line);
     int column = caret ? column(picture, code) : columnOfNamed(rest, code);
-    return new Failure(rest.strip(), sqlState(error, message), line, column);
+    return new Failure(rest.strip(), state, line, column);
   }
 
   /** What the message names first, if it can be in one place of the line alone. */

@@ -110,9 +110,21 @@ final class DuckDbValues {
   private static Value text(String text, String type) {
     return switch (type) {
       case "INTERVAL" -> new Value.Text(Kind.INTERVAL, IsoText.ofInterval(text));
+      case "TIMESTAMPTZ_NS" -> new Value.Text(Kind.TIMESTAMP_TZ, instant(text));
       case "BIGNUM" -> new Value.Text(Kind.DECIMAL, text);
       default -> Value.Text.of(text);
     };
+  }
+
+  /** The driver has no class for TIMESTAMPTZ_NS, and returns text in the session's time zone. */
+  private static String instant(String text) {
+    return text.endsWith("infinity")
+        ? text
+        : IsoText.of(
+                OffsetDateTime.parse(text.replace(' ', 'T'))
+                    .withOffsetSameInstant(ZoneOffset.UTC)
+                    .toLocalDateTime())
+            + "Z";
   }
 
   private static Value array(Array array, int depth) throws SQLException {

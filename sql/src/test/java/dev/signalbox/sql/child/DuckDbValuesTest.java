@@ -152,6 +152,17 @@ class DuckDbValuesTest {
               "MAP(INTEGER, BLOB)",
               Kind.JSON,
               "{\"1\":\"Cg==\",\"2\":null}"),
+          text(
+              "'2020-01-01 00:00:00.123456789+02'::timestamptz_ns",
+              "TIMESTAMPTZ_NS",
+              Kind.TIMESTAMP_TZ,
+              "2019-12-31T22:00:00.123456789Z"),
+          text("{}", "STRUCT", Kind.JSON, "{}"),
+          text(
+              "{'TUPLE(': [(1, 2)]}",
+              "STRUCT(\"TUPLE(\" STRUCT(INTEGER, INTEGER)[])",
+              Kind.JSON,
+              "{\"TUPLE(\":[[1,2]]}"),
           text("row('a', true)", "STRUCT(VARCHAR, BOOLEAN)", Kind.JSON, "[\"a\",true]"),
           of("union_value(num := 2)", "UNION(num INTEGER)", new Value.Int(2)));
 

@@ -39,7 +39,10 @@ class SqlProgramTest {
     assertThat(result.all(Frame.Head.class))
         .containsExactly(
             new Frame.Head(
-                3, List.of(new Frame.Column("a", "INTEGER"), new Frame.Column("b", "VARCHAR"))));
+                3,
+                List.of(
+                    new Frame.Column("a", "INTEGER", "INTEGER"),
+                    new Frame.Column("b", "VARCHAR", "VARCHAR"))));
     assertThat(result.rows(3))
         .containsExactly(
             List.of(new Value.Int(1), Value.Text.of("x")),
@@ -81,7 +84,7 @@ class SqlProgramTest {
   @Test
   void aFailureAmongTheRowsIsToldUnlessThatWouldChangeSomething() throws Exception {
     Setup setup = Setup.in(dir);
-    String fails = "select %s,\ncase when i = 900 then error('boom') end from range(100000) t(i)";
+    String fails = "select %s,\ncase when i = 900 then error('boom') end from range(9000000) t(i)";
     assertThat(setup.run("create sequence s").exitCode()).isZero();
 
     assertThat(setup.run(fails.formatted("1")).stderr()).contains("Invalid Input Error: boom");
@@ -170,7 +173,7 @@ class SqlProgramTest {
         .contains("failed at line 2, column 13: Binder Error: Referenced column \"no😀pe\"")
         .doesNotContain("LINE");
     assertThat(Setup.in(dir).run("select 1;\nselect '😀 nope', nope").stderr())
-        .contains("failed at line 2: Binder Error")
+        .contains("failed at line 2, column 18: Binder Error")
         .doesNotContain("LINE");
   }
 
@@ -295,12 +298,10 @@ class SqlProgramTest {
   }
 
   @Test
-  void inATransactionAnErrorAmongTheRowsTellsHowToSeeItsMessage() throws Exception {
-    Result result =
-        Setup.in(dir)
-            .run("begin; select cast(if(i > 600000, 'x', '1') as int) from range(700000) r(i)");
+  void inATransactionAnErrorHasItsMessageOrTellsHowToSeeIt() throws Exception {
+    String program = "begin; create table t as select 'x' as x; select x::int from t, range(%d)";
 
-    assertThat(result.exitCode()).isEqualTo(1);
-    assertThat(result.stderr()).contains("CREATE TEMP TABLE");
+    assertThat(handsOn(program.formatted(10))).contains("Could not convert string 'x'");
+    assertThat(handsOn(program.formatted(9_000_000))).contains("CREATE TEMP TABLE");
   }
 }

@@ -150,8 +150,9 @@ public record ServerConfig(
    * @param memory of its engine
    * @param outputMax as {@code output.max}, for what it has selected: who asks for a million rows
    *     wants them all
+   * @param extensions the only source of DuckDB extensions; if empty, DuckDB downloads them
    */
-  public record SqlConfig(ByteCount memory, ByteCount outputMax) {}
+  public record SqlConfig(ByteCount memory, ByteCount outputMax, Optional<Path> extensions) {}
 
   /** Asks for every setting; what is wrong is noted there. */
   static ServerConfig from(Settings settings) {
@@ -207,7 +208,8 @@ public record ServerConfig(
   private static SqlConfig sql(Settings settings) {
     return new SqlConfig(
         settings.one("sql.memory", "512MiB", size("64MiB", "1TiB")),
-        settings.one("sql.output-max", "4GiB", size("64KiB", "1TiB")));
+        settings.one("sql.output-max", "4GiB", size("64KiB", "1TiB")),
+        settings.one("sql.extensions", "auto", ServerConfig::directoryOrAuto));
   }
 
   private static ClusterConfig cluster(Settings settings, List<Address> join) {
@@ -254,6 +256,16 @@ public record ServerConfig(
       throw new IllegalArgumentException("is not a valid Kubernetes namespace name");
     }
     return text;
+  }
+
+  private static Optional<Path> directoryOrAuto(String text) {
+    if (text.equals("auto")) {
+      return Optional.empty();
+    }
+    if (!Files.isDirectory(path(text))) {
+      throw new IllegalArgumentException("is not a directory");
+    }
+    return Optional.of(path(text));
   }
 
   private static Optional<Path> fileOrAuto(String text) {

@@ -1,0 +1,43 @@
+package dev.signalbox.e2e.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.e2e.support.Launcher;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class DuckDbExtensionsTest {
+  @Test
+  void extensionsComeFromTheConfiguredDirectory(@TempDir Path temp) throws Exception {
+    Path extensions = Files.createDirectory(temp.resolve("extensions"));
+    try (ServerProcess server =
+        ServerProcess.start(temp.resolve("data"), "--sql.extensions", extensions.toString())) {
+      // Checked first, so that the other statements cannot download anything.
+      assertThat(sql(server, "select current_setting('custom_extension_repository')").out())
+          .contains(extensions.toString());
+      assertThat(sql(server, "set s3_region = 'x'").err()).contains("SB-SQL-425", "\"httpfs\"");
+      String error = sql(server, "load httpfs").err();
+      Matcher advice = Pattern.compile("SB-SQL-425.* Put (\\S+) into").matcher(error);
+      assertThat(advice.find()).as(error).isTrue();
+
+      Path file = extensions.resolve(advice.group(1));
+      Files.createDirectories(file.resolveSibling(""));
+      Files.write(file, new byte[2_000]);
+
+      assertThat(sql(server, "install httpfs; load httpfs").err())
+          .contains("statement 2", "not a DuckDB extension")
+          .doesNotContain("SB-SQL-425");
+    }
+  }
+
+  private static Launcher.Result sql(ServerProcess server, String program) throws Exception {
+    return Launcher.run("sql", "--server", server.address(), "--output", "csv", "-e", program);
+  }
+}
