@@ -35,6 +35,9 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     for (int count = in.count(in.remaining()); count > 0; count--) {
       columns.add(readColumn(in, rows, 0));
     }
+    if (columns.isEmpty() || in.remaining() > 0) {
+      throw new MalformedException("a batch with a wrong number of columns");
+    }
     return new ColumnBatch(rows, columns);
   }
 

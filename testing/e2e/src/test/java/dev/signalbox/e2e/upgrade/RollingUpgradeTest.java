@@ -7,6 +7,7 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
@@ -90,8 +91,10 @@ class RollingUpgradeTest {
         succeeds("job", "apply", level3Job);
       }
 
+      String rows = largeResult();
       worker.switchTo(old);
       switchServers(old, load, true);
+      assertThat(succeeds("result", rows, "--output", "csv")).hasLineCount(10_001);
 
       worker.switchTo(NEW);
       switchServers(NEW, load, false);
@@ -99,6 +102,8 @@ class RollingUpgradeTest {
       assertThat(cluster().getFeatureLevel()).isEqualTo(release().level());
       assertThat(succeeds("cluster", "upgrade", "finalize"))
           .contains("feature level " + FeatureLevel.CURRENT.number());
+      assertThat(succeeds("result", largeResult(), "--output", "csv"))
+          .isEqualTo(succeeds("result", rows, "--output", "csv"));
       succeeds("run", level3Job);
       load.awaitProgress();
 
@@ -181,6 +186,18 @@ class RollingUpgradeTest {
       Await.until("the cluster survives the next stop", () -> cluster().getSurvivesLoss());
       load.awaitProgress();
     }
+  }
+
+  /** Returns its token. Only the latest level may store it in column batches. */
+  private String largeResult() throws Exception {
+    String token =
+        servers
+            .getFirst()
+            .api()
+            .run(Client.sql("rows", "from range(10000)", "duckdb::memory:"))
+            .getToken();
+    succeeds("wait", token);
+    return token;
   }
 
   private void awaitReadyToFinalize() throws Exception {
