@@ -218,7 +218,7 @@ public enum ErrorCode {
   PYTHON_AMBIGUOUS("SB-PYTHON-300", Status.NONE, Retry.NO, "several results or artifacts match", "select one with `task` or `statement`"),
   PYTHON_NOT_FOUND("SB-PYTHON-404", Status.NONE, Retry.NO, "the run has no such task, result or artifact", "`info()`, `results()` and `artifacts()` list them"),
   PYTHON_TIMEOUT("SB-PYTHON-408", Status.NONE, Retry.YES, "the run has not ended within the timeout of `wait()`", "wait again, or cancel the run"),
-  PYTHON_ASSETS_TOO_LARGE("SB-PYTHON-413", Status.NONE, Retry.NO, "a job's assets exceed the 256 files or 1 MiB that the Python client sends", "register the job with `signalbox job apply`, and call `run_job()`"),
+  PYTHON_ASSETS_TOO_LARGE("SB-PYTHON-413", Status.NONE, Retry.NO, "a job's assets exceed 100,000 files or 16 GiB, or its templates exceed 1 MiB", "send fewer files"),
   QUEUE_INVALID("SB-QUEUE-400", Status.INVALID, Retry.NO, "the queue's name or concurrency limit is invalid, or the request would delete the queue `default`", "correct the value that the message names"),
   QUEUE_NOT_FOUND("SB-QUEUE-404", Status.NOT_FOUND, Retry.NO, "the queue does not exist", "use \"default\", or create the queue with `signalbox queue set`"),
   QUEUE_IN_USE("SB-QUEUE-409", Status.CONFLICT, Retry.NO, "the [queue](../guides/limits.md#queues) cannot be deleted, because it has runs or a registered job uses it", "change the job; wait for the runs, or cancel them with `signalbox cancel --queue NAME`"),

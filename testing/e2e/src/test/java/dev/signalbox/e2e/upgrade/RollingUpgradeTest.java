@@ -94,7 +94,7 @@ class RollingUpgradeTest {
       String rows = largeResult();
       worker.switchTo(old);
       switchServers(old, load, true);
-      assertThat(succeeds("result", rows, "--output", "csv")).hasLineCount(10_001);
+      assertThat(succeeds("results", rows, "--output", "csv")).hasLineCount(10_001);
 
       worker.switchTo(NEW);
       switchServers(NEW, load, false);
@@ -102,8 +102,8 @@ class RollingUpgradeTest {
       assertThat(cluster().getFeatureLevel()).isEqualTo(release().level());
       assertThat(succeeds("cluster", "upgrade", "finalize"))
           .contains("feature level " + FeatureLevel.CURRENT.number());
-      assertThat(succeeds("result", largeResult(), "--output", "csv"))
-          .isEqualTo(succeeds("result", rows, "--output", "csv"));
+      assertThat(succeeds("results", largeResult(), "--output", "csv"))
+          .isEqualTo(succeeds("results", rows, "--output", "csv"));
       succeeds("run", level3Job);
       load.awaitProgress();
 
@@ -196,7 +196,7 @@ class RollingUpgradeTest {
             .api()
             .run(Client.sql("rows", "from range(10000)", "duckdb::memory:"))
             .getToken();
-    succeeds("wait", token);
+    succeeds("fetch", "--follow", token);
     return token;
   }
 
