@@ -1,6 +1,7 @@
 package dev.signalbox.cli.paths;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.TaskTexts;
 import dev.signalbox.sql.split.Dialect;
@@ -37,6 +38,9 @@ public record FileUse(Set<String> reads, Set<String> writes, Set<String> databas
     FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     if (task.action() instanceof Action.Sql sql) {
       use.addSql(SqlToken.of(sql.setup() + ";\n" + sql.text(), Dialect.DUCKDB));
+      if (task.get(TaskOption.COPY).loads()) {
+        use.reads.add(plain(task.get(TaskOption.COPY).load()));
+      }
     } else {
       TaskTexts.of(task).forEach(use::addWords);
     }

@@ -151,11 +151,11 @@ public final class LocalPaths {
             task.container().mounts().stream().map(mount -> mount.split(":", 2)[0]))
         .filter(path -> path.startsWith("/"))
         .forEach(path -> checkAbsolute(task, path));
-    if (task.action() instanceof Action.Sql sql && task.workdir().isEmpty()) {
-      String url = Datasource.withoutJdbc(sql.datasource());
-      String file = url.substring(url.indexOf(':') + 1).replaceFirst("^file:", "");
+    if (task.action() instanceof Action.Sql && task.workdir().isEmpty()) {
       Stream.concat(
-              Stream.of(file.replaceFirst("\\?.*", "")).filter(_ -> Datasource.isFile(url)),
+              Datasource.all(task)
+                  .filter(Datasource::isFile)
+                  .map(url -> Datasource.path(url).replaceFirst("\\?.*", "")),
               use.databases().stream())
           .filter(path -> !path.startsWith("/") && !path.contains(":"))
           .filter(path -> !isAsset(path) && !isPassedOn(path))

@@ -1,9 +1,9 @@
 package dev.signalbox.cli.pipeline;
 
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.text.Nearest;
@@ -67,13 +67,6 @@ final class RealTasks {
     return datasources;
   }
 
-  /** Empty if the task has none. */
-  static String datasource(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql
-        ? sql.datasource()
-        : task.get(TaskOption.DATASOURCE);
-  }
-
   /**
    * @param outer the names of the nested jobs and loops around the job
    */
@@ -100,7 +93,7 @@ final class RealTasks {
           visit(other, name + ".", lineage, depth + 1);
         }
       } else if (lineage.stream().noneMatch(given::containsKey)) {
-        datasources.add(datasource(task));
+        Datasource.all(task).forEach(datasources::add);
       }
       if (task.isApproval() && !stubs.isEmpty()) {
         checkAnswer(name, given.getOrDefault(stubs.getFirst(), List.of()));
@@ -122,7 +115,7 @@ final class RealTasks {
               .formatted(task, job.name()));
     }
     if (started.add(job.name())) {
-      job.tasks().forEach(each -> datasources.add(datasource(each)));
+      job.tasks().stream().flatMap(Datasource::all).forEach(datasources::add);
       job.subJobs().stream()
           .flatMap(name -> Stream.ofNullable(jobs.get(name)))
           .forEach(other -> visitStarted(task, other, false));

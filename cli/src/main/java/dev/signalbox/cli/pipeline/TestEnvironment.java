@@ -51,7 +51,8 @@ public record TestEnvironment(
     for (JobSpec job : jobs) {
       String namespace = FullName.namespace(job.name());
       job.tasks().stream()
-          .flatMap(task -> name(RealTasks.datasource(task), variables).stream())
+          .flatMap(Datasource::all)
+          .flatMap(source -> name(source, variables).stream())
           .forEach(name -> sources.put(FullName.in(namespace, name), UNUSED));
       setup
           .secrets()

@@ -4,7 +4,6 @@ import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.cli.paths.LocalPaths;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -104,6 +103,6 @@ final class JobUpload {
   }
 
   static boolean usesDefaultDatabase(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql && sql.datasource().equals(Datasource.DEFAULT);
+    return Datasource.usesDefault(task);
   }
 }

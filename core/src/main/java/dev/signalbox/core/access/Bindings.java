@@ -60,10 +60,11 @@ public final class Bindings {
   private static TaskSpec bind(
       TaskSpec written, String job, Map<String, String> params, SharedValues values) {
     TaskSpec task = EarlyVariables.replace(written, params);
-    String url = SourceLogin.of(Datasource.of(task), FullName.namespace(job), values).url();
     boolean pinned =
-        !url.equals(Datasource.of(written))
-            && Datasource.isFile(url)
+        Datasource.all(task)
+                .map(source -> SourceLogin.of(source, FullName.namespace(job), values).url())
+                .anyMatch(
+                    url -> Datasource.isFile(url) && Datasource.all(written).noneMatch(url::equals))
             && task.runsOn().isEmpty()
             && Datasource.seesWorkerFiles(task);
     return pinned ? task.withRunsOn(Labels.DEFAULT_DATABASE) : task;

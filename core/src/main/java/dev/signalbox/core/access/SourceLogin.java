@@ -78,6 +78,11 @@ public record SourceLogin(
     return EarlyVariables.areIn(given) ? NONE : of(given, namespace, values);
   }
 
+  /** The same for the target of a copy. */
+  public static SourceLogin expectedTarget(TaskSpec task, JobSpec job, SharedValues values) {
+    return expected(Datasource.replace(task, Datasource.target(task)), job, values);
+  }
+
   public SourceLogin with(String otherUrl, String otherUser, String otherPassword) {
     return new SourceLogin(otherUrl, otherUser, otherPassword, policyEntries, "", options);
   }

@@ -27,8 +27,11 @@ import java.util.TreeMap;
  *     as long as they are part of the state. Former values, which are only there to be masked, are
  *     under {@code NAME~1}, {@code NAME~2} and so on
  * @param source the data source of the task; for a container of TO RUN, that of its program
+ * @param target the data source that a SQL task copies into. Only servers run SQL, so separate
+ *     workers do not get it
  */
-public record TaskSecrets(String namespace, Map<String, String> values, SourceLogin source) {
+public record TaskSecrets(
+    String namespace, Map<String, String> values, SourceLogin source, SourceLogin target) {
   public static final TaskSecrets NONE = new TaskSecrets(FullName.DEFAULT, Map.of());
 
   /** Of one task; Linux takes 2 MiB for all of its variables and arguments. */
@@ -45,9 +48,14 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
     this(namespace, values, SourceLogin.NONE);
   }
 
+  public TaskSecrets(String namespace, Map<String, String> values, SourceLogin source) {
+    this(namespace, values, source, SourceLogin.NONE);
+  }
+
   public static TaskSecrets of(Run run, int task, SharedValues all) {
     SourceLogin source = sourceOf(run, task, all);
-    Set<String> names = names(run.taskSpec(task), source);
+    SourceLogin target = targetOf(run, task, all);
+    Set<String> names = names(run.taskSpec(task), source, target);
     if (names.isEmpty() && source.equals(SourceLogin.NONE)) {
       return NONE;
     }
@@ -62,7 +70,11 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
         values.put(name + RETIRED + number, former);
       }
     }
-    return new TaskSecrets(namespace, values, source);
+    return new TaskSecrets(namespace, values, source, target);
+  }
+
+  private static SourceLogin targetOf(Run run, int task, SharedValues all) {
+    return SourceLogin.of(Datasource.target(run.taskSpec(task)), namespaceOf(run, task), all);
   }
 
   private static SourceLogin sourceOf(Run run, int task, SharedValues all) {
@@ -87,10 +99,13 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
                 program.parent().equals(task.parent()) && program.action() instanceof Action.Sql);
   }
 
-  private static Set<String> names(TaskSpec task, SourceLogin source) {
+  private static Set<String> names(TaskSpec task, SourceLogin source, SourceLogin target) {
     Set<String> names = Parameters.secrets(task);
     if (!source.password().isEmpty()) {
       names.add(source.password());
+    }
+    if (!target.password().isEmpty()) {
+      names.add(target.password());
     }
     return names;
   }
@@ -112,7 +127,7 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
 
   static List<String> fullNames(Run run, int task, SharedValues all) {
     TaskSpec spec = run.taskSpec(task);
-    return names(spec, sourceOf(run, task, all)).stream()
+    return names(spec, sourceOf(run, task, all), targetOf(run, task, all)).stream()
         .map(name -> FullName.in(FullName.namespace(jobOf(run, spec)), name))
         .toList();
   }
@@ -176,7 +191,8 @@ public record TaskSecrets(String namespace, Map<String, String> values, SourceLo
   /** Adds what the SQL process may use at the cluster's feature level. */
   public TaskSecrets at(FeatureLevel level) {
     return (level.has(Feature.COLUMN_BATCHES) && !source.url().isEmpty())
-        ? new TaskSecrets(namespace, values, source.withOption(SourceLogin.COLUMN_BATCHES, "true"))
+        ? new TaskSecrets(
+            namespace, values, source.withOption(SourceLogin.COLUMN_BATCHES, "true"), target)
         : this;
   }
 }

@@ -5,6 +5,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.SecretSeal;
@@ -75,8 +76,15 @@ public final class PolicyCheck {
 
   /** Why a task may not run under a policy, as a message with its code. */
   public static Optional<String> problem(NamespacePolicy policy, TaskSpec task) {
-    String source = Datasource.of(task);
-    return problem(policy, task, source.isEmpty() ? List.of() : List.of(dataSource(source)));
+    return problem(policy, task, entries(Datasource.of(task)), entries(Datasource.target(task)));
+  }
+
+  /** The same with the entries of its data source and of the target of its copy. */
+  public static Optional<String> problem(
+      NamespacePolicy policy, TaskSpec task, List<String> source, List<String> target) {
+    // A task that loads a file runs none of the user's SQL.
+    return problem(policy, task, task.get(TaskOption.COPY).loads() ? List.of() : source)
+        .or(() -> problem(policy, task, target));
   }
 
   /** The same for a task whose data source has been looked up: see {@link #allowsSource}. */
@@ -100,6 +108,10 @@ public final class PolicyCheck {
                     ("task %s uses %s, which the policy of namespace %s does not allow."
                             + " See: signalbox namespace policy get %3$s")
                         .formatted(task.name(), what, policy.namespace())));
+  }
+
+  private static List<String> entries(String source) {
+    return source.isEmpty() ? List.of() : List.of(dataSource(source));
   }
 
   private static Optional<String> forbidden(

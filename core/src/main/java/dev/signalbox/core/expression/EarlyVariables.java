@@ -48,14 +48,17 @@ public final class EarlyVariables {
     defaults(job, params).values().forEach(text -> names(text).forEach(names::add));
     for (TaskSpec task : job.tasks()) {
       if (task.parent().isEmpty() && areUsedBy(task)) {
-        names(Datasource.of(task) + " " + task.container().image()).forEach(names::add);
+        names(Datasource.of(task) + " " + Datasource.target(task) + " " + task.container().image())
+            .forEach(names::add);
       }
     }
     return names;
   }
 
   public static boolean areUsedBy(TaskSpec task) {
-    return areIn(Datasource.of(task)) || areIn(task.container().image());
+    return areIn(Datasource.of(task))
+        || areIn(Datasource.target(task))
+        || areIn(task.container().image());
   }
 
   /**
@@ -111,7 +114,7 @@ public final class EarlyVariables {
   /** The task with a run's variables in its data source and image. */
   public static TaskSpec replace(TaskSpec task, Map<String, String> params) {
     return areUsedBy(task)
-        ? Datasource.replace(task, replace(Datasource.of(task), params))
+        ? Datasource.map(task, source -> replace(source, params))
             .withContainer(task.container().withImage(replace(task.container().image(), params)))
         : task;
   }

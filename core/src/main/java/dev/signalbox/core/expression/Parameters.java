@@ -2,6 +2,7 @@ package dev.signalbox.core.expression;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Parameter;
@@ -227,6 +228,7 @@ public final class Parameters {
     texts.add(task.workdir());
     texts.add(task.files().workspace());
     texts.addAll(task.files().artifacts());
+    texts.addAll(task.get(TaskOption.COPY).texts());
     return texts;
   }
 
@@ -400,7 +402,12 @@ public final class Parameters {
     } else if (action instanceof Action.WaitFor wait) {
       action = wait.with(values.in(wait.texts()));
     }
-    return task.withAction(action)
+    List<String> copy = new ArrayList<>();
+    for (String text : task.get(TaskOption.COPY).texts()) {
+      copy.add(values.in(text));
+    }
+    return CopySpec.withTexts(task, copy)
+        .withAction(action)
         .withEnv(values.in(task.env()))
         .withWorkdir(values.in(task.workdir()))
         .withFiles(resolve(task.files(), values));

@@ -2,7 +2,9 @@ package dev.signalbox.core.job;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the text that names a data source is: a name or a URL. How a URL is opened is for the
@@ -84,6 +86,32 @@ public final class Datasource {
     return task.action() instanceof Action.Sql sql
         ? task.withAction(sql.withDatasource(source))
         : task.with(TaskOption.DATASOURCE, source.equals(DEFAULT) ? "" : source);
+  }
+
+  /** The data source that a task copies its result into; empty if there is none. */
+  public static String target(TaskSpec task) {
+    return task.get(TaskOption.COPY).datasource();
+  }
+
+  /** All data sources that the user has named in a task. */
+  public static Stream<String> all(TaskSpec task) {
+    return Stream.of(task.get(TaskOption.COPY).loads() ? "" : of(task), target(task))
+        .filter(each -> !each.isEmpty());
+  }
+
+  /** The task with its data source and its target changed. */
+  public static TaskSpec map(TaskSpec task, UnaryOperator<String> change) {
+    TaskSpec changed = replace(task, change.apply(of(task)));
+    return target(task).isEmpty()
+        ? changed
+        : changed.with(
+            TaskOption.COPY, task.get(TaskOption.COPY).withDatasource(change.apply(target(task))));
+  }
+
+  /** Whether the task is SQL that opens the default database. */
+  public static boolean usesDefault(TaskSpec task) {
+    return task.action() instanceof Action.Sql
+        && (of(task).equals(DEFAULT) || target(task).equals(DEFAULT));
   }
 
   /** Whether the task would open a database file on its worker's own disk. */

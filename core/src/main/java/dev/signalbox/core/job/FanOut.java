@@ -94,7 +94,10 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
         task.action() instanceof Action.Command(List<String> argv)
             ? new Action.Command(argv.stream().map(text -> text.replace(ITEM, item)).toList())
             : task.action();
-    return task.withName(name)
+    List<String> copy =
+        task.get(TaskOption.COPY).texts().stream().map(text -> text.replace(ITEM, item)).toList();
+    return CopySpec.withTexts(task, copy)
+        .withName(name)
         .withEnv(env)
         .withAction(action)
         .withWorkdir(task.workdir().replace(ITEM, item))

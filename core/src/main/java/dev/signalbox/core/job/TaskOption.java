@@ -82,6 +82,9 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** Its command is an encoded {@link PythonTask}. */
   public static final TaskOption<Boolean> PYTHON = flag(18, Feature.PYTHON_TASKS);
 
+  public static final TaskOption<CopySpec> COPY =
+      of(19, Feature.COPYING, CopySpec.NONE, CopySpec::read, CopySpec::write);
+
   private static final List<TaskOption<?>> ALL =
       List.of(
           FILES,
@@ -101,7 +104,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
           STATE,
           TYPED_ITEMS,
           DATASOURCE,
-          PYTHON);
+          PYTHON,
+          COPY);
   private static final List<Extensions.Field> FIELDS =
       ALL.stream().map(option -> option.field).toList();
 

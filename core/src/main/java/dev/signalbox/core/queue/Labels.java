@@ -59,8 +59,7 @@ public final class Labels {
       return isSql ? Engines.DOCKER + "," + SERVER : Engines.DOCKER;
     }
     return switch (task.action()) {
-      case Action.Sql sql ->
-          sql.datasource().equals(Datasource.DEFAULT) ? DEFAULT_DATABASE : SERVER;
+      case Action.Sql sql -> Datasource.usesDefault(task) ? DEFAULT_DATABASE : SERVER;
       case Action.Fake fake -> SERVER;
       case Action.Command command -> "";
       case Action.Script script -> "";

@@ -41,6 +41,9 @@ public record ContainerOrder(
   /** Used only with statement retries, so that older children can read all other orders. */
   private static final int VERSION_WITH_RETRY = 2;
 
+  /** Makes an older image fail, which would ignore the {@link CopyOrder}. */
+  private static final int VERSION_WITH_COPY = 3;
+
   private static final int BYTES_MAX = 64 * 1024 * 1024;
 
   public ContainerOrder {
@@ -50,14 +53,17 @@ public record ContainerOrder(
 
   /** Compressed, since a program may be longer than what Kubernetes stores in one object. */
   public byte[] toBytes() {
-    boolean retries = statementRetry.count() > 0;
+    int version =
+        connection.containsKey(CopyOrder.SETTING)
+            ? VERSION_WITH_COPY
+            : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
     ByteWriter body = new ByteWriter(sql.text().length() + 256);
     body.string(sql.text()).string(sql.datasource()).string(sql.setup());
     body.map(params).map(connection).varint(memoryBytes).varint(outputBytesMax);
-    if (retries) {
+    if (version != VERSION) {
       statementRetry.write(body);
     }
-    ByteWriter out = new ByteWriter(256).u8(retries ? VERSION_WITH_RETRY : VERSION);
+    ByteWriter out = new ByteWriter(256).u8(version);
     Deflated.write(body, out);
     return out.toByteArray();
   }
@@ -70,7 +76,7 @@ public record ContainerOrder(
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
     int version = packed.u8();
-    if (version != VERSION && version != VERSION_WITH_RETRY) {
+    if (version < VERSION || version > VERSION_WITH_COPY) {
       throw new MalformedException("an order of another version: take the server's own image");
     }
     ByteReader in = Deflated.read(packed, BYTES_MAX);

@@ -53,6 +53,17 @@ public record SqlOrder(
     return new SqlOrder(read, params, defaultDatabasePath, valuesFile, statementRetry);
   }
 
+  /** With another data source. */
+  public SqlOrder on(String datasource) {
+    return new SqlOrder(
+        sql.withDatasource(datasource),
+        params,
+        defaultDatabasePath,
+        valuesFile,
+        statementRetry,
+        programFile);
+  }
+
   public byte[] toBytes() {
     int version =
         !programFile.isEmpty()

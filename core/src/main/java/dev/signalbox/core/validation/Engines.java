@@ -84,7 +84,7 @@ public final class Engines {
     if (task.input()) {
       return Optional.of("a task in a container cannot have an input");
     }
-    if (task.action() instanceof Action.Sql sql && sql.datasource().equals(Datasource.DEFAULT)) {
+    if (Datasource.usesDefault(task)) {
       return Optional.of(
           "the default database is a file of the server, which no container or pod can open: name"
               + " a datasource that they reach (postgresql://…, mysql://…) or duckdb::memory:, or"

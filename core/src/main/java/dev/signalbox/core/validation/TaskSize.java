@@ -61,7 +61,12 @@ public final class TaskSize {
           default -> List.of();
         };
     List<String> places = List.of(task.workdir(), task.files().workspace());
-    return Stream.of(action, task.env().values(), task.files().artifacts(), places)
+    return Stream.of(
+            action,
+            task.env().values(),
+            task.files().artifacts(),
+            places,
+            task.get(TaskOption.COPY).texts())
         .flatMap(Collection::stream)
         .toList();
   }

@@ -147,17 +147,19 @@ public record Variables(Map<String, String> values, String problem) {
     if (!task.parent().isEmpty() || !EarlyVariables.areUsedBy(task)) {
       return Optional.empty();
     }
-    String written = Datasource.of(task);
-    String source = EarlyVariables.replace(written, values);
-    // An empty variable would select the driver's default database.
-    if (EarlyVariables.areIn(written)
-        && (!(Bounds.isName(source) || Datasource.isPlainUrl(source))
-            || EarlyVariables.names(written)
-                .anyMatch(name -> values.getOrDefault(Parameters.variable(name), "").isBlank()))) {
-      return Optional.of(
-          "the variables in datasource "
-              + Quoting.quote(written)
-              + " must not be empty, and must give a name or a URL without a password");
+    for (String written : Datasource.all(task).toList()) {
+      String source = EarlyVariables.replace(written, values);
+      // An empty variable would select the driver's default database.
+      if (EarlyVariables.areIn(written)
+          && (!(Bounds.isName(source) || Datasource.isPlainUrl(source))
+              || EarlyVariables.names(written)
+                  .anyMatch(
+                      name -> values.getOrDefault(Parameters.variable(name), "").isBlank()))) {
+        return Optional.of(
+            "the variables in datasource "
+                + Quoting.quote(written)
+                + " must not be empty, and must give a name or a URL without a password");
+      }
     }
     TaskSpec bound = EarlyVariables.replace(task, values);
     return (task.container().isNone() || Container.isImage(bound.container().image()))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.ml.table.Tables;
+import dev.signalbox.ml.table.TypedRows;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import dev.signalbox.sql.extended.ExtendedStatement;
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Writes the selected rows as CSV. Text is always quoted, and NULL is an empty field. */
-final class CsvExport {
+public final class CsvExport {
   private CsvExport() {}
 
   /** Returns the number of rows. Fails first if an INTO table cannot be written. */
@@ -44,6 +45,14 @@ final class CsvExport {
               });
     }
     return count[0];
+  }
+
+  /** The same for rows that have been read. */
+  public static void write(TypedRows rows, Path file) throws SQLException, IOException {
+    try (Writer out = Files.newBufferedWriter(file)) {
+      line(out, rows.columns().stream().map(column -> header(column.name())));
+      rows.forEach(row -> line(out, row.stream().map(CsvExport::field)));
+    }
   }
 
   private static void line(Writer out, Stream<String> fields) throws IOException {
@@ -75,7 +84,8 @@ final class CsvExport {
         case Value.Bool truth -> json.add(truth.value());
         case Value.Int number -> json.add(number.value());
         case Value.Real number -> json.add(number.value());
-        case Value.Text text when text.kind() == Value.Kind.DECIMAL ->
+        case Value.Text text
+            when text.kind() == Value.Kind.DECIMAL && !text.value().matches("NaN|-?Infinity") ->
             json.add(new BigDecimal(text.value()));
         case Value.Text text -> json.add(text.value());
         case Value.Bytes bytes -> json.add(bytes.value());

@@ -10,21 +10,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /** Reads RFC 4180 records, and tells quoted fields from others, which decides their type. */
-final class CsvReader implements AutoCloseable {
+public final class CsvReader implements AutoCloseable {
   private static final int RECORD_CHARS_MAX = 16 << 20;
   private static final int END = -1;
   private static final char BYTE_ORDER_MARK = '\ufeff';
 
-  record Field(String text, boolean quoted) {
-    boolean isNull() {
+  /** An empty field without quotes is NULL. */
+  public record Field(String text, boolean quoted) {
+    public boolean isNull() {
       return text.isEmpty() && !quoted;
     }
   }
 
   private final Reader in;
-  private final Name table;
+  private final char delimiter;
+  private final BiFunction<Long, String, ExtendedException> problems;
   private final char[] buffer = new char[1 << 16];
   private int at;
   private int filled;
@@ -33,12 +36,29 @@ final class CsvReader implements AutoCloseable {
   private int recordChars;
 
   CsvReader(Path file, Name table) throws IOException {
-    this.in = Files.newBufferedReader(file);
-    this.table = table;
+    this(
+        Files.newBufferedReader(file),
+        ',',
+        (line, what) ->
+            new ExtendedException(
+                ErrorCode.TO_RUN_INVALID_CSV,
+                "line %d of the image's CSV file for \"%s\": %s. No table was changed."
+                    .formatted(line, table.text(), what),
+                table.offset()));
+  }
+
+  /**
+   * @param problems makes the error from a line number and a reason
+   */
+  public CsvReader(
+      Reader in, char delimiter, BiFunction<Long, String, ExtendedException> problems) {
+    this.in = in;
+    this.delimiter = delimiter;
+    this.problems = problems;
   }
 
   /** The next record; empty at the end of the file. */
-  List<Field> next() throws IOException {
+  public List<Field> next() throws IOException {
     if (line == 1) {
       accept(BYTE_ORDER_MARK);
     }
@@ -50,7 +70,7 @@ final class CsvReader implements AutoCloseable {
     }
     do {
       fields.add(accept('"') ? quoted() : plain());
-    } while (accept(','));
+    } while (accept(delimiter));
     boolean ended = accept('\r');
     if (!accept('\n') && !ended && peek() != END) {
       throw problem("text follows a closing quote");
@@ -60,7 +80,7 @@ final class CsvReader implements AutoCloseable {
 
   private Field plain() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (int c = peek(); c != END && c != ',' && c != '\n' && c != '\r'; c = peek()) {
+    for (int c = peek(); c != END && c != delimiter && c != '\n' && c != '\r'; c = peek()) {
       text.append(take());
     }
     return new Field(text.toString(), false);
@@ -106,12 +126,8 @@ final class CsvReader implements AutoCloseable {
     return at == filled ? END : buffer[at];
   }
 
-  ExtendedException problem(String what) {
-    return new ExtendedException(
-        ErrorCode.TO_RUN_INVALID_CSV,
-        "line %d of the image's CSV file for \"%s\": %s. No table was changed."
-            .formatted(recordLine, table.text(), what),
-        table.offset());
+  public ExtendedException problem(String what) {
+    return problems.apply(recordLine, what);
   }
 
   @Override

@@ -23,12 +23,16 @@ final class BulkInsert implements RowWriter {
 
   private final Session session;
   private final TableName table;
-  private final List<TableColumn> columns;
+  private final List<String> columns;
   private final List<@Nullable Object> values = new ArrayList<>();
   private long batchBytes;
   private long rows;
 
-  private BulkInsert(Session session, TableName table, List<TableColumn> columns) {
+  /**
+   * Takes Boolean, Long, Double, String and byte[]. On DuckDB, the columns must be all of the
+   * table's, with those types.
+   */
+  BulkInsert(Session session, TableName table, List<String> columns) {
     this.session = session;
     this.table = table;
     this.columns = columns;
@@ -37,8 +41,17 @@ final class BulkInsert implements RowWriter {
   /** Returns the number of rows. */
   static long write(Session session, TableName table, List<TableColumn> columns, Source source)
       throws SQLException, IOException {
-    BulkInsert insert = new BulkInsert(session, table, columns);
-    source.writeTo(insert);
+    BulkInsert insert =
+        new BulkInsert(session, table, columns.stream().map(TableColumn::name).toList());
+    source.writeTo(
+        row -> {
+          @Nullable Object[] converted = new Object[row.length];
+          for (int i = 0; i < row.length; i++) {
+            Object value = row[i];
+            converted[i] = value == null ? null : insert.convert(value, columns.get(i).type());
+          }
+          insert.add(converted);
+        });
     insert.flush();
     return insert.rows;
   }
@@ -48,10 +61,12 @@ final class BulkInsert implements RowWriter {
     if (row.length != columns.size()) {
       throw new IllegalArgumentException(row.length + " values for " + columns);
     }
-    for (int i = 0; i < row.length; i++) {
-      Object value = row[i];
-      values.add(value == null ? null : convert(value, columns.get(i).type()));
-      batchBytes += NUMBER_BYTES + (value instanceof String text ? 3L * text.length() : 0);
+    for (Object value : row) {
+      values.add(value);
+      batchBytes +=
+          NUMBER_BYTES
+              + (value instanceof String text ? 3L * text.length() : 0)
+              + (value instanceof byte[] bytes ? 2L * bytes.length : 0);
     }
     rows++;
     if (values.size() >= BATCH_VALUES || batchBytes >= BATCH_BYTES) {
@@ -71,7 +86,7 @@ final class BulkInsert implements RowWriter {
     };
   }
 
-  private void flush() throws SQLException {
+  void flush() throws SQLException {
     session.checkCancelled();
     if (values.isEmpty()) {
       return;
@@ -79,7 +94,7 @@ final class BulkInsert implements RowWriter {
     switch (session.product()) {
       case DUCKDB -> append();
       case POSTGRES -> copy();
-      case SQLITE, MYSQL -> insert();
+      case SQLITE, MYSQL, OTHER -> insert();
     }
     values.clear();
     batchBytes = 0;
@@ -97,6 +112,7 @@ final class BulkInsert implements RowWriter {
             case Boolean truth -> appender.append(truth.booleanValue());
             case Long number -> appender.append(number.longValue());
             case Double number -> appender.append(number.doubleValue());
+            case byte[] bytes -> appender.append(bytes);
             case Object text -> appender.append((String) text);
           }
         }
@@ -118,12 +134,16 @@ final class BulkInsert implements RowWriter {
       }
       csv.append((i + 1) % columns.size() == 0 ? '\n' : ',');
     }
-    session.execute("copy " + session.quote(table) + " from stdin (format csv)", csv.toString());
+    session.execute("copy " + target() + " from stdin (format csv)", csv.toString());
   }
 
   private void insert() throws SQLException {
     String row = "(" + String.join(",", Collections.nCopies(columns.size(), "?")) + ")";
     String all = String.join(",", Collections.nCopies(values.size() / columns.size(), row));
-    session.update("insert into " + session.quote(table) + " values " + all, values);
+    session.update("insert into " + target() + " values " + all, values);
+  }
+
+  private String target() {
+    return session.quote(table) + " (" + session.quote(columns, ", ") + ")";
   }
 }

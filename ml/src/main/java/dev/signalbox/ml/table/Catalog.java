@@ -38,11 +38,12 @@ final class Catalog {
 
   /** Where CREATE TABLE would put a table of this name. The schema may not exist. */
   TableName resolve(Name name) throws SQLException {
-    List<String> parts = List.of(fold(name.text()).split("\\.", -1));
-    if (parts.contains("") || parts.size() > (session.product() == Product.DUCKDB ? 3 : 2)) {
+    List<String> parts = TableName.split(name.text(), this::fold);
+    if (parts.isEmpty() || parts.size() > (session.product() == Product.DUCKDB ? 3 : 2)) {
       throw badTarget(name, "is not a table name. Write TABLE or SCHEMA.TABLE");
     }
     return switch (session.product()) {
+      case OTHER -> throw Session.unsupported();
       case DUCKDB -> inDuckDb(parts);
       case SQLITE -> inSqlite(parts);
       case POSTGRES -> qualified(name, parts, "select current_schema()");
@@ -102,6 +103,7 @@ final class Catalog {
   boolean hasSchema(TableName name) throws SQLException {
     String query =
         switch (session.product()) {
+          case OTHER -> throw Session.unsupported();
           case DUCKDB ->
               "select 1 from duckdb_schemas()"
                   + " where lower(database_name) = lower(?) and lower(schema_name) = lower(?)";
@@ -116,6 +118,7 @@ final class Catalog {
   boolean isOtherObject(TableName name) throws SQLException {
     String query =
         switch (session.product()) {
+          case OTHER -> throw Session.unsupported();
           case DUCKDB ->
               "select 1 from information_schema.tables" + DUCKDB_TABLE + " and table_type = 'VIEW'";
           case SQLITE ->
@@ -133,6 +136,7 @@ final class Catalog {
   /** The names of a table's columns; empty if there is no such table. */
   List<String> columns(TableName name) throws SQLException {
     return switch (session.product()) {
+      case OTHER -> throw Session.unsupported();
       case DUCKDB -> standardColumns(DUCKDB_TABLE, name);
       case MYSQL -> standardColumns(MYSQL_TABLE, name);
       case POSTGRES -> postgresColumns("attname", name);
@@ -161,5 +165,82 @@ final class Catalog {
   static ExtendedException badTarget(Name name, String problem) {
     return new ExtendedException(
         ErrorCode.MODEL_TARGET_CONFLICT, "\"" + name.text() + "\" " + problem + ".", name.offset());
+  }
+
+  /** Whether the table has a key, an index, a trigger or partitions, which a new one would lack. */
+  boolean isCustomized(TableName name) throws SQLException {
+    String query =
+        switch (session.product()) {
+          case DUCKDB ->
+              "select 1 from (select database_name table_catalog, schema_name table_schema, * from duckdb_tables())"
+                  + DUCKDB_TABLE
+                  + " and index_count > 0";
+          case SQLITE ->
+              "select 1 from pragma_table_info(?2, ?1) where pk union all select 1 from sqlite_master where type <> 'table' and tbl_name = ?2 collate nocase";
+          case POSTGRES ->
+              "select 1 from"
+                  + POSTGRES_TABLE
+                  + " and (relhasindex or relhastriggers or relrowsecurity or relispartition or relkind = 'p')";
+          case MYSQL ->
+              "select 1 from (select table_schema, table_name from information_schema.statistics union all select event_object_schema, event_object_table from information_schema.triggers) t"
+                  + MYSQL_TABLE;
+          case OTHER -> throw Session.unsupported();
+        };
+    return !session.strings(query, name.parts()).isEmpty();
+  }
+
+  /**
+   * Whether CREATE TABLE … LIKE gives all that this PostgreSQL table has, and nothing refers to it.
+   */
+  boolean isBare(TableName name) throws SQLException {
+    return !isCustomized(name)
+        && !session
+            .strings(
+                "select 1 from"
+                    + POSTGRES_TABLE
+                    +
+"""
+ and relacl is null and reloptions is null and reltablespace = 0 and reloftype = 0
+and relpersistence = 'p' and relreplident = 'd' and relam in (0, 2)
+and pg_get_userbyid(relowner) = current_user and has_schema_privilege(n.oid, 'create')
+and obj_description(c.oid, 'pg_class') is null
+and not exists (select from pg_depend where refobjid in (c.oid, reltype)
+  and objid <> reltoastrelid and not (classid = 'pg_type'::regclass and deptype = 'i'))
+and not exists (select from pg_attribute where attrelid = c.oid and attacl is not null)
+and not exists (select from pg_inherits where inhrelid = c.oid)
+and not exists (select from pg_default_acl) and not exists (select from pg_publication)
+""",
+                name.parts())
+            .isEmpty();
+  }
+
+  /**
+   * The tables whose rows would change if this one's were deleted. PostgreSQL and DuckDB refuse
+   * that themselves.
+   */
+  List<String> cascadesTo(TableName name) throws SQLException {
+    return switch (session.product()) {
+      case MYSQL ->
+          session.strings(
+              "select table_name from information_schema.referential_constraints where unique_constraint_schema = ? and referenced_table_name = ? and delete_rule not in ('RESTRICT', 'NO ACTION')",
+              name.parts());
+      case SQLITE ->
+          session.strings(
+              "select name from sqlite_master, pragma_foreign_key_list(name), pragma_foreign_keys where foreign_keys and `table` = ? collate nocase and on_delete not in ('RESTRICT', 'NO ACTION')",
+              List.of(name.table()));
+      case DUCKDB, POSTGRES, OTHER -> List.of();
+    };
+  }
+
+  /** False for MySQL's engines such as MyISAM. */
+  boolean canRollBack(TableName name) throws SQLException {
+    return session.product() != Product.MYSQL
+        || session
+            .strings(
+                "select 1 from information_schema.tables join information_schema.engines using (engine)"
+                    + MYSQL_TABLE
+                    + " and transactions <> 'YES'",
+                name.parts())
+            .isEmpty();
   }
 }

@@ -64,6 +64,7 @@ public final class ComputedColumns {
     this.staging = staging;
     TableName temporary =
         switch (session.product()) {
+          case OTHER -> throw Session.unsupported();
           case DUCKDB -> new TableName(List.of("temp", "main", ""));
           case SQLITE -> new TableName(List.of("temp", ""));
           case POSTGRES -> new TableName(List.of("pg_temp", ""));

@@ -13,6 +13,12 @@ import java.util.UUID;
 sealed interface Replacement permits TransactionalReplacement, MySqlReplacement {
   String STAGING_PREFIX = "_signalbox_staging_";
 
+  static Replacement of(Session session, TableName target) {
+    return session.product() == Session.Product.MYSQL
+        ? new MySqlReplacement(session, target)
+        : new TransactionalReplacement(session, target);
+  }
+
   /** Waits for other writers of the target. If it fails, {@link #abort} must follow. */
   void begin() throws SQLException;
 

@@ -3,10 +3,12 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.child.FailedSql;
+import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.DropIn;
 import dev.signalbox.sql.database.Rows;
+import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.extended.ExtendedException;
-import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.sql.PreparedStatement;
@@ -15,6 +17,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,48 +28,65 @@ public final class Session {
     DUCKDB,
     SQLITE,
     POSTGRES,
-    MYSQL
+    MYSQL,
+    /** A drop-in driver, which only {@link DriverLoad} writes to. */
+    OTHER
   }
 
-  private final Extension.Context context;
+  private static final Set<String> BACKTICKS =
+      Set.of("MYSQL", "MARIADB", "SQLITE", "HIVE", "SPARK", "BIGQUERY");
+
   private final Database database;
-  private final Product product;
+  private final StderrLog log;
+  private final Cancellation cancellation;
 
-  Session(Extension.Context context) {
-    this.context = context;
-    this.database = context.database();
-    this.product = productOf(database.dialect());
+  public Session(Database database, StderrLog log, Cancellation cancellation) {
+    this.database = database;
+    this.log = log;
+    this.cancellation = cancellation;
   }
 
-  private static Product productOf(Dialect dialect) {
-    return switch (dialect) {
-      case DUCKDB -> Product.DUCKDB;
-      case SQLITE -> Product.SQLITE;
-      case POSTGRES -> Product.POSTGRES;
-      case MYSQL, MARIADB -> Product.MYSQL;
-      default ->
-          throw new ExtendedException(
-              ErrorCode.MODEL_UNSUPPORTED_DATABASE,
-              "extended SQL cannot store tables or models in this data source. Use"
-                  + " DuckDB, SQLite, PostgreSQL, MySQL or MariaDB.");
-    };
+  /** Fails for a database whose driver is not built in. */
+  Session(Extension.Context context) {
+    this(context.database(), context.log(), context.cancellation());
+    if (product() == Product.OTHER) {
+      throw unsupported();
+    }
   }
 
   Product product() {
-    return product;
+    return database instanceof DropIn
+        ? Product.OTHER
+        : switch (database.dialect()) {
+          case DUCKDB -> Product.DUCKDB;
+          case SQLITE -> Product.SQLITE;
+          case POSTGRES -> Product.POSTGRES;
+          case MYSQL, MARIADB -> Product.MYSQL;
+          default -> Product.OTHER;
+        };
   }
 
-  Database database() {
+  static ExtendedException unsupported() {
+    return new ExtendedException(
+        ErrorCode.MODEL_UNSUPPORTED_DATABASE,
+        "extended SQL cannot store tables or models in this data source. Use DuckDB, SQLite, PostgreSQL, MySQL or MariaDB.");
+  }
+
+  Cancellation cancellation() {
+    return cancellation;
+  }
+
+  public Database database() {
     return database;
   }
 
   void log(String line) {
-    context.log().line(line);
+    log.line(line);
   }
 
   public String quote(String identifier) {
     // SQLite would read an unknown name in double quotes as a string.
-    String mark = product == Product.MYSQL || product == Product.SQLITE ? "`" : "\"";
+    String mark = BACKTICKS.contains(database.dialect().name()) ? "`" : "\"";
     return mark + identifier.replace(mark, mark + mark) + mark;
   }
 
@@ -79,7 +99,7 @@ public final class Session {
   }
 
   public void checkCancelled() throws SQLException {
-    if (context.cancellation().cancelled()) {
+    if (cancellation.cancelled()) {
       throw new SQLException("cancelled", "57014");
     }
   }
@@ -89,7 +109,7 @@ public final class Session {
     run(sql, "", reader);
   }
 
-  void execute(String sql) throws SQLException {
+  public void execute(String sql) throws SQLException {
     execute(sql, "");
   }
 
@@ -121,12 +141,12 @@ public final class Session {
     Statement.Part text = new Statement.Part(0, sql.length(), 1, sql);
     Statement statement = new Statement(1, Statement.Kind.STATEMENT, text, text, data);
     try (java.sql.Statement run = database.statement(sql)) {
-      context.cancellation().started(() -> database.cancel(run));
+      cancellation.started(() -> database.cancel(run));
       try {
         database.run(run, statement, reader);
         database.succeeded();
       } finally {
-        context.cancellation().ended();
+        cancellation.ended();
       }
     } catch (SQLException e) {
       throw FailedSql.mark(e, sql);

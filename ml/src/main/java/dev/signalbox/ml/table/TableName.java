@@ -1,6 +1,10 @@
 package dev.signalbox.ml.table;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -9,8 +13,22 @@ import java.util.stream.Stream;
  * @param parts catalog, schema and table on DuckDB; otherwise schema and table
  */
 public record TableName(List<String> parts) {
+  private static final Pattern PART = Pattern.compile("\"([^\"]+)\"|([^.\"]+)");
+
   public TableName {
     parts = List.copyOf(parts);
+  }
+
+  /**
+   * The parts of a name, of which those without double quotes are folded. Empty if it is malformed.
+   */
+  static List<String> split(String name, UnaryOperator<String> fold) {
+    List<MatchResult> found = PART.matcher(name).results().toList();
+    return found.stream().map(MatchResult::group).collect(Collectors.joining(".")).equals(name)
+        ? found.stream()
+            .map(part -> part.group(1) == null ? fold.apply(part.group()) : part.group(1))
+            .toList()
+        : List.of();
   }
 
   String table() {

@@ -56,7 +56,7 @@ public final class Tables {
   /** Fails if the name cannot be written, by creating a staging table and discarding it. */
   public void check(Name name, Content content) throws SQLException {
     TableName target = catalog.resolve(name);
-    Replacement replacement = replacementOf(target);
+    Replacement replacement = Replacement.of(session, target);
     SQLException cleanup = new SQLException("cannot discard the staging table of " + name.text());
     try {
       prepare(replacement, name, target, content);
@@ -91,7 +91,7 @@ public final class Tables {
 
   long replace(Name name, Content content, Staging staging) throws SQLException, IOException {
     TableName target = catalog.resolve(name);
-    Replacement replacement = replacementOf(target);
+    Replacement replacement = Replacement.of(session, target);
     try {
       prepare(replacement, name, target, content);
       long rows = staging.fill(Replacement.staging(target));
@@ -111,12 +111,6 @@ public final class Tables {
 
   public List<String> columns(TableName table) throws SQLException {
     return catalog.columns(table);
-  }
-
-  private Replacement replacementOf(TableName target) {
-    return session.product() == Product.MYSQL
-        ? new MySqlReplacement(session, target)
-        : new TransactionalReplacement(session, target);
   }
 
   private void prepare(Replacement replacement, Name name, TableName target, Content content)

@@ -34,7 +34,7 @@ final class TransactionalReplacement implements Replacement {
             case SQLITE -> "begin immediate";
             // After waiting for the lock, the catalog must show what the previous writer did.
             case POSTGRES -> "begin isolation level read committed";
-            case DUCKDB, MYSQL -> "begin";
+            case DUCKDB, MYSQL, OTHER -> "begin";
           });
     } else if (session.product() != Product.DUCKDB) {
       session.control(SAVEPOINT);
@@ -44,7 +44,7 @@ final class TransactionalReplacement implements Replacement {
   }
 
   /** The other two databases allow only one writer at a time. */
-  private void lock(String name) throws SQLException {
+  void lock(String name) throws SQLException {
     if (session.product() == Product.POSTGRES) {
       long key =
           UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();

@@ -4,6 +4,7 @@ import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -78,7 +79,10 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
     }
     // Each step would run the setup again, and would not have the files of the step before.
     List<Integer> all =
-        sql.setup().isEmpty() && task.files().artifacts().isEmpty() && !RunStage.isInChain(task)
+        sql.setup().isEmpty()
+                && task.files().artifacts().isEmpty()
+                && !RunStage.isInChain(task)
+                && task.get(TaskOption.COPY).isNone()
             ? Steps.of(
                 sql.text(),
                 sources.kind(StoredSource.target(run, index, server.join().replica().values())))

@@ -45,6 +45,15 @@ final class HandedOn {
     columns.forEach(column -> column.putInto(values));
   }
 
+  Map<String, String> values() {
+    return Map.copyOf(values);
+  }
+
+  void replace(Map<String, String> outputs) {
+    values.clear();
+    values.putAll(outputs);
+  }
+
   void putAll(Map<String, String> outputs) {
     values.putAll(outputs);
   }

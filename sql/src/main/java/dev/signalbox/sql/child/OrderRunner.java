@@ -12,12 +12,15 @@ import dev.signalbox.sql.split.Defect;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SplitProgram;
 import dev.signalbox.sql.split.Splitter;
+import dev.signalbox.sql.split.SqlToken;
 import dev.signalbox.sql.split.Statement;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the program of an order: its statements in order, up to the first that fails. */
@@ -36,6 +39,7 @@ final class OrderRunner {
 
   private @Nullable SplitProgram program;
   private @Nullable ChainStage stage;
+  private @Nullable Copy copy;
 
   /** How many statements have succeeded. */
   private int done;
@@ -60,9 +64,23 @@ final class OrderRunner {
     handedOn.putAll(own.earlierOutputs(order.params()));
   }
 
+  /** Sends the last statement's rows to the copy instead of the output. */
+  void copyTo(Copy target) {
+    copy = target;
+  }
+
+  void finishCopy() throws RefusedException, InterruptedException, IOException {
+    output.flush();
+    handedOn.replace(Objects.requireNonNull(copy).finish(handedOn.values()));
+    handedOn.write();
+  }
+
   /** Whether all of its statements look as if they only read, should they be DuckDB's. */
-  boolean looksLikeQueries() {
-    return split(Dialect.DUCKDB).statements().stream().allMatch(DuckDbStatements::looksLikeQuery);
+  boolean mayStartReadOnly() {
+    // Reopening the database for writing repeats the setup, which statement retries must not do.
+    boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
+    return mayReopen
+        && split(Dialect.DUCKDB).statements().stream().allMatch(DuckDbStatements::looksLikeQuery);
   }
 
   private SplitProgram split(Dialect dialect) {
@@ -87,12 +105,18 @@ final class OrderRunner {
     rejectUnrunnable(split(database.dialect()), database.dialect());
     ExtendedStatements extended =
         ExtendedStatements.check(text, statements, database.dialect(), stage);
+    if (copy != null) {
+      requireFinalQuery(statements, database.dialect());
+    }
     Range own = extended.range(range);
     done = Math.max(done, own.from() - 1);
     new SessionSetup(order.sql().setup(), order.params(), terminal, cancellation).run(database);
     StatementRunner runner =
         new StatementRunner(database, output, handedOn, terminal, cancellation);
     runner.use(extended);
+    if (copy != null) {
+      runner.copyTo(copy, statements.size());
+    }
     StatementRetry retry = new StatementRetry(order, database, runner, terminal, cancellation);
     for (; done < Math.min(own.to(), statements.size()); done++) {
       Statement statement = statements.get(done);
@@ -113,10 +137,31 @@ final class OrderRunner {
     }
     boolean whole = input.isEmpty() || runInput(database, statements.size(), input.get());
     if (whole) {
-      handedOn.write();
+      if (copy == null) {
+        handedOn.write();
+      }
       sayIfLost(database);
     }
     return whole;
+  }
+
+  /** The source commits first, so a failed copy would lose the rows of DELETE … RETURNING. */
+  private static void requireFinalQuery(List<Statement> statements, Dialect dialect)
+      throws RefusedException {
+    if (statements.isEmpty()
+        || statements.getLast().kind() != Statement.Kind.QUERY
+        || returnsChanges(statements.getLast(), dialect)) {
+      throw new RefusedException(
+          ErrorCode.COPY_INVALID,
+          "with \"into\", the last statement must be a query that changes no rows. No statement of the program was run.");
+    }
+  }
+
+  private static boolean returnsChanges(Statement statement, Dialect dialect) {
+    List<String> words =
+        SqlToken.of(statement.body().text(), dialect).stream().map(SqlToken::upper).toList();
+    return words.contains("RETURNING")
+        && Stream.of("INTO", "UPDATE", "DELETE").anyMatch(words::contains);
   }
 
   private boolean runInput(Database database, int before, DataInputStream from)

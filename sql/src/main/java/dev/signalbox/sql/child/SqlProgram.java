@@ -3,7 +3,9 @@ package dev.signalbox.sql.child;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
 import dev.signalbox.sql.database.Cancellation;
@@ -28,6 +30,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
+import java.util.stream.Stream;
 
 /**
  * The child that runs SQL programs, one after another, each on a connection of its own and as if it
@@ -208,25 +211,69 @@ public final class SqlProgram {
       }
       OrderRunner runner = new OrderRunner(order, range, output, terminal, cancellation);
       ChainStage.enter(settings, workdir).ifPresent(runner::restrictTo);
-      // Reopening the database for writing repeats the setup, which statement retries must not do.
-      boolean mayReopen = order.statementRetry().count() == 0 || order.sql().setup().isEmpty();
-      boolean reads =
-          mayReopen && source.url().equals(Datasource.DEFAULT) && runner.looksLikeQueries();
-      try {
-        return run(runner, source, reads, input);
-      } catch (ReadOnlyException e) {
-        // Some queries change something: SELECT nextval('s').
-        return run(runner, source, false, input);
-      }
+      // Not from the environment, where a task could name a target that its policy forbids.
+      String copy = connection.get(CopyOrder.SETTING);
+      return copy == null
+          ? run(runner, source, input)
+          : copy(CopyOrder.decode(copy), order, runner, source);
+    }
+  }
+
+  private boolean run(OrderRunner runner, Source source, Optional<DataInputStream> input)
+      throws RefusedException, SQLException, IOException, InterruptedException {
+    boolean reads = source.url().equals(Datasource.DEFAULT) && runner.mayStartReadOnly();
+    try {
+      return run(runner, source, reads, input);
+    } catch (ReadOnlyException e) {
+      // Some queries change something: SELECT nextval('s').
+      return run(runner, source, false, input);
     }
   }
 
   private boolean run(
       OrderRunner runner, Source source, boolean reads, Optional<DataInputStream> input)
       throws RefusedException, SQLException, IOException, InterruptedException {
-    try (Database database = Database.open(source, reads, duckDbs, terminal)) {
-      reuse.used(database);
+    try (Database database = open(source, reads)) {
       return runner.run(database, input);
+    }
+  }
+
+  private Database open(Source source, boolean reads)
+      throws RefusedException, InterruptedException {
+    Database database = Database.open(source, reads, duckDbs, terminal);
+    reuse.used(database);
+    return database;
+  }
+
+  private boolean copy(CopyOrder wanted, SqlOrder order, OrderRunner runner, Source source)
+      throws RefusedException, SQLException, IOException, InterruptedException {
+    Map<String, String> settings = new HashMap<>(wanted.target());
+    settings.put("SIGNALBOX_SQL_DRIVERS", source.drivers());
+    Source memory = Source.of(order.on(CopySpec.LOAD.datasource()), Map.of());
+    Source target =
+        wanted.spec().datasource().isEmpty()
+            ? memory
+            : Source.of(order.on(wanted.spec().datasource()), settings);
+    terminal
+        .secrets()
+        .replace(Stream.concat(source.secrets().stream(), target.secrets().stream()).toList());
+    try (Copy copy =
+        Copy.load(
+            new Copy.Context(
+                wanted,
+                target,
+                memory,
+                each -> open(each, false),
+                Path.of(workdir.current()),
+                terminal,
+                cancellation))) {
+      copy.check();
+      runner.copyTo(copy);
+      if (!wanted.spec().loads() && !run(runner, source, Optional.empty())) {
+        return false;
+      }
+      runner.finishCopy();
+      return true;
     }
   }
 }

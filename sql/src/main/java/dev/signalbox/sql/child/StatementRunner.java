@@ -39,6 +39,8 @@ final class StatementRunner {
   private final Cancellation cancellation;
   private final HandedOn handedOn;
   private boolean hasOutput;
+  private @Nullable Copy copy;
+  private int copiedStatement;
   private @Nullable ExtendedStatements extended;
 
   StatementRunner(
@@ -79,7 +81,9 @@ final class StatementRunner {
                   .run(
                       new Extension.Context(
                           database, statement, reader(statement), terminal, cancellation))
-              : execute(database, statement, reader(statement), cancellation);
+              : (copy != null && number == copiedStatement)
+                  ? copy.read(database, statement)
+                  : execute(database, statement, reader(statement), cancellation);
       long took = System.nanoTime() - start;
       return new Ended(new Frame.StatementEnd(number, rows, took, "", ""), Optional.empty());
     } catch (ReadOnlyException e) {
@@ -104,6 +108,12 @@ final class StatementRunner {
   /** Sets the extended statements of the text whose statements run next. */
   void use(ExtendedStatements statements) {
     extended = statements;
+  }
+
+  /** Sends the rows of the statement with this number to the copy. */
+  void copyTo(Copy target, int statement) {
+    copy = target;
+    copiedStatement = statement;
   }
 
   /** Whether the last statement wrote part of a result. */

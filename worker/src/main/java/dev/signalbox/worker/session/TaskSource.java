@@ -6,8 +6,12 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.validation.Engines;
@@ -41,6 +45,9 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     SourceLogin source = secrets.source();
     if (!source.problem().isEmpty()) {
       return Optional.of(source.problem());
+    }
+    if (!secrets.target().problem().isEmpty()) {
+      return Optional.of(secrets.target().problem());
     }
     if (isToRun()) {
       return toRunProblem();
@@ -117,7 +124,19 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     return getsUrl()
         ? runnable.withVariable(
             isToRun() ? "SQLFLOW_DATASOURCE" : "SIGNALBOX_DATASOURCE", url(task.workdir()))
-        : runnable.withSource(secrets.source());
+        : runnable.withSource(withCopy(task.get(TaskOption.COPY)));
+  }
+
+  private SourceLogin withCopy(CopySpec copy) {
+    if (copy.isNone()) {
+      return secrets.source();
+    }
+    CopyOrder order =
+        new CopyOrder(
+            copy.withDatasource(PolicyCheck.dataSource(copy.datasource())),
+            CopyIds.of(attempt.run(), attempt.task()),
+            secrets.target().settings());
+    return secrets.source().withOption(CopyOrder.SETTING, order.encode());
   }
 
   private String url(String workdir) {

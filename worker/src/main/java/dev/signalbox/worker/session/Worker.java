@@ -257,7 +257,8 @@ public final class Worker implements WorkerPort, AttemptListener {
         PolicyCheck.problem(
             attempt.policy(),
             attempt.run().taskSpec(attempt.task()),
-            attempt.secrets().source().policyEntries());
+            attempt.secrets().source().policyEntries(),
+            attempt.secrets().target().policyEntries());
     if (forbidden.isPresent()) {
       // A repeated order must not end an attempt that started under an earlier policy.
       if (!startedMs.containsKey(attempt.key())) {

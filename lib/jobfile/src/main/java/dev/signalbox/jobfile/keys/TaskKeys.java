@@ -162,6 +162,24 @@ public final class TaskKeys {
               "SQL statements that run in order, or `{file: PATH}` to read them from an [asset](../guides/assets.md#sql-files).")
           .alwaysWritten()
           .from(TaskKeys::sql);
+  public static final Key<TaskSpec, String> LOAD =
+      TABLE
+          .key(
+              "load",
+              CopyKeys.FILE,
+              "A Parquet or CSV [file to load](../guides/copying.md#files) with `into`: an asset, or an upstream artifact.")
+          .from(task -> task.get(TaskOption.COPY).load());
+  public static final Key<TaskSpec, Object> INTO =
+      TABLE
+          .key(
+              "into",
+              CopyKeys.INTO.type(),
+              "The [table or artifact](#copy-targets) that gets the rows of `load`, or of the last statement of `sql`.")
+          .from(
+              task ->
+                  task.get(TaskOption.COPY).isNone()
+                      ? null
+                      : CopyKeys.INTO.write(task.get(TaskOption.COPY)));
   public static final Key<TaskSpec, String> DATASOURCE =
       TABLE
           .key(
@@ -350,7 +368,7 @@ public final class TaskKeys {
 
   /** A task has exactly one of these. */
   public static final List<Key<TaskSpec, ?>> ACTIONS =
-      List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, FAKE, JOB, WAIT_FOR);
+      List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR);
 
   public static final List<Key<TaskSpec, ?>> SQL_OPTIONS =
       List.of(DATASOURCE, SETUP, PARALLEL, RETRY);
@@ -367,7 +385,8 @@ public final class TaskKeys {
   public static final KeyTable<TaskSpec> SETTINGS =
       HOOK.subset(
           "settings",
-          key -> !ACTIONS.contains(key) && !List.of(IF, OPTIONAL, PARAMS, WAIT).contains(key));
+          key ->
+              !ACTIONS.contains(key) && !List.of(IF, OPTIONAL, PARAMS, WAIT, INTO).contains(key));
 
   public static final KeyTable<TaskSpec> DEFAULTS =
       SETTINGS.subset(
@@ -427,11 +446,8 @@ public final class TaskKeys {
   }
 
   private static @Nullable String datasource(TaskSpec task) {
-    String name =
-        task.action() instanceof Action.Sql sql
-            ? sql.datasource()
-            : task.get(TaskOption.DATASOURCE);
-    return name.isEmpty() ? null : name;
+    String name = Datasource.of(task);
+    return (name.isEmpty() || task.get(TaskOption.COPY).loads()) ? null : name;
   }
 
   private static Object items(FanOut each) {
@@ -442,6 +458,8 @@ public final class TaskKeys {
     if (!task.files().sqlFile().isEmpty()) {
       return SQL_SOURCE.write(task.files().sqlFile());
     }
-    return task.action() instanceof Action.Sql sql ? sql.text() : null;
+    return (task.action() instanceof Action.Sql sql && !task.get(TaskOption.COPY).loads())
+        ? sql.text()
+        : null;
   }
 }

@@ -19,6 +19,7 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.FullName;
@@ -32,6 +33,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.jobfile.keys.ContainerKeys;
+import dev.signalbox.jobfile.keys.CopyKeys;
 import dev.signalbox.jobfile.keys.JobKeys;
 import dev.signalbox.jobfile.keys.Key;
 import dev.signalbox.jobfile.keys.PythonKeys;
@@ -110,6 +112,7 @@ final class TaskReader {
     if (WAIT_FOR.isIn(fields)) {
       task = WaitForKeys.readInto(task, fields, directory);
     }
+    task = CopyKeys.readInto(task, fields);
     Engines.problem(task)
         .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
     return outcomes(
@@ -193,6 +196,9 @@ final class TaskReader {
     if (key.equals(TaskKeys.REQUIREMENTS)) {
       return false;
     }
+    if (TaskKeys.LOAD.isIn(fields) && key.equals(TaskKeys.DATASOURCE)) {
+      return true;
+    }
     return key.equals(CONTAINER)
         ? COMMAND.isIn(fields) || SCRIPT.isIn(fields)
         : !TaskKeys.SQL_OPTIONS.contains(key) || isSql(fields);
@@ -270,6 +276,8 @@ final class TaskReader {
       return new Action.Script(SCRIPT.get(fields));
     } else if (action.equals(SQL)) {
       return sql(fields);
+    } else if (action.equals(TaskKeys.LOAD)) {
+      return CopySpec.LOAD;
     } else if (action.equals(JOB)) {
       return nestedJob(fields);
     }

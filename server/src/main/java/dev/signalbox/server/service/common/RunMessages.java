@@ -11,6 +11,7 @@ import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskOption;
@@ -102,10 +103,7 @@ public final class RunMessages {
 
   /** Secrets are stored as references, so only a data source and a literal login need hiding. */
   public static TaskSpec redacted(TaskSpec task) {
-    TaskSpec shown =
-        task.action() instanceof Action.Sql sql
-            ? task.withAction(sql.withDatasource(SecretSeal.shown(sql.datasource())))
-            : task.with(TaskOption.DATASOURCE, SecretSeal.shown(task.get(TaskOption.DATASOURCE)));
+    TaskSpec shown = Datasource.map(task, SecretSeal::shown);
     String login = task.env().get(Container.LOGIN_VARIABLE);
     if (login == null || login.matches("\\$\\{secrets\\.[^}]+}")) {
       return shown;

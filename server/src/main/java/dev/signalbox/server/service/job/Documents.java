@@ -92,10 +92,13 @@ public final class Documents {
     Good good = read(document, from);
     List<Problem> problems = new ArrayList<>();
     for (TaskSpec task : good.spec().tasks()) {
-      if (SecretSeal.isSealed(Datasource.of(task))) {
+      if (Datasource.all(task).anyMatch(SecretSeal::isSealed)) {
         problems.add(
             new Problem(
-                "tasks." + task.name() + ".datasource",
+                "tasks."
+                    + task.name()
+                    + (SecretSeal.isSealed(Datasource.of(task)) ? "" : ".into")
+                    + ".datasource",
                 "the URL may contain a password, which anyone could read in a registered job; use a data"
                     + " source from the server's configuration, or: signalbox datasource set"));
       }
@@ -182,12 +185,14 @@ public final class Documents {
       String source = Datasource.of(task);
       from.sourceProblem(job.name(), source)
           .ifPresent(why -> problems.add(new Problem(path + ".datasource", why)));
+      from.sourceProblem(job.name(), Datasource.target(task))
+          .ifPresent(why -> problems.add(new Problem(path + ".into.datasource", why)));
       if (task.action() instanceof Action.Fake && !rules.limits().fakeTasks()) {
         problems.add(
             new Problem(path + ".fake", "this server's config does not accept fake tasks"));
       }
       // What goes into the log holds no password that anyone could read.
-      tasks.add(Datasource.replace(task, rules.dataSources().kept(source)));
+      tasks.add(Datasource.map(task, rules.dataSources()::kept));
     }
     ApiErrors.rejectIfAny(problems);
     return job.withTasks(tasks);

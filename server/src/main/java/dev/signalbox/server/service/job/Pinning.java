@@ -32,7 +32,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
 
   private boolean opensDatabaseFile(TaskSpec task) {
     return Datasource.seesWorkerFiles(task)
-        && (sources.isFile(Datasource.of(task))
+        && (Datasource.all(task).anyMatch(sources::isFile)
             || (task.action() instanceof Action.Sql sql
                 && !sql.datasource().equals(Datasource.DEFAULT)
                 && Stream.of(sql.setup(), sql.text()).anyMatch(ATTACH.asPredicate())));
@@ -52,7 +52,7 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
     }
     return switch (task.action()) {
       case Action.WaitFor wait -> isIn(wait.file(), directory);
-      case Action.Sql sql when sql.datasource().equals(Datasource.DEFAULT) -> false;
+      case Action.Sql _ when Datasource.usesDefault(task) -> false;
       default -> isIn(task.workdir(), directory);
     };
   }

@@ -20,19 +20,25 @@ public final class PolicyRules {
 
   /** Checks the tasks with the data sources that they would get now. */
   public static void requireSources(State state, DefaultEngines engines, JobSpec job) {
-    check(state.auth(), engines, job, task -> SourceLogin.expected(task, job, state.values()));
+    check(
+        state.auth(),
+        engines,
+        job,
+        task -> SourceLogin.expected(task, job, state.values()),
+        task -> SourceLogin.expectedTarget(task, job, state.values()));
   }
 
   /** Checks everything but the data sources. */
   public static void require(AuthState auth, DefaultEngines engines, JobSpec job) {
-    check(auth, engines, job, _ -> SourceLogin.NONE);
+    check(auth, engines, job, _ -> SourceLogin.NONE, _ -> SourceLogin.NONE);
   }
 
   private static void check(
       AuthState auth,
       DefaultEngines engines,
       JobSpec job,
-      Function<TaskSpec, SourceLogin> sources) {
+      Function<TaskSpec, SourceLogin> sources,
+      Function<TaskSpec, SourceLogin> targets) {
     NamespacePolicy policy = NamespacePolicy.effective(auth, FullName.namespace(job.name()));
     if (policy.isUnrestricted()) {
       return;
@@ -41,7 +47,11 @@ public final class PolicyRules {
       // The tasks of a sub-job may belong to another namespace.
       Optional<String> problem =
           task.parent().isEmpty()
-              ? PolicyCheck.problem(policy, task, sources.apply(task).policyEntries())
+              ? PolicyCheck.problem(
+                  policy,
+                  task,
+                  sources.apply(task).policyEntries(),
+                  targets.apply(task).policyEntries())
               : Optional.empty();
       if (problem.isPresent()) {
         throw ServiceException.of(ErrorCode.Status.FORBIDDEN, problem.get());

@@ -143,17 +143,19 @@ public final class DataSources {
     if (task.source().url().isEmpty()) {
       return task;
     }
-    SourceLogin login;
-    try {
-      login = login(task);
-    } catch (IOException e) {
-      login = task.source().failing(String.valueOf(e.getMessage()));
-    }
-    return new TaskSecrets(task.namespace(), task.values(), login);
+    return new TaskSecrets(
+        task.namespace(), task.values(), open(task, task.source()), open(task, task.target()));
   }
 
-  private SourceLogin login(TaskSecrets task) throws IOException {
-    SourceLogin source = task.source();
+  private SourceLogin open(TaskSecrets task, SourceLogin source) {
+    try {
+      return source.url().isEmpty() ? source : login(task, source);
+    } catch (IOException e) {
+      return source.failing(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private SourceLogin login(TaskSecrets task, SourceLogin source) throws IOException {
     String kept = source.url();
     if (!source.password().isEmpty()) {
       String password = task.values().get(source.password());

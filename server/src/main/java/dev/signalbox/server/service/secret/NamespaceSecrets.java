@@ -53,6 +53,6 @@ public final class NamespaceSecrets {
                   opened -> values.put(name, opened),
                   () -> LOG.error("event=secret-not-opened secret={}", fullName));
             });
-    return new TaskSecrets(sealed.namespace(), values, sealed.source());
+    return new TaskSecrets(sealed.namespace(), values, sealed.source(), sealed.target());
   }
 }

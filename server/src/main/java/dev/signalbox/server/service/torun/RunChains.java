@@ -5,6 +5,7 @@ import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.sql.RunStage;
 import dev.signalbox.core.validation.DefaultEngines;
@@ -59,6 +60,13 @@ public record RunChains(DataSources sources, DefaultEngines engines, SharedValue
     try {
       Optional<RunProgram> program = RunProgram.of(sql.text(), dialect);
       if (program.isEmpty()) {
+        return List.of(task);
+      }
+      if (!task.get(TaskOption.COPY).isNone()) {
+        problems.add(
+            new Problem(
+                "tasks." + task.name() + ".into",
+                "cannot be used with TO RUN; copy its table in a later task"));
         return List.of(task);
       }
       String engine = engines.queues().getOrDefault(job.queue(), engines.cluster());

@@ -7,6 +7,7 @@ import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.core.sql.SqlHandover;
 import dev.signalbox.core.sql.SqlOrder;
 import dev.signalbox.files.FileProblem;
@@ -113,7 +114,7 @@ public final class SqlEngine extends SupervisedEngine {
         new SqlOrder(
             sql,
             order.params(),
-            database(order, sql, made).toString(),
+            database(order, made).toString(),
             ofUser.map(UserDirectory::valuesFile).orElse(valuesFile(order.key())).toString(),
             retry,
             programFile);
@@ -127,6 +128,11 @@ public final class SqlEngine extends SupervisedEngine {
     Map<String, String> env =
         child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
     adaptToPolicy(env, order, made, connection);
+    if (connection.containsKey(CopyOrder.SETTING)) {
+      // An idle child of an earlier release would ignore the copy. It lacks this variable, so it is
+      // not reused.
+      env.put("SIGNALBOX_SQL_COPIES", "true");
+    }
     return new Launch(
         Mode.FRAMES,
         child.command(),
@@ -153,12 +159,12 @@ public final class SqlEngine extends SupervisedEngine {
   }
 
   /** Another user cannot open the server's default database, so its namespace has its own. */
-  private Path database(AttemptOrder order, Action.Sql sql, AttemptPlace made) throws IOException {
+  private Path database(AttemptOrder order, AttemptPlace made) throws IOException {
     if (made.userDirectory().isEmpty()) {
       return child.defaultDatabase();
     }
     UserDirectory directory = made.userDirectory().get();
-    if (!sql.datasource().equals(Datasource.DEFAULT)) {
+    if (!Datasource.usesDefault(order.task())) {
       // Databases in memory spill beside it.
       return directory.path().resolve("default.duckdb");
     }
@@ -186,11 +192,17 @@ public final class SqlEngine extends SupervisedEngine {
       UserDirectory directory, Map<String, String> connection, Map<String, String> env)
       throws IOException {
     String drivers = env.get(DRIVERS);
-    String url = connection.getOrDefault("SIGNALBOX_SQL_URL", Datasource.DEFAULT);
-    if (drivers != null && !BUILT_IN.contains(Datasource.kind(url))) {
+    if (drivers != null && needsDriver(connection)) {
       Path copy = directory.path().resolve("drivers");
       directory.copy(Path.of(drivers), copy);
       env.put(DRIVERS, copy.toString());
     }
+  }
+
+  private static boolean needsDriver(Map<String, String> connection) {
+    String url = connection.getOrDefault("SIGNALBOX_SQL_URL", Datasource.DEFAULT);
+    String copy = connection.get(CopyOrder.SETTING);
+    return !BUILT_IN.contains(Datasource.kind(url))
+        || (copy != null && needsDriver(CopyOrder.decode(copy).target()));
   }
 }

@@ -1,0 +1,94 @@
+package dev.signalbox.core.job;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.List;
+
+/**
+ * Where a SQL task writes the result of its last statement: a table or an artifact.
+ *
+ * @param load a file whose rows take the place of that result; empty for none
+ * @param datasource the table's data source; empty for an artifact
+ * @param keys the columns by which a merge matches rows
+ * @param atomic whether to refuse a target that could be left half written
+ */
+public record CopySpec(
+    String load,
+    String datasource,
+    String table,
+    Mode mode,
+    List<String> keys,
+    String artifact,
+    boolean atomic) {
+  public static final CopySpec NONE = new CopySpec("", "", "", Mode.REPLACE, List.of(), "", true);
+
+  /** The action of a task that loads a file. */
+  public static final Action.Sql LOAD =
+      new Action.Sql("-- The rows are in a file.", "duckdb::memory:");
+
+  /** Ordinals are part of the disk format. */
+  public enum Mode {
+    REPLACE,
+    APPEND,
+    MERGE
+  }
+
+  public CopySpec {
+    keys = List.copyOf(keys);
+  }
+
+  public boolean isNone() {
+    return equals(NONE);
+  }
+
+  public boolean loads() {
+    return !load.isEmpty();
+  }
+
+  /** Whether the path is inside the working directory, and names one file of a known format. */
+  public static boolean isFile(String path) {
+    return PathPattern.isValid(path) && path.matches("(?i)[^*?\\[]+\\.(csv|parquet)");
+  }
+
+  /** The texts that may have references. */
+  public List<String> texts() {
+    return isNone() ? List.of() : List.of(load, table, artifact);
+  }
+
+  /** The task with other {@link #texts}. */
+  public static TaskSpec withTexts(TaskSpec task, List<String> texts) {
+    CopySpec old = task.get(TaskOption.COPY);
+    return old.isNone()
+        ? task
+        : task.with(
+            TaskOption.COPY,
+            new CopySpec(
+                texts.get(0),
+                old.datasource,
+                texts.get(1),
+                old.mode,
+                old.keys,
+                texts.get(2),
+                old.atomic));
+  }
+
+  public CopySpec withDatasource(String other) {
+    return new CopySpec(load, other, table, mode, keys, artifact, atomic);
+  }
+
+  public void write(ByteWriter out) {
+    out.string(load).string(datasource).string(table).u8(mode.ordinal());
+    out.strings(keys, keys.size()).string(artifact).bool(atomic);
+  }
+
+  public static CopySpec read(ByteReader in) {
+    return new CopySpec(
+        in.string(),
+        in.string(),
+        in.string(),
+        in.oneOf(Mode.values()),
+        in.strings(),
+        in.string(),
+        in.bool());
+  }
+}

@@ -1,0 +1,180 @@
+package dev.signalbox.ml.table;
+
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.CopySpec.Mode;
+import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.sql.split.Dialect;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a table through a drop-in driver, with plain statements and without a transaction. */
+final class DriverLoad {
+  /** Below SQL Server's limits of 2,100 parameters and 1,000 rows. */
+  private static final int BATCH_VALUES = 1_000;
+
+  /** Trino takes statements of a million characters. */
+  private static final int BATCH_CHARS = 100_000;
+
+  private final Session session;
+  private final TableName table;
+  private final Dialect dialect;
+  private final List<String> tuples = new ArrayList<>();
+  private final List<Object> bound = new ArrayList<>();
+  private List<TargetColumn> columns = List.of();
+  private long chars;
+
+  /** Whether names without quotes mean upper case. */
+  private final boolean upper;
+
+  private DriverLoad(Session session, CopySpec spec) throws SQLException {
+    this.session = session;
+    this.dialect = session.database().dialect();
+    this.upper =
+        !isHive() && session.database().connection().getMetaData().storesUpperCaseIdentifiers();
+    this.table =
+        new TableName(
+            TableName.split(spec.table(), part -> upper ? part.toUpperCase(Locale.ROOT) : part));
+  }
+
+  static void check(CopySpec spec) {
+    if (spec.mode() == Mode.MERGE) {
+      throw TableLoad.invalid(
+          "\"mode: merge\" needs DuckDB, SQLite, PostgreSQL, MySQL or MariaDB. Copy into another table, and run MERGE in a later task");
+    }
+    if (spec.atomic()) {
+      throw TableLoad.notAtomic("a drop-in driver writes without a transaction");
+    }
+    if (TableName.split(spec.table(), part -> part).isEmpty()) {
+      throw TableLoad.invalid("it is not a table name. Write TABLE or SCHEMA.TABLE");
+    }
+  }
+
+  static void write(Session session, CopySpec spec, TypedRows rows)
+      throws SQLException, IOException {
+    check(spec);
+    DriverLoad load = new DriverLoad(session, spec);
+    load.columns = TargetColumn.match(rows.columns(), load.prepare(spec.mode(), rows.columns()));
+    TableLoad.notes(rows.columns(), load.columns).forEach(session::log);
+    // A value that does not fit fails before the first row is written.
+    rows.forEach(new Conversion(session, load.columns)::of);
+    Conversion conversion = new Conversion(session, load.columns);
+    rows.forEach(row -> load.add(conversion.of(row)));
+    load.flush();
+    if (!session.database().connection().getAutoCommit()) {
+      session.database().connection().commit();
+    }
+  }
+
+  private List<TargetColumn> prepare(Mode mode, List<Column> result) throws SQLException {
+    if (mode == Mode.REPLACE) {
+      session.execute("drop table if exists " + session.quote(table));
+      return create(result);
+    }
+    try {
+      return TargetColumn.of(session, table);
+    } catch (SQLException e) {
+      // Drivers have no common error for a missing table. If it exists, creating it fails.
+      session.log(
+          "Creating the table, because it cannot be read: "
+              + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+      return create(result);
+    }
+  }
+
+  private List<TargetColumn> create(List<Column> result) throws SQLException {
+    String storage =
+        switch (dialect) {
+          case CLICKHOUSE -> " engine = MergeTree order by tuple()";
+          // The default format is text, which cannot hold line breaks.
+          case HIVE -> " stored as parquet";
+          case SPARK -> " using parquet";
+          default -> "";
+        };
+
+    session.execute(
+        result.stream()
+            .map(
+                column ->
+                    session.quote(upper ? column.name().toUpperCase(Locale.ROOT) : column.name())
+                        + " "
+                        + SqlTypes.of(column.logicalType(), session, false))
+            .collect(
+                Collectors.joining(
+                    ", ", "create table " + session.quote(table) + " (", ")" + storage)));
+    return TargetColumn.of(session, table);
+  }
+
+  private boolean isHive() {
+    return dialect == Dialect.HIVE || dialect == Dialect.SPARK;
+  }
+
+  private void add(@Nullable Object[] row) throws SQLException {
+    StringJoiner tuple = new StringJoiner(", ", "(", ")");
+    for (int i = 0; i < row.length; i++) {
+      Object value = row[i];
+      tuple.add(value == null ? "null" : expression(value, columns.get(i)));
+    }
+    tuples.add(tuple.toString());
+    if ((tuples.size() + 1) * row.length > BATCH_VALUES || chars >= BATCH_CHARS) {
+      flush();
+    }
+  }
+
+  private String expression(Object value, TargetColumn column) {
+    chars += value instanceof byte[] bytes ? bytes.length : value.toString().length();
+    String type = (column.type().precision() > 0) ? column.type().toString() : column.typeName();
+    if (isHive()) {
+      // Hive's driver puts parameters into the text, and does not escape all of them.
+      String hex =
+          "unhex('"
+              + HexFormat.of()
+                  .formatHex(
+                      value instanceof byte[] bytes
+                          ? bytes
+                          : value.toString().getBytes(StandardCharsets.UTF_8))
+              + "')";
+      String text = "cast(" + hex + " as string)";
+      return value instanceof byte[]
+          ? hex
+          : column.type().id() == Id.VARCHAR ? text : "cast(" + text + " as " + type + ")";
+    }
+    // Trino converts no text by itself, and its driver cannot bind NaN.
+    boolean cast =
+        dialect == Dialect.TRINO && !(value instanceof byte[]) && column.type().id() != Id.VARCHAR;
+    bound.add(cast ? value.toString() : value);
+    return !cast
+        ? "?"
+        : column.type().id() == Id.JSON ? "json_parse(?)" : "cast(? as " + type + ")";
+  }
+
+  private void flush() throws SQLException {
+    session.checkCancelled();
+    if (tuples.isEmpty()) {
+      return;
+    }
+    String insert =
+        "insert into "
+            + session.quote(table)
+            + " ("
+            + session.quote(TargetColumn.names(columns), ", ")
+            + ") values "
+            + String.join(", ", tuples);
+    if (bound.isEmpty()) {
+      session.execute(insert);
+    } else {
+      session.update(insert, bound);
+    }
+    tuples.clear();
+    bound.clear();
+    chars = 0;
+  }
+}

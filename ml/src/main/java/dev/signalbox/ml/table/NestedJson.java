@@ -1,0 +1,88 @@
+package dev.signalbox.ml.table;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnType.Field;
+import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.output.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Reads the JSON text of lists, structs and maps. Numbers stay text, so that they keep their
+ * digits.
+ */
+final class NestedJson {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private NestedJson() {}
+
+  /**
+   * The elements of a list, the fields of a struct in the type's order, or each key and value of a
+   * map.
+   */
+  static List<Value> items(String json, ColumnType type) {
+    List<String> names = type.fields().stream().map(Field::name).toList();
+    List<Value> items =
+        new ArrayList<>(
+            Collections.nCopies(type.id() == Id.STRUCT ? names.size() : 0, Value.Null.NULL));
+    try (JsonParser in = JSON.createParser(json)) {
+      Conversion.require(
+          in.nextToken() == (type.id() == Id.LIST ? JsonToken.START_ARRAY : JsonToken.START_OBJECT),
+          "has another structure");
+      while (!in.nextToken().isStructEnd()) {
+        if (type.id() == Id.STRUCT) {
+          int field = names.indexOf(in.currentName());
+          Conversion.require(field >= 0, "has a field that the column lacks");
+          in.nextToken();
+          items.set(field, value(in, json, type.fields().get(field).type()));
+        } else {
+          items.add(value(in, json, type.fields().get(items.size() % names.size()).type()));
+        }
+      }
+      Conversion.require(in.nextToken() == null, "is not JSON");
+    } catch (IOException e) {
+      throw new IllegalArgumentException("is not JSON", e);
+    }
+    return items;
+  }
+
+  private static Value value(JsonParser in, String json, ColumnType type) throws IOException {
+    if (in.currentToken().isStructStart()) {
+      int from = (int) in.currentTokenLocation().getCharOffset();
+      return Value.Text.of(
+          json.substring(from, (int) in.skipChildren().currentLocation().getCharOffset()));
+    }
+    if (in.currentToken() == JsonToken.VALUE_NULL) {
+      return Value.Null.NULL;
+    }
+    Value text = Value.Text.of(in.getText());
+    if (type.id() == Id.JSON && in.currentToken() == JsonToken.VALUE_STRING) {
+      return Value.Text.of(JsonText.TRUSTING.of(text));
+    }
+    return type.id() == Id.BLOB ? new Value.Bytes(Base64.getDecoder().decode(in.getText())) : text;
+  }
+
+  /** Returns the text. MySQL stores the numbers in JSON as integers or doubles. */
+  static String requireDoubles(String json) {
+    try (JsonParser in = JSON.createParser(json)) {
+      while (in.nextToken() != null) {
+        boolean isLong =
+            in.currentToken() == JsonToken.VALUE_NUMBER_INT
+                && in.getBigIntegerValue().bitLength() < Long.SIZE;
+        Conversion.require(
+            isLong || !in.currentToken().isNumeric() || Conversion.fitsDouble(in.getDecimalValue()),
+            Conversion.ROUNDED);
+      }
+      return json;
+    } catch (IOException e) {
+      throw new IllegalArgumentException("is not JSON", e);
+    }
+  }
+}

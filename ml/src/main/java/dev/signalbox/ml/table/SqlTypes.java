@@ -1,0 +1,131 @@
+package dev.signalbox.ml.table;
+
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.sql.split.Dialect;
+import java.util.stream.Collectors;
+
+/**
+ * The column types of new tables. Where a database has no type that keeps every value, it gets
+ * text.
+ */
+final class SqlTypes {
+  private static final String TEXT = "TEXT";
+
+  private SqlTypes() {}
+
+  /** The type that stands for all widths of this one. */
+  static Id family(Id id) {
+    return switch (id) {
+      case TINYINT, SMALLINT, INTEGER, UTINYINT, USMALLINT, UINTEGER, UBIGINT -> Id.BIGINT;
+      case FLOAT -> Id.DOUBLE;
+      case TIME_NS -> Id.TIME;
+      case TIMESTAMP_NS -> Id.TIMESTAMP;
+      default -> id;
+    };
+  }
+
+  static String of(ColumnType type, Session session, boolean key) {
+    return switch (session.product()) {
+      case DUCKDB -> duckDb(type, session, false);
+      case POSTGRES -> postgres(signed(type));
+      case SQLITE -> sqlite(signed(type));
+      case MYSQL -> mysql(signed(type), session.database().dialect(), key);
+      case OTHER -> other(signed(type), session.database().dialect());
+    };
+  }
+
+  private static ColumnType signed(ColumnType type) {
+    return switch (type.id()) {
+      case TINYINT, UTINYINT -> ColumnType.of(Id.SMALLINT);
+      case USMALLINT -> ColumnType.of(Id.INTEGER);
+      case UINTEGER -> ColumnType.of(Id.BIGINT);
+      case UBIGINT -> ColumnType.decimal(20, 0);
+      default -> type;
+    };
+  }
+
+  private static boolean within(ColumnType decimal, int digits) {
+    return decimal.precision() > 0 && decimal.precision() <= digits;
+  }
+
+  /** Parquet has no offsets, and its intervals are unsigned milliseconds. */
+  static String duckDb(ColumnType type, Session session, boolean parquet) {
+    return switch (type.id()) {
+      case ANY, OTHER -> TEXT;
+      case INTERVAL, TIMETZ -> parquet ? TEXT : type.toString();
+      case DECIMAL -> within(type, 38) ? type.toString() : TEXT;
+      case LIST -> duckDb(type.element(), session, parquet) + "[]";
+      case STRUCT, MAP ->
+          (type.id() == Id.STRUCT && type.fields().getFirst().name().isEmpty())
+              ? "JSON"
+              : type.fields().stream()
+                  .map(
+                      field ->
+                          (type.id() == Id.MAP ? "" : session.quote(field.name()) + " ")
+                              + duckDb(field.type(), session, parquet))
+                  .collect(Collectors.joining(", ", type.id() + "(", ")"));
+      default -> type.toString();
+    };
+  }
+
+  private static String postgres(ColumnType type) {
+    return switch (type.id()) {
+      case FLOAT -> "REAL";
+      case DOUBLE -> "DOUBLE PRECISION";
+      case DECIMAL -> within(type, 1000) ? type.toString() : "NUMERIC";
+      case BLOB -> "BYTEA";
+      case TIME_NS, TIMESTAMP_NS -> family(type.id()).name();
+      case VARCHAR, ANY, OTHER -> TEXT;
+      case STRUCT, MAP -> "JSON";
+      case LIST ->
+          type.element().fields().isEmpty() ? postgres(signed(type.element())) + "[]" : "JSON";
+      default -> type.toString();
+    };
+  }
+
+  private static String sqlite(ColumnType type) {
+    return switch (family(type.id())) {
+      case BOOLEAN, BIGINT, DOUBLE, BLOB, DATE, TIME, TIMESTAMP, UUID -> family(type.id()).name();
+      // SQLite stores them as doubles.
+      case DECIMAL -> within(type, 15) ? type.toString() : TEXT;
+      default -> TEXT;
+    };
+  }
+
+  private static String mysql(ColumnType type, Dialect dialect, boolean key) {
+    // The default collations would merge keys that differ in case, accents or trailing spaces.
+    String text =
+        key
+            ? "VARCHAR(255) COLLATE "
+                + (dialect == Dialect.MYSQL ? "utf8mb4_0900_bin" : "utf8mb4_nopad_bin")
+            : "LONGTEXT CHARACTER SET utf8mb4";
+    return switch (family(type.id())) {
+      case BOOLEAN, BIGINT, DATE, JSON -> type.toString();
+      case DOUBLE -> "DOUBLE";
+      case DECIMAL -> (within(type, 65) && type.scale() <= 30) ? type.toString() : text;
+      case BLOB -> key ? "VARBINARY(255)" : "LONGBLOB";
+      case TIME -> "TIME(6)";
+      case TIMESTAMP, TIMESTAMPTZ -> "DATETIME(6)";
+      case UUID -> "CHAR(36)";
+      default -> text;
+    };
+  }
+
+  private static String other(ColumnType type, Dialect dialect) {
+    boolean hive = dialect == Dialect.HIVE || dialect == Dialect.SPARK;
+    boolean clickHouse = dialect == Dialect.CLICKHOUSE;
+    String text = hive ? "STRING" : "VARCHAR";
+    String name =
+        switch (family(type.id())) {
+          case BOOLEAN, BIGINT -> type.toString();
+          case DOUBLE -> hive ? "DOUBLE" : "DOUBLE PRECISION";
+          case DECIMAL -> within(type, 38) ? type.toString() : text;
+          case DATE -> clickHouse ? "Date32" : "DATE";
+          case TIMESTAMP ->
+              clickHouse ? "DateTime64(6, 'UTC')" : hive ? "TIMESTAMP" : "TIMESTAMP(6)";
+          default -> text;
+        };
+    return clickHouse ? "Nullable(" + name + ")" : name;
+  }
+}

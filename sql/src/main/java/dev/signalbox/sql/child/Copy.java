@@ -1,0 +1,72 @@
+package dev.signalbox.sql.child;
+
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.sql.CopyOrder;
+import dev.signalbox.sql.database.Cancellation;
+import dev.signalbox.sql.database.Database;
+import dev.signalbox.sql.database.RefusedException;
+import dev.signalbox.sql.database.Source;
+import dev.signalbox.sql.database.StderrLog;
+import dev.signalbox.sql.split.Statement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+
+/**
+ * Copies a result or a file to a table or an artifact. Implemented in {@code ml}, which writes
+ * tables.
+ */
+public interface Copy extends AutoCloseable {
+  /** Opens a database. Two of DuckDB must not be open at a time. */
+  @FunctionalInterface
+  interface Opener {
+    Database open(Source source) throws RefusedException, InterruptedException;
+  }
+
+  /**
+   * What a copy can use.
+   *
+   * @param target the table's data source; for an artifact, the same as {@code memory}
+   * @param memory an empty DuckDB database
+   */
+  record Context(
+      CopyOrder order,
+      Source target,
+      Source memory,
+      Opener databases,
+      Path workdir,
+      StderrLog log,
+      Cancellation cancellation) {}
+
+  /** Refuses an unsuitable target, before any statement runs. */
+  void check() throws RefusedException, InterruptedException;
+
+  /** Reads the rows of the program's last statement, and returns their number. */
+  long read(Database database, Statement query) throws SQLException, IOException;
+
+  /**
+   * Writes and commits. The source must be closed, because it may be the target too.
+   *
+   * @return the task outputs with the row count; those of an earlier attempt, if that has committed
+   */
+  Map<String, String> finish(Map<String, String> outputs)
+      throws RefusedException, InterruptedException;
+
+  /** Discards what is not committed. */
+  @Override
+  void close() throws SQLException, IOException;
+
+  static Copy load(Context context) throws RefusedException {
+    try {
+      return Class.forName("dev.signalbox.ml.copy.CopyTask")
+          .asSubclass(Copy.class)
+          .getConstructor(Context.class)
+          .newInstance(context);
+    } catch (ReflectiveOperationException | LinkageError e) {
+      throw new RefusedException(
+          ErrorCode.SQL_EXTENDED_UNAVAILABLE,
+          "this installation cannot copy rows, because it lacks the ml module. Install a complete package or image.");
+    }
+  }
+}
