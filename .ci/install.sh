@@ -108,6 +108,7 @@ install_full_prerequisites() {
   retry testing/e2e/python/make-armada-operators "$(realpath testing/e2e/target/airflow)"
   retry testing/e2e/python/make-dbt "$(link_to_cache testing/e2e/target/dbt "$(python3 -VV)" testing/e2e/python/make-dbt)"
   retry testing/e2e/keycloak/fetch
+  JAVA_HOME=$JDK retry testing/warehouses/install
   retry testing/e2e/systemd/make-root /opt/signalbox-debian
   command -v promtool >/dev/null || retry install_promtool
 }

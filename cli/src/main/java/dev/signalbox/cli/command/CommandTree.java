@@ -5,6 +5,7 @@ import dev.signalbox.cli.command.admin.ArmadaCommand;
 import dev.signalbox.cli.command.admin.BackupCommand;
 import dev.signalbox.cli.command.admin.ClusterCommand;
 import dev.signalbox.cli.command.admin.DataSourceCommand;
+import dev.signalbox.cli.command.admin.DriverCommand;
 import dev.signalbox.cli.command.admin.NamespaceCommand;
 import dev.signalbox.cli.command.admin.PoolCommand;
 import dev.signalbox.cli.command.admin.QueueCommand;
@@ -120,6 +121,7 @@ final class CommandTree {
     commands.put("secret", SecretCommand::new);
     commands.put("variable", VariableCommand::new);
     commands.put("datasource", DataSourceCommand::new);
+    commands.put("driver", DriverCommand::new);
     commands.put("alerts", AlertsCommand::new);
     commands.put("init", NewProjectCommand::new);
     commands.put("import", ImportCommand::new);

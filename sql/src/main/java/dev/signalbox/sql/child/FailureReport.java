@@ -61,12 +61,13 @@ final class FailureReport {
       int column = program.codePointCount(lineStart, offset) + 1;
       text.append(", column ").append(column);
     }
-    int newline = failure.message().indexOf('\n');
-    String first = newline < 0 ? failure.message() : failure.message().substring(0, newline);
+    String message = failure.withState();
+    int newline = message.indexOf('\n');
+    String first = newline < 0 ? message : message.substring(0, newline);
     text.append(": ").append(first).append('\n');
     text.append(Excerpt.of(program, lineStart, offset, line));
     if (newline >= 0) {
-      text.append(failure.message().substring(newline + 1).strip()).append('\n');
+      text.append(message.substring(newline + 1).strip()).append('\n');
     }
     return text.toString().strip();
   }

@@ -12,6 +12,7 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A kind of database, with an open connection. A new kind is one more class here and one more line
@@ -206,18 +207,24 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
           "there is no data source \"" + source.url() + "\" in the server's config.");
     }
     SourceUrl url = source.parts();
+    Dialect dialect = source.dialect().orElse(null);
     try {
       return switch (url.kind()) {
         case "duckdb" -> duckDbs.openUrl(source.path(), source.defaultPath(), terminal);
         case "sqlite" -> Sqlite.open(source.path());
         case "postgresql", "postgres" -> Postgres.open(source, url.withSettings(), terminal);
         case "mysql", "mariadb" -> MariaDb.open(source, url.withSettings(), terminal);
-        default -> DropIn.open(source, url);
+        default -> DropIn.open(source, url, dialect);
       };
     } catch (SQLException e) {
       throw new RefusedException(
           ErrorCode.SQL_DATABASE_UNAVAILABLE,
-          "cannot connect to the data source " + source + ": " + e.getMessage());
+          "cannot connect to the data source "
+              + source
+              + ": "
+              + Failure.withoutPlace(
+                      String.valueOf(e.getMessage()), Objects.toString(e.getSQLState(), ""))
+                  .withState());
     }
   }
 }

@@ -1,97 +1,65 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.Date;
-import java.sql.Driver;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
-import java.sql.Time;
-import java.sql.Timestamp;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.LocalTime;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.ServiceLoader;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Any other database, through a JDBC driver that the node's owner has put beside its data. */
+/** Any other database, through a JDBC driver that the operator has installed. */
 public final class DropIn extends JdbcDatabase {
-  private static final LocalDate GREGORIAN = LocalDate.of(1582, 10, 15);
-
-  private final URLClassLoader loader;
   private final ClassLoader before;
   private final Dialect dialect;
+  private final Dialect engine;
+  private Map<String, String> params = Map.of();
 
-  private DropIn(
-      Connection connection, URLClassLoader loader, ClassLoader before, Dialect dialect) {
+  /** The text of the last statement, as the database got it. */
+  private String sent = "";
+
+  private DropIn(Connection connection, ClassLoader before, Dialect detected, Dialect dialect) {
     super(connection);
-    this.dialect = dialect;
-    this.loader = loader;
     this.before = before;
+    this.dialect = dialect;
+    this.engine = detected;
   }
 
-  static DropIn open(Source source, SourceUrl url) throws SQLException, RefusedException {
+  static DropIn open(Source source, SourceUrl url, @Nullable Dialect chosen)
+      throws SQLException, RefusedException {
+
     ClassLoader before = Thread.currentThread().getContextClassLoader();
-    // Drivers see the JDK and what lies beside them, nothing of ours; many look for their own
-    // things through the thread.
-    URLClassLoader loader =
-        new URLClassLoader(jars(source.drivers()), ClassLoader.getPlatformClassLoader());
-    Thread.currentThread().setContextClassLoader(loader);
-    String jdbc = source.jdbcUrl(url);
-    for (Driver driver : ServiceLoader.load(Driver.class, loader)) {
-      Connection connection =
-          driver.acceptsURL(jdbc) ? driver.connect(jdbc, source.login(url)) : null;
-      if (connection != null) {
-        return new DropIn(connection, loader, before, dialect(url.kind()));
-      }
-    }
-    throw new RefusedException(
-        ErrorCode.SQL_DATA_SOURCE_NOT_FOUND,
-        ("no driver for the data source %s: put the jar of a JDBC driver for \"jdbc:%s:\""
-                + " into %s, or name one of duckdb, sqlite, postgresql, mysql, mariadb.")
-            .formatted(source, jdbc.split(":", -1)[1], source.drivers()));
-  }
-
-  /** Those in the directory, and in the directories in it: a driver of many jars has one. */
-  private static URL[] jars(String directory) throws RefusedException {
-    List<URL> jars = new ArrayList<>();
+    DropIn opened = null;
     try {
-      if (!directory.isEmpty() && Files.isDirectory(Path.of(directory))) {
-        collect(Path.of(directory), true, jars);
+      Connection connection = Drivers.connect(source, url);
+      Dialect detected = Dialect.named(url.kind()).orElse(Dialect.GENERIC);
+      if (detected == Dialect.HIVE && isSpark(connection)) {
+        detected = Dialect.SPARK;
       }
-    } catch (IOException e) {
-      throw new RefusedException(
-          ErrorCode.SQL_DATABASE_UNAVAILABLE, "cannot read the drivers in " + directory + ": " + e);
+      opened = new DropIn(connection, before, detected, chosen == null ? detected : chosen);
+      return opened;
+    } catch (SQLException | RuntimeException e) {
+      throw new SQLException(
+          DropInErrors.message(e), e instanceof SQLException sql ? sql.getSQLState() : null, e);
+    } finally {
+      if (opened == null) {
+        Thread.currentThread().setContextClassLoader(before);
+      }
     }
-    return jars.toArray(URL[]::new);
   }
 
-  private static void collect(Path directory, boolean below, List<URL> jars) throws IOException {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        if (below && Files.isDirectory(file)) {
-          collect(file, false, jars);
-        } else if (file.toString().endsWith(".jar")) {
-          jars.add(file.toUri().toURL());
-        }
-      }
+  private static boolean isSpark(Connection connection) {
+    try {
+      return String.valueOf(connection.getMetaData().getDatabaseProductName()).contains("Spark");
+    } catch (SQLException e) {
+      return false; // Not every server of Hive's protocol says what it is.
     }
   }
 
@@ -100,13 +68,15 @@ public final class DropIn extends JdbcDatabase {
     return dialect;
   }
 
-  private static Dialect dialect(String kind) {
-    return Dialect.named(kind.equals("hive2") ? "hive" : kind).orElse(Dialect.GENERIC);
+  /** Which database this is, whatever dialect the data source sets. */
+  public Dialect engine() {
+    return engine;
   }
 
-  /** There is no way that every database has; its programs do without. */
   @Override
-  public void declare(Map<String, String> params) {}
+  public void declare(Map<String, String> values) {
+    params = values;
+  }
 
   /** Not every database says; what is open is rolled back all the same. */
   @Override
@@ -114,13 +84,68 @@ public final class DropIn extends JdbcDatabase {
     return false;
   }
 
-  /** A batch of SQL Server has many; other drivers do not all know how to end the list. */
+  private BoundStatement bind(String body) throws SQLException {
+    return BoundStatement.of(body, engine == Dialect.GENERIC ? dialect : engine, params);
+  }
+
+  @Override
+  public Statement statement(String body) throws SQLException {
+    BoundStatement bound = bind(body);
+    sent = bound.sql();
+    if (bound.values().isEmpty()) {
+      return super.statement(body);
+    }
+    PreparedStatement prepared = connection().prepareStatement(bound.sql());
+    prepared.setFetchSize(FETCH_ROWS);
+    return prepared;
+  }
+
+  @Override
+  boolean execute(Statement run, String body) throws SQLException {
+    BoundStatement bound = bind(body);
+    if (bound.values().isEmpty()) {
+      return run.execute(bound.sql());
+    }
+    PreparedStatement prepared = (PreparedStatement) run;
+    for (int i = 0; i < bound.values().size(); i++) {
+      prepared.setString(i + 1, bound.values().get(i));
+    }
+    return prepared.execute();
+  }
+
   @Override
   public long run(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
-    return dialect == Dialect.SQLSERVER
-        ? runAll(run, statement, reader)
-        : super.run(run, statement, reader);
+    // A batch of SQL Server has many results; other drivers do not all know how to end the list.
+    if (dialect == Dialect.SQLSERVER) {
+      return runAll(run, statement, reader);
+    }
+    String body = statement.body().text();
+    boolean query = statement.kind() == dev.signalbox.sql.split.Statement.Kind.QUERY;
+    Optional<SparkQuery> encoded =
+        (engine == Dialect.SPARK && query)
+            ? SparkQuery.describe(run, bind(body).sql())
+            : Optional.empty();
+    if (encoded.isPresent()) {
+      sent = encoded.get().sql();
+      try (ResultSet rows = run.executeQuery(sent)) {
+        return reader.read(encoded.get().rows(rows));
+      }
+    }
+    if (!execute(run, body)) {
+      return changed(run);
+    }
+    try (ResultSet result = run.getResultSet()) {
+      Rows rows = new JdbcRows(this, result);
+      // Spark gives a statement without a result an empty one.
+      boolean none =
+          engine == Dialect.SPARK
+              && !query
+              && !body.matches("(?is)(begin|execute|call)\\b.*")
+              && rows.columns().size() == 1
+              && rows.columns().getFirst().name().equals("Result");
+      return none ? -1 : reader.read(rows);
+    }
   }
 
   /** Drivers of before Java 8 know small counts only. */
@@ -135,42 +160,24 @@ public final class DropIn extends JdbcDatabase {
 
   @Override
   public Value value(ResultSet rows, int column, String type) throws SQLException {
-    @Nullable Object value = rows.getObject(column);
-    @Nullable Class<?> exact = value == null ? null : exactType(value);
-    return JdbcValues.of(exact == null ? value : exact(rows, column, exact, value), type);
+    return reader(type).read(rows, column);
   }
 
-  /**
-   * The classes of java.sql drop parts of a second, and count the days before 1582 by another
-   * calendar: 0001-01-01 would be 0001-01-03. Those of java.time do neither.
-   */
-  private static @Nullable Class<?> exactType(Object value) {
-    return switch (value) {
-      case Time ignored -> LocalTime.class;
-      case Date date when date.toLocalDate().isBefore(GREGORIAN) -> LocalDate.class;
-      case Timestamp time when time.toLocalDateTime().toLocalDate().isBefore(GREGORIAN) ->
-          LocalDateTime.class;
-      default -> null;
-    };
-  }
-
-  private static Object exact(ResultSet rows, int column, Class<?> type, Object value) {
-    try {
-      return Objects.requireNonNullElse(rows.getObject(column, type), value);
-    } catch (SQLException | RuntimeException | AbstractMethodError e) {
-      return value; // A driver of before Java 8 has nothing better.
-    }
+  @Override
+  public ColumnReader reader(String type) {
+    ColumnType named = JdbcTypes.named(type, engine);
+    DropInValues values = new DropInValues(engine);
+    return (rows, column) -> values.read(rows, column, named);
   }
 
   @Override
   public ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
-    return TypeNames.loose(typeName(columns, column));
+    return JdbcTypes.of(columns, column, engine);
   }
 
   @Override
   public Failure failure(SQLException error, String body) {
-    String state = error.getSQLState() == null ? "" : error.getSQLState();
-    return Failure.withoutPlace(String.valueOf(error.getMessage()), state);
+    return DropInErrors.failure(error, engine, body, sent);
   }
 
   @Override
@@ -179,15 +186,6 @@ public final class DropIn extends JdbcDatabase {
       super.close();
     } finally {
       Thread.currentThread().setContextClassLoader(before);
-      closeJars(loader);
-    }
-  }
-
-  private static void closeJars(URLClassLoader loader) throws SQLException {
-    try {
-      loader.close();
-    } catch (IOException e) {
-      throw new SQLException("cannot close a driver's jar: " + e, e);
     }
   }
 }

@@ -32,4 +32,13 @@ public record Failure(String message, String sqlState, int line, int column) {
   public static Failure withoutPlace(String message, String sqlState) {
     return new Failure(message, sqlState, 0, -1);
   }
+
+  /** The message, with the SQLSTATE in its first line, which becomes the task's message. */
+  public String withState() {
+    String text = message.stripLeading();
+    String first = text.lines().findFirst().orElse("");
+    return (sqlState.isEmpty() || first.contains("SQLSTATE: " + sqlState))
+        ? text
+        : first + " (SQLSTATE " + sqlState + ")" + text.substring(first.length());
+  }
 }

@@ -31,12 +31,17 @@ abstract sealed class JdbcDatabase implements Database permits Postgres, MariaDb
     return statement;
   }
 
+  /** Sends a statement, and returns whether its first result has rows. */
+  boolean execute(Statement run, String body) throws SQLException {
+    return run.execute(body);
+  }
+
   /** As {@link #run}, for databases whose statements may have several results. */
   final long runAll(Statement run, dev.signalbox.sql.split.Statement statement, ResultReader reader)
       throws SQLException, IOException {
     long given = -1;
     long changed = -1;
-    boolean isRows = run.execute(statement.body().text());
+    boolean isRows = execute(run, statement.body().text());
     while (true) {
       if (isRows) {
         try (ResultSet rows = run.getResultSet()) {

@@ -1,10 +1,13 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.sql.DialectOption;
 import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.sql.split.Dialect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,7 +54,16 @@ public record Source(
 
   /** What it is made of. */
   public SourceUrl parts() throws RefusedException {
-    return SourceUrl.parse(url);
+    return SourceUrl.parse(DialectOption.remove(url));
+  }
+
+  /** The dialect that the URL sets. */
+  Optional<Dialect> dialect() throws RefusedException {
+    Optional<String> problem = Dialect.optionProblem(url);
+    if (problem.isPresent()) {
+      throw UrlOptions.refused(problem.get());
+    }
+    return DialectOption.of(url).flatMap(Dialect::named);
   }
 
   /** What follows the kind in a URL that names a file. */
@@ -80,7 +92,7 @@ public record Source(
   /** For a driver that we do not know: a JDBC URL as it is, and the other forms made into one. */
   public String jdbcUrl(SourceUrl parts) {
     if (url.length() != Datasource.withoutJdbc(url).length()) {
-      return url;
+      return DialectOption.remove(url);
     }
     return parts.kind().equals("hive") ? parts.hiveUrl() : parts.jdbcUrl();
   }
@@ -88,8 +100,9 @@ public record Source(
   /** All that no message may show. */
   public List<String> secrets() throws RefusedException {
     List<String> secrets = new ArrayList<>(List.of(password, parts().password()));
-    if (Datasource.isUrl(url) && Datasource.mayHoldPassword(url)) {
-      Matcher setting = SETTING.matcher(url);
+    String plain = DialectOption.remove(url);
+    if (Datasource.isUrl(plain) && Datasource.mayHoldPassword(plain)) {
+      Matcher setting = SETTING.matcher(plain);
       while (setting.find()) {
         secrets.add(setting.group(1));
       }
@@ -99,7 +112,7 @@ public record Source(
           secrets.add(before.group(1));
         }
       }
-      secrets.add(Datasource.withoutJdbc(url));
+      secrets.add(Datasource.withoutJdbc(plain));
     }
     return secrets;
   }

@@ -1,5 +1,7 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.text.ControlCharacters;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -34,7 +36,17 @@ public final class StderrLog {
 
   public void line(String text) {
     // Clients pass a task's output on unchanged, and database errors quote data.
-    err.println(ControlCharacters.escape(secrets.blot(text)));
+    String shown = ControlCharacters.escape(secrets.blot(text));
+    err.println(shown);
+    // A task supervisor looks for the error in the last 2 KiB, so a long one ends with its first
+    // line.
+    int newline = shown.indexOf('\n');
+    if (ErrorCode.isCoded(shown)
+        && newline > 0
+        && Bounds.bytes(shown) > 1_800
+        && Bounds.bytes(shown.substring(newline)) > 600) {
+      err.println(shown.substring(0, newline));
+    }
   }
 
   /** What no line, and no message anywhere, may show. */

@@ -30,7 +30,7 @@ sealed interface Body permits BatchBody, CompoundBody, PlainBody, PostgresBody, 
       case SQLITE -> new TriggerBody();
       case POSTGRES -> new PostgresBody();
       case ORACLE, SQLSERVER -> new BatchBody(dialect);
-      case MYSQL, MARIADB, SPARK, TRINO, SNOWFLAKE, GENERIC -> new CompoundBody(dialect);
+      case MYSQL, MARIADB, SPARK, TRINO, SNOWFLAKE, BIGQUERY, GENERIC -> new CompoundBody(dialect);
     };
   }
 }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The standard's stored routines, as MySQL, MariaDB, Snowflake, Spark and Trino write them: what
- * stands between BEGIN and END is of this statement, and so are the IFs, CASEs and loops in it.
+ * The standard's stored routines, as BigQuery, MySQL, MariaDB, Snowflake, Spark and Trino write
+ * them: what stands between BEGIN and END is of this statement, and so are the IFs, CASEs and loops
+ * in it.
  *
  * <p>Their words are names elsewhere ({@code IF(a, b, c)}, a column {@code end}), so a word opens a
  * block only where a statement of the body may begin.
@@ -113,6 +114,12 @@ final class CompoundBody implements Body {
     if (pendingBegin) {
       decideBegin(word);
     }
+    if (dialect == Dialect.BIGQUERY && words == 2 && word.equals(":")) {
+      // The statement begins after its label.
+      words = 0;
+      state = State.HEAD;
+      return;
+    }
     switch (state) {
       case HEAD -> head(word);
       case ROUTINE -> routine(word);
@@ -172,7 +179,7 @@ final class CompoundBody implements Body {
       case "CREATE", "ALTER" -> {}
       case "WITH" -> state = dialect == Dialect.TRINO ? state : State.SIMPLE;
       case "IF", "CASE", "LOOP", "WHILE", "REPEAT", "FOR" -> {
-        if (dialect == Dialect.MARIADB) {
+        if (dialect == Dialect.MARIADB || dialect == Dialect.BIGQUERY) {
           enter(word);
         } else {
           state = State.SIMPLE;
@@ -185,7 +192,8 @@ final class CompoundBody implements Body {
   /** BEGIN alone, or before these, is a transaction. */
   private void decideBegin(String word) {
     pendingBegin = false;
-    boolean scripts = dialect == Dialect.SNOWFLAKE || dialect == Dialect.SPARK;
+    boolean scripts =
+        dialect == Dialect.SNOWFLAKE || dialect == Dialect.SPARK || dialect == Dialect.BIGQUERY;
     boolean block =
         switch (word) {
           case "TRANSACTION", "WORK", "TRAN" -> false;

@@ -19,6 +19,8 @@ import static dev.signalbox.sql.split.Dialect.Feature.QUOTE_OPERATOR;
 import static dev.signalbox.sql.split.Dialect.Feature.RAW_STRINGS;
 import static dev.signalbox.sql.split.Dialect.Feature.SLASH_COMMENTS;
 
+import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.sql.DialectOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +52,7 @@ public enum Dialect {
       BACKTICK_NAMES,
       CLIENT_COMMANDS),
   SQLITE("", BACKTICK_NAMES, BRACKET_NAMES, OPEN_COMMENT_ENDS),
-  HIVE("", BACKSLASH_STRINGS, BACKTICK_NAMES, CR_ENDS_COMMENT),
+  HIVE("hive2", BACKSLASH_STRINGS, BACKTICK_NAMES, CR_ENDS_COMMENT),
   SPARK(
       "databricks",
       NESTED_COMMENTS,
@@ -69,6 +71,14 @@ public enum Dialect {
       BACKTICK_NAMES,
       DOLLAR_QUOTES),
   SNOWFLAKE("", SLASH_COMMENTS, BACKSLASH_STRINGS, BARE_DOLLAR_QUOTES),
+  BIGQUERY(
+      "",
+      HASH_COMMENTS,
+      BACKSLASH_STRINGS,
+      BACKSLASH_NAMES,
+      BACKTICK_NAMES,
+      Feature.TRIPLE_QUOTES,
+      CR_ENDS_COMMENT),
   ORACLE("", QUOTE_OPERATOR),
   SQLSERVER("mssql", NESTED_COMMENTS, BRACKET_NAMES),
   /** The standard, and what no database means otherwise. */
@@ -96,6 +106,23 @@ public enum Dialect {
         .findFirst();
   }
 
+  /** The dialect that a data source's URL sets, or else that of its kind. */
+  public static Optional<Dialect> ofUrl(String url) {
+    return named(DialectOption.of(url).orElse(Datasource.kind(url)));
+  }
+
+  /** What is wrong with the dialect that a URL sets. It completes "the URL …". */
+  public static Optional<String> optionProblem(String url) {
+    Optional<String> name = DialectOption.of(url);
+    if (named(Datasource.kind(url))
+        .filter(List.of(DUCKDB, POSTGRES, MYSQL, MARIADB, SQLITE)::contains)
+        .isPresent()) {
+      return name.map(_ -> "sets a dialect, which a built-in database cannot change");
+    }
+    return name.filter(each -> named(each).isEmpty())
+        .map(_ -> "sets an unknown dialect; use one of " + String.join(", ", labels()));
+  }
+
   /** Each name that {@link #named} knows first. */
   public static List<String> labels() {
     return Arrays.stream(values()).map(Dialect::label).toList();
@@ -113,7 +140,7 @@ public enum Dialect {
   /** In these a string in double quotes takes backslashes as one in single quotes does. */
   boolean doubleQuotesAreStrings() {
     return switch (this) {
-      case MYSQL, MARIADB, HIVE, SPARK, CLICKHOUSE -> true;
+      case MYSQL, MARIADB, HIVE, SPARK, CLICKHOUSE, BIGQUERY -> true;
       case DUCKDB, POSTGRES, SQLITE, TRINO, SNOWFLAKE, ORACLE, SQLSERVER, GENERIC -> false;
     };
   }
@@ -149,6 +176,8 @@ public enum Dialect {
     ESCAPE_STRINGS,
     /** {@code r'…'}, where it does not. */
     RAW_STRINGS,
+    /** {@code '''…'''}, which may contain single quotes. */
+    TRIPLE_QUOTES,
     /** {@code q'[…]'}. */
     QUOTE_OPERATOR,
     /** {@code DELIMITER}, {@code \g} and {@code \G}: its own client takes them, no server does. */

@@ -68,6 +68,12 @@ final class Lexer {
     if (isDigit(c)) {
       return numberEnd(at);
     }
+    if (dialect.has(Feature.TRIPLE_QUOTES)
+        && (c == '\'' || c == '"')
+        && follows(at + 1, c)
+        && follows(at + 2, c)) {
+      return tripleQuoteEnd(at);
+    }
     return switch (c) {
       case '\'' -> quoteEnd(at, '\'', backslashes || dialect.has(Feature.BACKSLASH_STRINGS));
       case '"' -> quoteEnd(at, '"', backslashes || dialect.doubleQuotesAreStrings());
@@ -163,6 +169,13 @@ final class Lexer {
     while (end < length && isWordPart(program.charAt(end))) {
       end++;
     }
+    if (dialect == Dialect.SNOWFLAKE && program.regionMatches(true, at, "file://", 0, 7)) {
+      // The unquoted path of a PUT may contain /*.
+      while (end < length && !isBlank(program.charAt(end)) && !follows(end, ';')) {
+        end++;
+      }
+      return end;
+    }
     if (!follows(end, '\'') && !follows(end, '"')) {
       return end;
     }
@@ -205,6 +218,17 @@ final class Lexer {
       }
     }
     return unclosed(at, "quote (" + quote + ")");
+  }
+
+  /** A backslash protects a quote in BigQuery's raw strings too. */
+  private int tripleQuoteEnd(int at) {
+    String quotes = program.substring(at, at + 3);
+    for (int i = at + 3; i < length; i += follows(i, '\\') ? 2 : 1) {
+      if (program.startsWith(quotes, i)) {
+        return i + 3;
+      }
+    }
+    return unclosed(at, "quote (" + quotes + ")");
   }
 
   /** A string that goes on behind a line's end goes on with its escapes. */

@@ -9,6 +9,7 @@ import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,9 +58,22 @@ abstract class DatabaseContract {
     return "begin";
   }
 
-  /** Whether the program is told of a transaction that it left open. */
-  boolean tellsOpenTransaction() {
-    return true;
+  /** The guide's table of supported features comes from this. */
+  Set<Capability> lacks() {
+    return Set.of();
+  }
+
+  final boolean has(Capability capability) {
+    return !lacks().contains(capability);
+  }
+
+  /** Reads the 5 that {@link #temporaryTable} left in the session. */
+  String readSession() {
+    return "select n from mine";
+  }
+
+  String nullableText() {
+    return "varchar(10)";
   }
 
   final Result run(String program) throws Exception {
@@ -76,7 +90,9 @@ abstract class DatabaseContract {
   void whatOneProgramCommitsTheNextOneFinds() throws Exception {
     Result result =
         run(
-            "create table t (a int, b varchar(10)); insert into t values (1, 'x'), (2, null);\n"
+            "create table t (a int, b "
+                + nullableText()
+                + "); insert into t values (1, 'x'), (2, null);\n"
                 + "select a, b from t order by a;");
 
     assertThat(result.stderr()).isEmpty();
@@ -84,7 +100,7 @@ abstract class DatabaseContract {
     assertThat(result.ends()).extracting(Frame.StatementEnd::statement).containsExactly(1, 2, 3);
     assertThat(result.ends().subList(1, 3))
         .extracting(Frame.StatementEnd::rows)
-        .containsExactly(2L, 2L);
+        .containsExactly(has(Capability.ROW_COUNTS) ? 2L : -1L, 2L);
     assertThat(result.all(Frame.Head.class).getFirst().columns())
         .extracting(column -> column.name().toLowerCase(java.util.Locale.ROOT))
         .containsExactly("a", "b");
@@ -96,31 +112,44 @@ abstract class DatabaseContract {
 
   @Test
   void aProgramIsOneSession() throws Exception {
+    Result result = run(temporaryTable() + "; " + readSession());
+    if (has(Capability.SESSION)) {
+      assertThat(result.stderr()).isEmpty();
+      assertThat(result.rows(2)).containsExactly(List.of(new Value.Int(5)));
+    } else {
+      assertThat(result.stderr()).startsWith("SB-SQL-422");
+    }
+    assertThat(run(readSession()).exitCode()).as("its session is gone").isEqualTo(1);
+  }
+
+  @Test
+  void aTransactionSpansStatementsOrIsRefused() throws Exception {
     Result result =
         run(
-            "create table t (i int); %s; select n from mine; %s; insert into t values (1); rollback;"
-                    .formatted(temporaryTable(), begin())
-                + "%s; insert into t values (2); commit; select i from t".formatted(begin()));
-
-    assertThat(result.stderr()).isEmpty();
-    assertThat(result.rows(3)).containsExactly(List.of(new Value.Int(5)));
-    assertThat(result.rows(10)).containsExactly(List.of(new Value.Int(2)));
-    assertThat(run("select n from mine").exitCode())
-        .as("its temporary tables are gone")
-        .isEqualTo(1);
+            "create table t (i int); %1$s; insert into t values (1); rollback; %1$s; insert into t values (2); commit; select i from t"
+                .formatted(begin()));
+    if (has(Capability.TRANSACTIONS)) {
+      assertThat(result.stderr()).isEmpty();
+      assertThat(result.rows(8)).containsExactly(List.of(new Value.Int(2)));
+    } else {
+      assertThat(result.stderr()).startsWith("SB-SQL-422");
+      assertThat(rows("select i from t")).isEmpty();
+    }
   }
 
   @Test
   void whatIsNotCommittedAtTheEndIsRolledBackAndThatIsSaid() throws Exception {
+    if (!has(Capability.TRANSACTIONS)) {
+      return;
+    }
     assertThat(run("create table t (i int)").exitCode()).isZero();
 
     Result result =
         run("insert into t values (1); %s; insert into t values (2)".formatted(begin()));
 
     assertThat(result.exitCode()).as(result.stderr()).isZero();
-    if (tellsOpenTransaction()) {
-      assertThat(result.stderr()).contains("ended with an open transaction, which was rolled back");
-    }
+    assertThat(result.stderr().contains("ended with an open transaction, which was rolled back"))
+        .isEqualTo(has(Capability.OPEN_TRANSACTION_NOTICE));
     assertThat(rows("select i from t")).containsExactly(List.of(new Value.Int(1)));
   }
 
@@ -130,7 +159,11 @@ abstract class DatabaseContract {
 
     Result result =
         run(
-            "insert into t values (1); %s; insert into t values (2);\n".formatted(begin())
+            "insert into t values (1); %s;\n"
+                    .formatted(
+                        has(Capability.TRANSACTIONS)
+                            ? begin() + "; insert into t values (2)"
+                            : "select 1; select 2")
                 + "select i,\n  nope from t;\n insert into t values (3); commit");
 
     assertThat(result.exitCode()).isEqualTo(1);
@@ -139,6 +172,9 @@ abstract class DatabaseContract {
     Frame.StatementEnd failed = result.ends().getLast();
     assertThat(failed.error()).containsIgnoringCase("nope");
     assertThat(failed.sqlState()).isEqualTo(unknownColumnState());
+    assertThat(result.stderr().lines().findFirst().orElseThrow())
+        .containsIgnoringCase("nope")
+        .containsPattern("SQLSTATE:? " + unknownColumnState());
     String place = tellsPlace() ? "statement 4 failed at line 3, column 3: " : "statement 4 failed";
     assertThat(result.stderr())
         .startsWith("SB-SQL-422: " + place)

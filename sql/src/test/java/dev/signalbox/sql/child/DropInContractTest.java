@@ -4,15 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.core.sql.DialectOption;
 import dev.signalbox.sql.child.SqlChild.Result;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** H2, whose jar is on no class path: it lies in a directory of drivers. */
-class DropInContractTest extends DatabaseContract {
+class DropInContractTest extends DriverContract {
   @Override
   Setup setup() {
     return Setup.in(dir)
@@ -31,8 +33,25 @@ class DropInContractTest extends DatabaseContract {
   }
 
   @Override
-  String param(String name) {
-    return "'" + NASTY.replace("'", "''") + "'"; // There are none: the test is spared.
+  String trickyProgram() {
+    return "select $$a;b$$; select 2";
+  }
+
+  @Override
+  String typedValues() {
+    return """
+    false | BOOLEAN | false
+    1 | BIGINT | 1
+    1.50 | DECIMAL(3,2) | 1.50
+    1e3 | DECIMAL | 1000
+    date '2024-01-02' | DATE | "2024-01-02"
+    cast('2024-01-02 03:04:05' as timestamp) | TIMESTAMP | "2024-01-02T03:04:05"
+    json '{"a":1}' | JSON | {"a":1}
+    interval '1-2' year to month | INTERVAL | "P1Y2M"
+    array[array[1.5, null]] | DECIMAL(2,1)[][] | [[1.5,null]]
+    array[time '01:02:03.123456'] | TIME_NS[] | ["01:02:03.123456"]
+    row(1, array['a']) | STRUCT("C1" BIGINT, "C2" VARCHAR[]) | {"C1":1,"C2":["a"]}
+    """;
   }
 
   @Override
@@ -73,8 +92,8 @@ class DropInContractTest extends DatabaseContract {
   }
 
   @Override
-  boolean tellsOpenTransaction() {
-    return false;
+  Set<Capability> lacks() {
+    return Set.of(Capability.OPEN_TRANSACTION_NOTICE);
   }
 
   @Override
@@ -95,5 +114,28 @@ class DropInContractTest extends DatabaseContract {
             "SB-SQL-404: no driver for the data source h2:…: put the jar of a JDBC driver for"
                 + " \"jdbc:h2:\" into "
                 + dir);
+  }
+
+  @Test
+  void theUrlSelectsTheDialect() throws Exception {
+    String program = "select 1 // a; b\n; select 2";
+    assertThat(run(program).exitCode()).isEqualTo(1);
+    Result result =
+        setup().datasource("jdbc:h2:mem:;signalbox.dialect=snowflake;MODE=REGULAR").run(program);
+    assertThat(result.rows(2)).as(result.stderr()).containsExactly(List.of(new Value.Int(2)));
+    assertThat(Logins.ask(DialectOption.set("jdbc:h2:mem:", "nope"), ""))
+        .contains("SB-SQL-400", "unknown dialect", "bigquery");
+    assertThat(Logins.ask(DialectOption.set("sqlite::memory:", "spark"), "")).contains("built-in");
+  }
+
+  @Test
+  void aLongErrorEndsWithItsCauseAndWithoutThePassword() throws Exception {
+    Result result =
+        setup()
+            .datasource("jdbc:h2:mem:;PASSWORD=hunter2")
+            .run("call signal('45000', 'no hunter2' || repeat(char(10) || 'detail', 1000))");
+    assertThat(result.stderr())
+        .doesNotContain("hunter2")
+        .endsWith("\nSB-SQL-422: statement 1 failed at line 1: no *** (SQLSTATE 45000)\n");
   }
 }

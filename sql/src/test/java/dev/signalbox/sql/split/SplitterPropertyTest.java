@@ -59,6 +59,7 @@ class SplitterPropertyTest {
           switch (dialect) {
             case DUCKDB, POSTGRES -> "$q$" + word + "'$q$";
             case MYSQL, MARIADB, HIVE, SPARK, CLICKHOUSE -> "'\\'" + word + "'";
+            case BIGQUERY -> "'''it's" + word + "'''";
             case SNOWFLAKE -> "$$" + word + "'\"$$";
             case SQLITE, SQLSERVER -> "[" + word + "']";
             case ORACLE -> "q'{" + word + "'}'";
@@ -67,7 +68,8 @@ class SplitterPropertyTest {
       case 4 ->
           switch (dialect) {
             case DUCKDB, POSTGRES -> "E'\\'" + word + "'";
-            case MYSQL, MARIADB, SQLITE, HIVE, SPARK, CLICKHOUSE, GENERIC -> "`" + word + "`";
+            case MYSQL, MARIADB, SQLITE, HIVE, SPARK, CLICKHOUSE, BIGQUERY, GENERIC ->
+                "`" + word + "`";
             case TRINO, SNOWFLAKE, ORACLE, SQLSERVER -> "(1)";
           };
       default -> "y1";
@@ -82,7 +84,7 @@ class SplitterPropertyTest {
       case 3 ->
           switch (dialect) {
             case DUCKDB, POSTGRES, SPARK, SQLSERVER -> "/* /* ; */ ; */";
-            case MYSQL, MARIADB -> "# ;'\n";
+            case MYSQL, MARIADB, BIGQUERY -> "# ;'\n";
             case CLICKHOUSE, SNOWFLAKE -> "// it's;\n";
             case SQLITE, HIVE, TRINO, ORACLE, GENERIC -> "/* /* ; */";
           };

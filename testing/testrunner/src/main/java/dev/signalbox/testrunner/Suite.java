@@ -19,6 +19,7 @@ enum Suite {
   PLANTS("needs root, and runs the chaos test once for each planted bug"),
   PROXY("needs HAProxy, nginx and Chromium"),
   DATABASES("needs MySQL 8 and PgBouncer"),
+  WAREHOUSES("needs Trino, Spark and ClickHouse's engine"),
   DBT("needs root and Python, and installs dbt"),
   KEYCLOAK("downloads and starts Keycloak"),
   MONITORING("needs promtool"),

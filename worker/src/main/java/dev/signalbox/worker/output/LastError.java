@@ -3,6 +3,7 @@ package dev.signalbox.worker.output;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Bounds;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,19 +16,39 @@ final class LastError {
   private static final int BYTES_MAX = 2_048;
   private static final int CHARS_MAX = 300;
 
+  /** Leaves room for the task's name in the run's message. */
+  private static final int CODED_CHARS_MAX = 800;
+
+  /** The start of the line in which the tail begins. It may have the error's code. */
+  private final byte[] head = new byte[BYTES_MAX];
+
+  private int headSize;
   private final byte[] tail = new byte[BYTES_MAX];
   private int size;
 
   void add(MemorySegment bytes, long from, long count) {
     int taken = (int) Math.min(count, BYTES_MAX);
     makeRoom(taken);
+    drop(bytes, from, from + count - taken);
     MemorySegment.copy(bytes, JAVA_BYTE, from + count - taken, tail, size, taken);
     size += taken;
+  }
+
+  private void drop(MemorySegment bytes, long from, long to) {
+    long start = to;
+    while (start > from && bytes.get(JAVA_BYTE, start - 1) != '\n') {
+      start--;
+    }
+    headSize = start > from ? 0 : headSize;
+    int kept = (int) Math.min(to - start, BYTES_MAX - headSize);
+    MemorySegment.copy(bytes, JAVA_BYTE, start, head, headSize, kept);
+    headSize += kept;
   }
 
   private void makeRoom(int count) {
     int over = size + count - BYTES_MAX;
     if (over > 0) {
+      drop(MemorySegment.ofArray(tail), 0, over);
       System.arraycopy(tail, over, tail, 0, size - over);
       size -= over;
     }
@@ -38,7 +59,11 @@ final class LastError {
    * words, and is no quotation of SQL. Empty if there is none.
    */
   String line() {
-    String text = new String(Arrays.copyOf(tail, size), StandardCharsets.UTF_8);
+    byte[] bytes = Arrays.copyOf(head, headSize + size);
+    System.arraycopy(tail, 0, bytes, headSize, size);
+    int from =
+        ErrorCode.isCoded(new String(head, 0, headSize, StandardCharsets.UTF_8)) ? 0 : headSize;
+    String text = new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
     String last = "";
     String coded = "";
     for (String line : text.split("[\\r\\n]+", -1)) {
@@ -49,7 +74,13 @@ final class LastError {
               : last;
       coded = ErrorCode.isCoded(said) ? said : coded;
     }
-    String told = coded.isEmpty() ? last : coded;
-    return told.length() <= CHARS_MAX ? told : told.substring(0, CHARS_MAX - 1) + "…";
+    if (coded.isEmpty()) {
+      return last.length() <= CHARS_MAX ? last : last.substring(0, CHARS_MAX - 1) + "…";
+    }
+    // The end has the SQLSTATE, and often the cause after a long quotation.
+    return coded.length() <= CODED_CHARS_MAX
+        ? coded
+        : Bounds.cut(coded, CODED_CHARS_MAX - CHARS_MAX)
+            + coded.substring(coded.offsetByCodePoints(coded.length(), -CHARS_MAX / 2));
   }
 }

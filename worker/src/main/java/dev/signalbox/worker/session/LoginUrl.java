@@ -2,6 +2,7 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.sql.DialectOption;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,7 @@ public record LoginUrl(String url, List<String> secrets) {
    * @param sqlFlow writes MySQL's URLs as SQLFlow's images parse them
    */
   public static LoginUrl of(SourceLogin source, boolean sqlFlow) {
-    String url = Datasource.withoutJdbc(source.url());
+    String url = Datasource.withoutJdbc(DialectOption.remove(source.url()));
     String configuredPassword = source.password();
     Set<String> secrets = new TreeSet<>(List.of(configuredPassword));
     SECRET_SETTING.matcher(url).results().forEach(setting -> secrets.add(setting.group(1)));

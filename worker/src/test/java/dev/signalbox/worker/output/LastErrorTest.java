@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LastErrorTest {
@@ -39,5 +40,21 @@ class LastErrorTest {
   @Test
   void thePlaceBelowAnErrorIsNotTheError() {
     assertThat(after("ERROR: no x\nLINE 1: select x\n   ^\n")).isEqualTo("ERROR: no x");
+  }
+
+  @Test
+  void aLongCodedLineKeepsItsStartAndItsEnd() {
+    String text =
+        "earlier\nSB-SQL-422: cannot cast "
+            + "é".repeat(9_000)
+            + " to INT (SQLSTATE 22018)\n  1 | select\n";
+    for (String line : List.of(after(text), after(text.split("(?<=\\G(?s:.){10})", -1)))) {
+      assertThat(line)
+          .startsWith("SB-SQL-422: cannot cast éé")
+          .contains("…")
+          .endsWith("éé to INT (SQLSTATE 22018)")
+          .hasSizeLessThan(800);
+    }
+    assertThat(after(text, "later\n".repeat(500))).isEqualTo("later");
   }
 }

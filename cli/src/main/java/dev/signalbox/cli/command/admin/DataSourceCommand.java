@@ -12,6 +12,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
+import dev.signalbox.core.sql.DialectOption;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +40,7 @@ public final class DataSourceCommand extends CommandGroup {
     super(context);
   }
 
-  /** The options for logging in to the database. */
+  /** The options for connecting to the database. */
   static final class Login {
     @Option(names = "--user", paramLabel = "NAME", description = "Overrides the user in the URL.")
     String user = "";
@@ -49,6 +50,13 @@ public final class DataSourceCommand extends CommandGroup {
         paramLabel = "SECRET",
         description = "The secret with the password, in the same namespace.")
     String secret = "";
+
+    @Option(
+        names = "--dialect",
+        paramLabel = "NAME",
+        description =
+            "How to split programs for a drop-in driver, such as spark or bigquery. Default: detected.")
+    String dialect = "";
   }
 
   @Command(
@@ -74,7 +82,7 @@ public final class DataSourceCommand extends CommandGroup {
     var request =
         SetDataSourceRequest.newBuilder()
             .setName(namespace.job(context, name))
-            .setUrl(url)
+            .setUrl(DialectOption.set(url, login.dialect))
             .setUser(login.user)
             .setPasswordSecret(login.secret)
             .setAuthor(JobFiles.author(context));

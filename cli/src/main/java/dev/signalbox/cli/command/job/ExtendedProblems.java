@@ -62,7 +62,7 @@ final class ExtendedProblems {
         Optional<Dialect> known =
             sql.datasource().equals(Datasource.DEFAULT)
                 ? Optional.of(Dialect.DUCKDB)
-                : Dialect.named(Datasource.kind(sql.datasource()));
+                : Dialect.ofUrl(sql.datasource());
         known.ifPresent(dialect -> problems.addAll(ofTask(task.name(), sql.text(), dialect)));
       }
     }

@@ -183,7 +183,7 @@ public final class SqlCommand extends ClientCommand {
       return Dialect.DUCKDB;
     }
     return Datasource.isUrl(datasource)
-        ? Dialect.named(Datasource.kind(datasource)).orElse(Dialect.GENERIC)
+        ? Dialect.ofUrl(datasource).orElse(Dialect.GENERIC)
         : Dialect.GENERIC;
   }
 }

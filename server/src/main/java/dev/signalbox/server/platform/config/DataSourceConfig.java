@@ -2,7 +2,10 @@ package dev.signalbox.server.platform.config;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.sql.DialectOption;
+import dev.signalbox.sql.split.Dialect;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * A data source that programs can name.
@@ -24,7 +27,17 @@ public record DataSourceConfig(String url, String user, String password) {
       throw new IllegalArgumentException(
           "contains a password; set \"password: env:NAME\" or \"password: file:/PATH\" instead");
     }
-    return text;
+    return withDialect(text, "");
+  }
+
+  /** The URL carries the dialect, so that it reaches every place where the URL is used. */
+  static String withDialect(String url, String dialect) {
+    String result = DialectOption.set(url, dialect);
+    Optional<String> problem = Dialect.optionProblem(result);
+    if (problem.isPresent()) {
+      throw new IllegalArgumentException(problem.get());
+    }
+    return result;
   }
 
   static String passwordReference(String text) {

@@ -31,6 +31,7 @@ import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
 import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.server.service.secret.DataSources;
+import dev.signalbox.sql.split.Dialect;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,6 +111,10 @@ public record DataSourceService(
     }
     if (Datasource.isFile(url) && !Datasource.path(url).startsWith("/")) {
       throw invalid("the path of a database file must be absolute, as in duckdb:/data/dev.duckdb");
+    }
+    Optional<String> dialect = Dialect.optionProblem(url);
+    if (dialect.isPresent()) {
+      throw invalid("the URL " + dialect.get());
     }
     if (!source.user().matches("\\P{Cntrl}{0,256}")) {
       throw invalid("the user must be one line of at most 256 characters");

@@ -184,7 +184,7 @@ class SqlFlowTest {
       assertThat(answers.get(0).details())
           .startsWith(
               """
-              SB-SQL-422: statement 2 failed at line 2, column 8: Binder Error: Referenced column "nope" not found in FROM clause!
+              SB-SQL-422: statement 2 failed at line 2, column 8: Binder Error: Referenced column "nope" not found in FROM clause! (SQLSTATE 42000)
                 2 | select nope
                   |        ^
               """)

@@ -1,0 +1,179 @@
+package dev.signalbox.sql.database;
+
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.ColumnType.Field;
+import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.TypeNames;
+import dev.signalbox.sql.split.Dialect;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logical types of drop-in databases. Integers and floats have 64 bits, because databases
+ * disagree about the range of the smaller ones.
+ */
+final class JdbcTypes {
+  private static final int DEPTH_MAX = 16;
+  private static final Pattern NESTED =
+      Pattern.compile(
+          "(?is)(array|map|row|struct|tuple|nested|nullable|lowcardinality|simpleaggregatefunction)[(<](.*)[)>]");
+  private static final Pattern ARRAY_SUFFIX = Pattern.compile("(?s)(.*) ARRAY(?:\\[\\d+\\])?");
+  private static final Pattern QUOTED_FIELD = Pattern.compile("(?s)([\"`])(.*?)\\1[ :](.+)");
+  private static final Pattern TEMPORAL =
+      Pattern.compile(
+          "(?i)(time|timestamp|datetime)(?:64|_ntz)?(?:\\((\\d{1,2})?[, ]*('.*')?\\))?( with time zone)?");
+
+  private JdbcTypes() {}
+
+  static ColumnType of(ResultSetMetaData columns, int column, Dialect engine) throws SQLException {
+    ColumnType named = named(columns.getColumnTypeName(column), engine);
+    // These drivers have complete type names, and inexact JDBC types.
+    if (engine == Dialect.TRINO
+        || engine == Dialect.CLICKHOUSE
+        || named.id() == Id.UUID
+        || named.id() == Id.JSON) {
+      return named;
+    }
+    int type = columns.getColumnType(column);
+    if ((type == Types.DECIMAL || type == Types.NUMERIC)
+        && !"DECFLOAT".equals(columns.getColumnTypeName(column))) {
+      return ColumnType.decimal(columns.getPrecision(column), columns.getScale(column));
+    }
+    boolean nanos =
+        (type == Types.TIME || type == Types.TIMESTAMP)
+            && engine != Dialect.SPARK
+            && columns.getScale(column) > 6;
+    Id id =
+        switch (type) {
+          case Types.BOOLEAN, Types.BIT -> Id.BOOLEAN;
+          case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> Id.BIGINT;
+          case Types.REAL, Types.FLOAT, Types.DOUBLE -> Id.DOUBLE;
+          case Types.CHAR, Types.VARCHAR, Types.LONGVARCHAR, Types.CLOB -> Id.VARCHAR;
+          case Types.NCHAR, Types.NVARCHAR, Types.LONGNVARCHAR, Types.NCLOB -> Id.VARCHAR;
+          case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> Id.BLOB;
+          case Types.DATE -> Id.DATE;
+          case Types.TIME -> nanos ? Id.TIME_NS : Id.TIME;
+          case Types.TIME_WITH_TIMEZONE -> Id.TIMETZ;
+          case Types.TIMESTAMP -> nanos ? Id.TIMESTAMP_NS : Id.TIMESTAMP;
+          case Types.TIMESTAMP_WITH_TIMEZONE -> Id.TIMESTAMPTZ;
+          default -> Id.OTHER;
+        };
+    return (id == Id.OTHER || named.id() == Id.TIMESTAMPTZ) ? named : ColumnType.of(id);
+  }
+
+  /** What the name of a type says. JDBC describes the parts of nested types in no other way. */
+  static ColumnType named(@Nullable String name, Dialect engine) {
+    // Within nested values, Trino's driver drops the offsets and microseconds of times, and
+    // picoseconds.
+    return (name == null
+            || (engine == Dialect.TRINO
+                && name.matches(".*[(, ](time\\(([4-9]|\\d\\) with)|time(stamp)?\\(1\\d).*")))
+        ? ColumnType.of(Id.OTHER)
+        : parse(name, 0);
+  }
+
+  private static ColumnType parse(String name, int depth) {
+    if (depth > DEPTH_MAX) {
+      return ColumnType.of(Id.ANY);
+    }
+    Matcher suffix = ARRAY_SUFFIX.matcher(name);
+    if (suffix.matches()) {
+      return ColumnType.list(parse(suffix.group(1), depth + 1));
+    }
+    Matcher nested = NESTED.matcher(name);
+    if (!nested.matches()) {
+      return scalar(name);
+    }
+    List<String> parts = TypeNames.arguments(nested.group(2));
+    if (parts.isEmpty()) {
+      return ColumnType.of(Id.OTHER);
+    }
+    return switch (nested.group(1).toLowerCase(Locale.ROOT)) {
+      case "array" -> ColumnType.list(parse(parts.getLast(), depth + 1));
+      case "map" ->
+          ColumnType.map(parse(parts.getFirst(), depth + 1), parse(parts.getLast(), depth + 1));
+      case "row", "struct", "tuple" -> struct(parts, depth);
+      case "nested" -> ColumnType.list(struct(parts, depth));
+      default -> parse(parts.getLast(), depth + 1);
+    };
+  }
+
+  private static ColumnType struct(List<String> parts, int depth) {
+    return ColumnType.struct(parts.stream().map(part -> field(part, depth + 1)).toList());
+  }
+
+  /** Trino and Spark do not quote names, so a name ends where a known type begins. */
+  private static Field field(String text, int depth) {
+    Matcher quoted = QUOTED_FIELD.matcher(text);
+    if (quoted.matches()) {
+      return new Field(quoted.group(2), parse(quoted.group(3), depth));
+    }
+    Field field = new Field("", parse(text, depth));
+    for (int at = 0; at < text.length() && field.type().id() == Id.OTHER; at++) {
+      if (text.charAt(at) == ' ' || text.charAt(at) == ':') {
+        ColumnType type = parse(text.substring(at + 1), depth);
+        if (type.id() != Id.OTHER || field.name().isEmpty()) {
+          field = new Field(text.substring(0, at), type);
+        }
+      }
+    }
+    return field;
+  }
+
+  private static ColumnType scalar(String name) {
+    Matcher temporal = TEMPORAL.matcher(name);
+    if (temporal.matches()) {
+      return ColumnType.of(temporal(temporal));
+    }
+    String base =
+        name.replaceFirst("(?s)\\((\\d+(, ?\\d+)?|'.*)\\)$|(?<=^JSON)\\(.*", "")
+            .toUpperCase(Locale.ROOT);
+    if (base.equals("DECIMAL") || base.equals("NUMERIC")) {
+      return ColumnType.parse(name);
+    }
+    return ColumnType.of(
+        switch (base) {
+          case "BOOLEAN", "BOOL" -> Id.BOOLEAN;
+          case "TINYINT", "SMALLINT", "INTEGER", "INT", "BIGINT" -> Id.BIGINT;
+          case "INT8", "INT16", "INT32", "INT64", "UINT8", "UINT16", "UINT32" -> Id.BIGINT;
+          case "UINT64" -> Id.UBIGINT;
+          case "INT128", "INT256", "UINT128", "UINT256", "DECFLOAT" -> Id.DECIMAL;
+          case "REAL", "FLOAT", "DOUBLE", "DOUBLE PRECISION", "FLOAT32", "FLOAT64" -> Id.DOUBLE;
+          case "VARCHAR", "CHAR", "CHARACTER", "CHARACTER VARYING", "STRING" -> Id.VARCHAR;
+          case "FIXEDSTRING", "ENUM", "ENUM8", "ENUM16" -> Id.VARCHAR;
+          case "BINARY", "VARBINARY", "BINARY VARYING" -> Id.BLOB;
+          case "DATE", "DATE32" -> Id.DATE;
+          case "TIMESTAMPTZ", "DATETIMEOFFSET" -> Id.TIMESTAMPTZ;
+          case "INTERVAL DAY TO SECOND",
+              "INTERVAL YEAR TO MONTH",
+              "INTERVAL_DAY_TIME",
+              "INTERVAL_YEAR_MONTH" ->
+              Id.INTERVAL;
+          case "UUID" -> Id.UUID;
+          case "JSON" -> Id.JSON;
+          case "NULL", "UNKNOWN", "VOID", "NOTHING", "DYNAMIC" -> Id.ANY;
+          default -> base.matches("INTERVAL[A-Z]+") ? Id.INTERVAL : Id.OTHER;
+        });
+  }
+
+  private static Id temporal(Matcher name) {
+    int digits = name.group(2) == null ? 0 : Integer.parseInt(name.group(2));
+    boolean time = name.group(1).equalsIgnoreCase("time");
+    if (digits > 9) {
+      return Id.OTHER;
+    }
+    if (name.group(3) != null || name.group(4) != null) {
+      return time ? Id.TIMETZ : Id.TIMESTAMPTZ;
+    }
+    if (digits > 6) {
+      return time ? Id.TIME_NS : Id.TIMESTAMP_NS;
+    }
+    return time ? Id.TIME : Id.TIMESTAMP;
+  }
+}
