@@ -3,6 +3,8 @@ package dev.signalbox.ml.copy;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.run.CsvExport;
@@ -14,6 +16,7 @@ import dev.signalbox.sql.child.Copy;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.RefusedException;
 import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,19 +93,19 @@ public final class CopyTask implements Copy {
   }
 
   @Override
-  public long read(Database database, Statement query) throws SQLException, IOException {
+  public void read(Database database, Statement query) throws SQLException, IOException {
     Session source = session(database);
     if (target != null && PostgresPipe.supports(source) && isAlive(target)) {
       PostgresPipe direct = new PostgresPipe(source, target, context.order());
       if (direct.transfer(query.body().text())) {
         pipe = direct;
-        return direct.rows();
+        return;
       }
     }
     // A server may end a connection that is idle during a long query.
     closeTarget();
     try {
-      return spool(source, query.body().text());
+      spool(source, query.body().text());
     } catch (IOException e) {
       throw new ExtendedException(
           ErrorCode.COPY_FAILED,
@@ -129,11 +132,12 @@ public final class CopyTask implements Copy {
     return rows;
   }
 
-  private long spool(Session source, String query) throws SQLException, IOException {
+  private void spool(Session source, String query) throws SQLException, IOException {
     TypedRows all = newRows();
     source.query(
         query,
         result -> {
+          result.columns().forEach(column -> requireExact(source, column));
           all.begin(result.columns());
           while (result.next()) {
             source.checkCancelled();
@@ -156,7 +160,15 @@ public final class CopyTask implements Copy {
                             + " is read as text, because not all of its values are a "
                             + column.logicalType()
                             + "."));
-    return all.count();
+  }
+
+  private static void requireExact(Session source, Column column) {
+    if (Set.of(Dialect.MYSQL, Dialect.MARIADB).contains(source.database().dialect())
+        && column.logicalType().id() == ColumnType.Id.FLOAT) {
+      throw TableLoad.invalid(
+          "the database rounds the FLOAT column %1$s to six digits when it is read. Select CAST(%1$s AS DOUBLE) AS %1$s"
+              .formatted(column.name()));
+    }
   }
 
   private void load() throws SQLException, IOException, RefusedException, InterruptedException {
@@ -182,8 +194,8 @@ public final class CopyTask implements Copy {
     try (Database memory = context.databases().open(context.memory())) {
       spool(
           session(memory),
-          "select * from read_parquet('./"
-              + spec.load().replace("'", "''")
+          "select * from read_parquet('"
+              + file.toString().replaceAll("[*?\\[]", "[$0]").replace("'", "''")
               + "', hive_partitioning = false)");
     }
   }

@@ -46,9 +46,6 @@ final class CsvFile {
   private final CsvReader csv;
   private final char delimiter;
 
-  /** Quotes mean text, unless the file has them around everything. */
-  private boolean quotesAll;
-
   private CsvFile(CsvReader csv, char delimiter) {
     this.csv = csv;
     this.delimiter = delimiter;
@@ -89,7 +86,7 @@ final class CsvFile {
 
   private void read(TypedRows rows, Cancellation cancellation) throws IOException, SQLException {
     List<Field> header = next(true);
-    quotesAll = header.stream().allMatch(Field::quoted);
+
     List<Column> columns = columns(header);
     int width = columns.size();
     rows.begin(columns);
@@ -106,7 +103,7 @@ final class CsvFile {
                 + row.size()
                 + ". The first line must have the column names");
       }
-      quotesAll = quotesAll && row.stream().allMatch(field -> field.quoted() || field.isNull());
+
       List<Field> fields = row.subList(0, width);
       rows.add(
           fields.stream()
@@ -164,7 +161,7 @@ final class CsvFile {
           text);
     }
     // Where semicolons separate fields, 1.234 often means 1234.
-    if ((field.quoted() && !quotesAll) || (delimiter == ';' && GROUPED.matcher(text).matches())) {
+    if (field.quoted() || (delimiter == ';' && GROUPED.matcher(text).matches())) {
       return Value.Text.of(text);
     }
     Matcher number = NUMBER.matcher(text);

@@ -42,8 +42,8 @@ public interface Copy extends AutoCloseable {
   /** Refuses an unsuitable target, before any statement runs. */
   void check() throws RefusedException, InterruptedException;
 
-  /** Reads the rows of the program's last statement, and returns their number. */
-  long read(Database database, Statement query) throws SQLException, IOException;
+  /** Reads the rows of the program's last statement. */
+  void read(Database database, Statement query) throws SQLException, IOException;
 
   /**
    * Writes and commits. The source must be closed, because it may be the target too.

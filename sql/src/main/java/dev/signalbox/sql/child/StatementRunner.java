@@ -81,9 +81,7 @@ final class StatementRunner {
                   .run(
                       new Extension.Context(
                           database, statement, reader(statement), terminal, cancellation))
-              : (copy != null && number == copiedStatement)
-                  ? copy.read(database, statement)
-                  : execute(database, statement, reader(statement), cancellation);
+              : runPlain(statement);
       long took = System.nanoTime() - start;
       return new Ended(new Frame.StatementEnd(number, rows, took, "", ""), Optional.empty());
     } catch (ReadOnlyException e) {
@@ -103,6 +101,15 @@ final class StatementRunner {
       Failure failure = failure(e, statement);
       return cancelled ? cancelled(number, start) : failed(number, start, failure);
     }
+  }
+
+  private long runPlain(Statement statement) throws SQLException, IOException {
+    if (copy == null || statement.number() != copiedStatement) {
+      return execute(database, statement, reader(statement), cancellation);
+    }
+    copy.read(database, statement);
+    // The copy reports its rows when it has committed.
+    return -1;
   }
 
   /** Sets the extended statements of the text whose statements run next. */
