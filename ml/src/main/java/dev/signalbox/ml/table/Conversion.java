@@ -86,9 +86,12 @@ final class Conversion {
       case BLOB -> bytes(value);
       case DATE, TIMESTAMP, TIMESTAMPTZ ->
           Temporals.timestamp(text(value), type.id(), limit, product);
-      case TIMESTAMP_NS -> Temporals.timestamp(text(value), type.id(), 9, product);
+      case TIMESTAMP_NS ->
+          Temporals.timestamp(
+              text(value), type.id(), product == Product.DUCKDB ? 9 : limit, product);
       case TIME, TIMETZ -> Temporals.time(text(value), type.id(), limit, product);
-      case TIME_NS -> Temporals.time(text(value), type.id(), 9, product);
+      case TIME_NS ->
+          Temporals.time(text(value), type.id(), product == Product.DUCKDB ? 9 : limit, product);
       case INTERVAL -> Temporals.interval(text(value), limit, product);
       case LIST, STRUCT, MAP -> nested(value, type, limit);
       case VARCHAR -> limited(text(value), limit);

@@ -2,7 +2,8 @@ package dev.signalbox.cli.command.job;
 
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Datasource;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile.Result.Good;
 import dev.signalbox.sql.lineage.TableUse;
@@ -42,11 +43,17 @@ final class AfterHints {
             if (task.action() instanceof Action.Sql sql) {
               // Only servers know what kind of database a name stands for.
               TableUse use =
-                  TableUse.of(
-                      sql.text(),
-                      Dialect.named(Datasource.kind(sql.datasource())).orElse(Dialect.DUCKDB));
+                  TableUse.of(sql.text(), Dialect.ofUrl(sql.datasource()).orElse(Dialect.DUCKDB));
               index(readers, sql.datasource(), use.reads(), name);
               index(writers, sql.datasource(), use.writes(), name);
+              CopySpec copy = task.get(TaskOption.COPY);
+              if (!copy.table().isEmpty()) {
+                index(
+                    writers,
+                    copy.datasource(),
+                    TableUse.of("delete from " + copy.table(), Dialect.DUCKDB).writes(),
+                    name);
+              }
             }
           }
         });

@@ -56,7 +56,10 @@ public record RunChains(DataSources sources, DefaultEngines engines, SharedValue
   private List<TaskSpec> expand(TaskSpec task, JobSpec job, List<Problem> problems) {
     Action.Sql sql = (Action.Sql) task.action();
     String source = SourceLogin.expected(task, job, values).url();
-    Dialect dialect = Dialect.named(sources.kind(source)).orElse(Dialect.GENERIC);
+    Dialect dialect =
+        Dialect.ofUrl(sources.url(source))
+            .or(() -> Dialect.named(sources.kind(source)))
+            .orElse(Dialect.GENERIC);
     try {
       Optional<RunProgram> program = RunProgram.of(sql.text(), dialect);
       if (program.isEmpty()) {
