@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pointsOf, tickLabel } from '../src/sql/series.js';
-import { textOf } from '../src/sql/values.js';
+import { conversionOf, kindsOf, textOf } from '../src/sql/values.js';
 
 const cell = (value) =>
   value === null ? { null: true } : typeof value === 'number' ? { double: value } : { string: value };
@@ -15,6 +15,14 @@ function chart(names, rows) {
   const series = points.series.map(({ name, values }) => [name, ...points.xs.map((_, at) => textOf(values[at] ?? {}))]);
   return { ...points, series };
 }
+
+test('the logical type decides the kind of a column, and whether it is reported as text', () => {
+  const types = ['DECIMAL(9,2)', 'DATE', 'BIGINT[]', 'OTHER[]', 'MAP(DATE, DATE)', undefined];
+  const columns = types.map((logicalType) => ({ logicalType }));
+  assert.deepEqual(kindsOf(columns, []), ['number', 'time', 'text', 'text', 'text', 'text']);
+  assert.deepEqual(columns.map(conversionOf), ['', '', '', 'as text', 'as JSON text', '']);
+  assert.deepEqual(kindsOf([{ logicalType: 'ANY' }], [{ values: [cell(1)] }]), ['number']);
+});
 
 test('each numeric column is a series with its exact values, in the order of the axis', () => {
   const { xs, series, notes } = chart(

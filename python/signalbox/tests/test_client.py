@@ -242,9 +242,23 @@ def test_assets_that_cannot_be_sent_are_rejected(client, tmp_path):
         client.submit_job(job)
     with pytest.raises(errors.InvalidRequest, match="a.txt is not a file"):
         client.submit_job(file)
-    (tmp_path / "a.txt").write_bytes(bytes(2 << 20))
-    with pytest.raises(errors.LimitExceeded, match="signalbox job apply"):
+    with open(tmp_path / "a.txt", "wb") as sparse:
+        sparse.truncate(17 << 30)
+    with pytest.raises(errors.LimitExceeded, match="16 GiB"):
         client.submit_job(file)
+    (tmp_path / "a.txt").unlink()
+    with pytest.raises(errors.LimitExceeded, match="a.j2, templates exceed"):
+        client.submit_job(job, assets={"a.j2": bytes(2 << 20)})
+
+
+def test_large_and_many_assets_are_uploaded(client):
+    assets = {f"d/{n}": "x" for n in range(300)} | {
+        "d/größe": bytes(3_000_000),
+        "z.j2": "{{ 6 * 7 }}",
+    }
+    job = {"assets": ["d", "z.j2"], "script": "cat d/* | wc -c; cat z"}
+
+    assert texts(client.submit_job(job, assets=assets).logs()) == ["3000300", "42"]
 
 
 def test_artifacts_are_listed_read_and_downloaded(client, tmp_path):

@@ -255,6 +255,25 @@ def test_files_are_sent_with_sql_and_jobs(kernel, directory):
         assert "from-the-file" in kernel.run(code).html.text
 
 
+def test_a_large_file_is_filtered_by_a_list_into_native_types(kernel, directory):
+    (directory / "large.tsv").write_text("".join(f"A{n}\t{'x' * 90}\n" for n in range(20_000)))
+    kernel.run("skus = ['A12', 'A19999']")
+    kernel.run(
+        "%%signalbox -p wanted=$skus -o found --native\nSELECT {n: count(*)} AS s"
+        " FROM 'large.tsv' t(sku) WHERE sku IN getvariable('wanted')"
+    )
+
+    assert kernel.run("print(found.s[0]['n'])").printed == "2\n"
+
+
+def test_a_frame_is_uploaded(kernel):
+    kernel.run("import pandas; sales = pandas.DataFrame({'n': [1000, 234]})")
+    kernel.run("%signalbox --upload sales from_notebook")
+    kernel.run("%signalbox --upload sales from_notebook --mode replace")
+
+    assert "1234" in kernel.run("%%signalbox\nSELECT sum(n) FROM from_notebook").html.texts
+
+
 def test_a_pattern_reads_all_of_its_local_matches(kernel, directory):
     (directory / "jan.csv").write_text("n\n1000\n")
     (directory / "feb.csv").write_text("n\n234\n")

@@ -1,5 +1,6 @@
 """SQL results from a real server: their types, and that they are whole or an error."""
 
+import pickle
 from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from uuid import UUID
@@ -189,6 +190,16 @@ def test_statement_that_fails_halfway_gives_no_table(client):
         run.to_pandas()
     with pytest.raises(errors.RunFailed, match="halfway"):
         list(run.rows())
+
+
+def test_failure_has_its_sql_state(client):
+    execution = client.execute("CREATE TEMP TABLE t (a INT UNIQUE); INSERT INTO t VALUES (1), (1)")
+    run = execution.run
+
+    for read in (run.wait, run.to_pandas, lambda: list(run.rows()), lambda: list(execution)):
+        with pytest.raises(errors.RunFailed) as raised:
+            read()
+        assert pickle.loads(pickle.dumps(raised.value)).sql_state.startswith("23")
 
 
 def test_cancelled_run_gives_no_table(client):

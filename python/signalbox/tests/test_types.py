@@ -144,12 +144,52 @@ def test_conversion_to_text_is_reported(client, method):
         "SELECT {a: 1} AS s, [INTERVAL 1 DAY] AS i, '101'::BIT AS b, 'x', uuid(), '1'::JSON, NULL"
     )
 
+    def first_row(found):
+        return next(found) if method == "rows" else pl.DataFrame(found).row(0)
+
     with pytest.warns(ConversionWarning) as warned:
-        found = getattr(run, method)()
-        row = next(found) if method == "rows" else pl.DataFrame(found).row(0)
+        row = first_row(getattr(run, method)())
 
     assert row[:3] == ('{"a":1}', ["P1D"], "101")
     assert [str(each.message).split("'")[1] for each in warned] == ["s", "i", "b"]
+
+
+def test_sqlite_columns_have_the_types_of_their_values(client):
+    run = client.submit_sql(
+        """CREATE TABLE t (b BOOLEAN, n NUMERIC, i INT, s TEXT, d DATE, mixed INT);
+        INSERT INTO t VALUES (1, NULL, 1, '007', '2026-01-31', 1), (0, 2, 2.5, '1', NULL, '0x10');
+        SELECT b, n * 2, i, s, count(*) OVER () FROM t; SELECT d FROM t; SELECT mixed FROM t""",
+        data_source="sqlite::memory:",
+    )
+    numbers, dates, mixed = run.results()
+
+    assert numbers.to_polars().dtypes == [pl.Boolean, pl.Int64, pl.Float64, pl.String, pl.Int64]
+    assert numbers.to_polars().rows() == list(run.rows(statement=3))
+    assert dates.to_polars().rows() == list(run.rows(statement=4))
+    with pytest.warns(ConversionWarning, match="'mixed' is text"):
+        assert mixed.to_pandas().mixed.tolist() == ["1", "0x10"]
+
+
+@pytest.mark.parametrize(
+    ("values", "given", "expected"),
+    [
+        ("['A1', 'A12', 'B''7']", ["A12", "B'7"], ["A12", "B'7"]),
+        ("[1, 12, -7]", np.array([12, -7]), [12, -7]),
+        ("['a']", [], []),
+    ],
+)
+def test_list_parameter_matches_its_elements(client, values, given, expected):
+    sql = f"FROM unnest({values}) t(v) WHERE v IN getvariable('given')"
+    run = client.submit_sql(sql, params={"given": given})
+
+    assert [value for (value,) in run.rows()] == expected
+    assert list(run.info().params) == ["given"]
+
+
+def test_list_parameter_is_still_json_and_text_stays_text(client):
+    sql = """SELECT from_json(getvariable('a'), '["TEXT"]'), getvariable('b')"""
+
+    assert list(client.submit_sql(sql, params={"a": ["x"], "b": "[1]"}).rows()) == [(["x"], "[1]")]
 
 
 def text_result(column, values):

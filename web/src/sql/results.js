@@ -10,7 +10,7 @@ import { html } from '../core/html.js';
 import { useQuery } from '../core/query.js';
 import { Chart } from './chart.js';
 import { isPicture, Picture } from './picture.js';
-import { kindsOf, textOf } from './values.js';
+import { conversionOf, kindsOf, textOf } from './values.js';
 
 const PAGE_ROWS = 100;
 const CELL_CHARS_MAX = 160;
@@ -54,8 +54,8 @@ function Rows({ source: { run, task, attempt }, result, growing }) {
     return html`<div class="table data" tabindex="0"><table>
         <thead><tr>
           ${columns.map(
-            ({ name, type }, at) => html`<th scope="col" class=${kinds[at]}>
-            ${name}<small>${type}</small>
+            (column, at) => html`<th scope="col" class=${kinds[at]}>
+            ${column.name}<small title=${column.logicalType}>${`${column.type ?? ''} ${conversionOf(column)}`.trim()}</small>
           </th>`,
           )}
         </tr></thead>

@@ -1,6 +1,9 @@
 // The typed values of result rows.
 import { decodeBase64 } from '../core/format.js';
 
+const NUMBER_TYPE = /^(U?(TINYINT|SMALLINT|INTEGER|BIGINT)|FLOAT|DOUBLE|DECIMAL[(\d,)]*)$/;
+const TIME_TYPE = /^(DATE|TIMESTAMP\w*)$/;
+
 /**
  * @param {Api.Value} value
  * @returns {string}
@@ -26,12 +29,23 @@ export function numberOf(value = {}) {
 }
 
 /**
- * The kind of each column, judged by its first value that is not NULL.
+ * Says so if the values of a column are converted to text.
+ * @param {Api.Column} column
+ */
+export function conversionOf({ logicalType = '' }) {
+  if (/^(STRUCT|MAP)\(/.test(logicalType)) return 'as JSON text';
+  return logicalType.startsWith('OTHER') ? 'as text' : '';
+}
+
+/**
+ * The kind of each column, by its logical type or else by its first value that is not NULL.
  * @param {Api.Column[]} columns
  * @param {Api.Row[]} rows
  */
 export const kindsOf = (columns, rows) =>
-  columns.map((_, at) => {
+  columns.map(({ logicalType = '' }, at) => {
+    if (NUMBER_TYPE.test(logicalType)) return 'number';
+    if (TIME_TYPE.test(logicalType)) return 'time';
     const value = rows.find((row) => !row.values?.[at]?.null)?.values?.[at];
     return isNumber(value) ? 'number' : (value?.date ?? value?.timestamp ?? value?.timestampTz) ? 'time' : 'text';
   });

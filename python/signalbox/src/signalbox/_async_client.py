@@ -2,18 +2,28 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
 from collections.abc import Mapping, Sequence
 from datetime import date
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from signalbox import _artifacts, _convert, _operations, _repair, _requests, _results, _steps
+from signalbox import (
+    _artifacts,
+    _convert,
+    _failures,
+    _operations,
+    _repair,
+    _requests,
+    _results,
+    _steps,
+    _submissions,
+)
 from signalbox._repair import BackfillOptions, RetryOptions
 from signalbox._requests import Assets, Document, RunOptions, Seconds
 from signalbox._results import Result
 from signalbox._steps import AsyncStream
+from signalbox._submissions import Mode
 from signalbox.events import Event, LogLine, Page
 from signalbox.models import (
     Artifact,
@@ -37,10 +47,38 @@ class AsyncClient(_operations.ClientBase):
     """A client of one cluster. It fails over between the servers, and tasks may share it."""
 
     async def submit_sql(
-        self, text: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+        self,
+        text: str,
+        *,
+        data_source: str | None = None,
+        into: Mapping[str, object] | None = None,
+        **options: Unpack[RunOptions],
     ) -> AsyncRun:
-        """Submits a SQL program. Returns when the submission is durable."""
-        return await self._submit(_requests.sql(self.namespace, text, data_source, options))
+        """Submits a SQL program. Returns when the submission is durable.
+
+        `into` writes the last result to a table or an artifact, like that key of a job file.
+        """
+        steps = _submissions.sql(self._link, self.namespace, text, data_source, options, into)
+        return AsyncRun(await _steps.run_async(steps))
+
+    async def upload(
+        self,
+        frame: object,
+        table: str,
+        *,
+        data_source: str | None = None,
+        mode: Mode = "append",
+        keys: str | Sequence[str] | None = None,
+        atomic: bool = True,
+        **options: Unpack[RunOptions],
+    ) -> AsyncRun:
+        """Writes a pandas, Polars or Arrow table to a database, and waits for the run's success.
+
+        A missing table is created. The mode "merge" matches rows by the columns in `keys`.
+        """
+        into = _submissions.target(table, data_source, mode, keys, atomic)
+        steps = _submissions.upload(self._link, self.namespace, frame, into, options)
+        return AsyncRun(await _steps.run_async(steps))
 
     async def submit_command(
         self,
@@ -61,8 +99,8 @@ class AsyncClient(_operations.ClientBase):
         A file is sent with the assets that it names. Otherwise `assets` maps their names to their
         content or their `Path`.
         """
-        request = await asyncio.to_thread(_requests.job, self.namespace, document, assets, options)
-        return await self._submit(request)
+        steps = _submissions.job(self._link, self.namespace, document, assets, options)
+        return AsyncRun(await _steps.run_async(steps))
 
     async def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> AsyncRun:
         """Starts a run of a registered job."""
@@ -114,8 +152,9 @@ class AsyncClient(_operations.ClientBase):
         self, sql: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
     ) -> AsyncExecution:
         """Streams the events of a SQL program, which is submitted when the iteration begins."""
-        request = _requests.sql(self.namespace, sql, data_source, options)
-        return AsyncExecution(_operations.submit(self._link, request))
+        return AsyncExecution(
+            _submissions.sql(self._link, self.namespace, sql, data_source, options)
+        )
 
     def changes(self, after: int = 0) -> AsyncStream[Changes]:
         """Streams what changes in the cluster, without end. The first message comes at once."""
@@ -160,7 +199,8 @@ class AsyncRun(_operations.RunBase):
 
     async def wait(self, timeout: Seconds | None = None, check: bool = True) -> Status:
         """Waits for the end. Raises `WaitTimeout`, and with `check` `RunFailed` or `RunCancelled`."""
-        return await _steps.run_async(_operations.wait(self._handle, timeout, check))
+        steps = _operations.wait(self._handle, timeout, check)
+        return await _steps.run_async(_failures.with_sql_state(self._handle, steps))
 
     async def cancel(self, reason: str = "") -> None:
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
@@ -259,4 +299,4 @@ class AsyncExecution(AsyncStream[Event]):
         handle = yield from submission
         self.run = AsyncRun(handle)
         yield _steps.Emit((), handle.token)
-        yield from _operations.execute(handle)
+        yield from _failures.with_sql_state(handle, _operations.execute(handle))

@@ -8,11 +8,22 @@ from datetime import date
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from signalbox import _artifacts, _convert, _operations, _repair, _requests, _results, _steps
+from signalbox import (
+    _artifacts,
+    _convert,
+    _failures,
+    _operations,
+    _repair,
+    _requests,
+    _results,
+    _steps,
+    _submissions,
+)
 from signalbox._repair import BackfillOptions, RetryOptions
 from signalbox._requests import Assets, Document, RunOptions, Seconds
 from signalbox._results import Result
 from signalbox._steps import Stream
+from signalbox._submissions import Mode
 from signalbox.events import Event, LogLine, Page
 from signalbox.models import (
     Artifact,
@@ -36,10 +47,38 @@ class Client(_operations.ClientBase):
     """A client of one cluster. It fails over between the servers, and threads may share it."""
 
     def submit_sql(
-        self, text: str, *, data_source: str | None = None, **options: Unpack[RunOptions]
+        self,
+        text: str,
+        *,
+        data_source: str | None = None,
+        into: Mapping[str, object] | None = None,
+        **options: Unpack[RunOptions],
     ) -> Run:
-        """Submits a SQL program. Returns when the submission is durable."""
-        return self._submit(_requests.sql(self.namespace, text, data_source, options))
+        """Submits a SQL program. Returns when the submission is durable.
+
+        `into` writes the last result to a table or an artifact, like that key of a job file.
+        """
+        steps = _submissions.sql(self._link, self.namespace, text, data_source, options, into)
+        return Run(_steps.run(steps))
+
+    def upload(
+        self,
+        frame: object,
+        table: str,
+        *,
+        data_source: str | None = None,
+        mode: Mode = "append",
+        keys: str | Sequence[str] | None = None,
+        atomic: bool = True,
+        **options: Unpack[RunOptions],
+    ) -> Run:
+        """Writes a pandas, Polars or Arrow table to a database, and waits for the run's success.
+
+        A missing table is created. The mode "merge" matches rows by the columns in `keys`.
+        """
+        into = _submissions.target(table, data_source, mode, keys, atomic)
+        steps = _submissions.upload(self._link, self.namespace, frame, into, options)
+        return Run(_steps.run(steps))
 
     def submit_command(
         self,
@@ -60,7 +99,8 @@ class Client(_operations.ClientBase):
         A file is sent with the assets that it names. Otherwise `assets` maps their names to their
         content or their `Path`.
         """
-        return self._submit(_requests.job(self.namespace, document, assets, options))
+        steps = _submissions.job(self._link, self.namespace, document, assets, options)
+        return Run(_steps.run(steps))
 
     def run_job(self, job: str, /, **options: Unpack[RunOptions]) -> Run:
         """Starts a run of a registered job."""
@@ -155,7 +195,8 @@ class Run(_operations.RunBase):
 
     def wait(self, timeout: Seconds | None = None, check: bool = True) -> Status:
         """Waits for the end. Raises `WaitTimeout`, and with `check` `RunFailed` or `RunCancelled`."""
-        return _steps.run(_operations.wait(self._handle, timeout, check))
+        steps = _operations.wait(self._handle, timeout, check)
+        return _steps.run(_failures.with_sql_state(self._handle, steps))
 
     def cancel(self, reason: str = "") -> None:
         """Cancels the run, unless it has ended. It does not wait for the tasks to stop."""
@@ -241,5 +282,6 @@ class Execution(Stream[Event]):
     """The events of `Client.execute`."""
 
     def __init__(self, run: Run) -> None:
-        super().__init__(_operations.execute(run._handle), run.token)
+        steps = _failures.with_sql_state(run._handle, _operations.execute(run._handle))
+        super().__init__(steps, run.token)
         self.run = run

@@ -5,22 +5,18 @@ import math
 import numbers
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta
 from pathlib import Path
 from typing import Any, TypedDict
 
-from signalbox import _api
-from signalbox.errors import InvalidRequest, LimitExceeded
+from signalbox import _api, _projects
+from signalbox.errors import InvalidRequest
 from signalbox.task import _format, _plain
 
 Seconds = float | timedelta
 Document = str | Mapping[str, Any] | os.PathLike[str]
 Assets = Mapping[str, bytes | str | os.PathLike[str]]
-
-_ASSET_BYTES_MAX = 1 << 20
-_ASSET_COUNT_MAX = 256
-_ASSETS_KEY = re.compile(r"""(^|[{,])\s*["']?assets["']?\s*:""", re.MULTILINE)
 
 
 class RunOptions(TypedDict, total=False):
@@ -78,6 +74,16 @@ def as_text(name: str, value: object) -> str:
     except (TypeError, ValueError) as error:
         raise InvalidRequest("SB-REQUEST-400", f"cannot send {name!r}: {error}") from None
     raise InvalidRequest("SB-REQUEST-400", f"the value of {name!r} is {value}; omit it")
+
+
+def is_list(value: object) -> bool:
+    """Whether SQL gets the parameter as a list. A list that contains mappings is JSON text."""
+
+    def has_mapping(item: object) -> bool:
+        return any(map(has_mapping, item)) if isinstance(item, list) else isinstance(item, dict)
+
+    plain = _plain(value)
+    return isinstance(plain, list) and not has_mapping(plain)
 
 
 def texts(argument: str, values: Mapping[str, object] | None) -> dict[str, str]:
@@ -166,27 +172,26 @@ def registered(namespace: str, job: str, options: RunOptions) -> Any:
     return _api.message("RunRequest")(job=full_name(namespace, job), **_fields(namespace, options))
 
 
-def job(namespace: str, document: Document, assets: Assets | None, options: RunOptions) -> Any:
-    name, files = "job", None
-    try:
-        if isinstance(document, os.PathLike):
-            path = Path(document)
-            name, text = _as_name(path.stem, name), path.read_text("utf-8-sig")
-            if assets is None:
-                assets = _declared_assets(text, path.parent)
-        elif isinstance(document, str):
-            text = document
-            if re.fullmatch(r"[^\s:]+\.(ya?ml|json)", text):
-                raise InvalidRequest(
-                    "SB-REQUEST-400", f"a str is the text of a job; for a file, pass Path({text!r})"
-                )
-        else:
-            _expect("document", document, Mapping, "a str, a mapping or a Path")
-            text = as_text("document", document)
-        files = _read_assets(assets or {})
-    except (OSError, UnicodeDecodeError) as error:
-        raise InvalidRequest("SB-REQUEST-400", f"cannot read the job's files: {error}") from None
-    return _document(namespace, {"text": text, "name": name, "assets": files}, options)
+def job(
+    namespace: str, document: Document, assets: Assets | None, options: RunOptions
+) -> tuple[Any, Assets]:
+    """The request, and the assets that must be attached to it."""
+    name = "job"
+    if isinstance(document, os.PathLike):
+        path = Path(document)
+        name, text = _as_name(path.stem, name), path.read_text("utf-8-sig")
+        if assets is None:
+            assets = _projects.declared_assets(text, path.parent)
+    elif isinstance(document, str):
+        text = document
+        if re.fullmatch(r"[^\s:]+\.(ya?ml|json)", text):
+            raise InvalidRequest(
+                "SB-REQUEST-400", f"a str is the text of a job; for a file, pass Path({text!r})"
+            )
+    else:
+        _expect("document", document, Mapping, "a str, a mapping or a Path")
+        text = as_text("document", document)
+    return _document(namespace, {"text": text, "name": name}, options), assets or {}
 
 
 def _document(namespace: str, document: dict[str, Any], options: RunOptions) -> Any:
@@ -197,71 +202,3 @@ def _document(namespace: str, document: dict[str, Any], options: RunOptions) -> 
 
 def _as_name(text: str, otherwise: str) -> str:
     return re.sub(r"[^A-Za-z0-9_-]+", "-", text).strip("-_")[:60] or otherwise
-
-
-def _declared_assets(text: str, directory: Path) -> Assets:
-    """The files that a job file names. The server reports what is wrong with the text."""
-    declared = _parse(text).get("assets") if _ASSETS_KEY.search(text) else None
-    if isinstance(declared, dict) and isinstance(declared.get("paths"), list):
-        raise InvalidRequest(
-            "SB-REQUEST-400",
-            "the Python client does not read `assets: {root, paths}`; register the job with"
-            " `signalbox job apply`, and start it with run_job()",
-        )
-    if isinstance(declared, str):
-        declared = [declared]
-    if not isinstance(declared, list):
-        return {}
-    for name in declared:
-        if os.path.isabs(str(name)) or ".." in Path(str(name)).parts:
-            raise InvalidRequest(
-                "SB-REQUEST-400", f"the asset {name!r} is outside the job file's directory"
-            )
-    return {str(name): directory / str(name) for name in declared}
-
-
-def _parse(text: str) -> dict[str, Any]:
-    try:
-        parsed = json.loads(text)
-    except ValueError:
-        try:
-            import yaml
-        except ImportError:
-            raise InvalidRequest(
-                "SB-REQUEST-400",
-                "finding the assets of a YAML file needs PyYAML; pip install PyYAML, or pass"
-                " the files as assets={name: Path}",
-            ) from None
-        try:
-            parsed = yaml.load(text, yaml.BaseLoader)  # It builds only str, list and dict.
-        except yaml.YAMLError:
-            return {}
-    return parsed if isinstance(parsed, dict) else {}
-
-
-def _read_assets(assets: Assets) -> dict[str, bytes]:
-    files: dict[str, bytes] = {}
-    for name, content in _asset_contents(assets):
-        files[name] = content
-        if len(files) > _ASSET_COUNT_MAX or sum(map(len, files.values())) > _ASSET_BYTES_MAX:
-            raise LimitExceeded(
-                "SB-PYTHON-413",
-                f"the Python client sends at most {_ASSET_COUNT_MAX} assets of 1 MiB in total, and"
-                f" {name!r} exceeds that; register the job with `signalbox job apply`, and start it"
-                " with run_job()",
-            )
-    return files
-
-
-def _asset_contents(assets: Assets) -> Iterator[tuple[str, bytes]]:
-    for name, source in assets.items():
-        if isinstance(source, (str, bytes)):
-            yield name, source.encode() if isinstance(source, str) else source
-        elif Path(source).is_dir():
-            children = sorted(Path(source).iterdir())
-            yield from _asset_contents({f"{name}/{child.name}": child for child in children})
-        elif Path(source).is_file():
-            with open(source, "rb") as file:
-                yield Path(name).as_posix(), file.read(_ASSET_BYTES_MAX + 1)
-        else:
-            raise InvalidRequest("SB-REQUEST-400", f"the asset {os.fspath(source)} is not a file")

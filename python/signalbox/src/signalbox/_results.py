@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from signalbox import _convert, _operations, _tables, _types, _values
+from signalbox import _convert, _failures, _operations, _tables, _types, _values
 from signalbox._operations import Cursor, Handle
 from signalbox._steps import Blocking, Emit, Steps
 from signalbox.errors import IncompleteResult, InvalidRequest, NotFound
@@ -118,7 +118,7 @@ class _Collector:
 
     def verify(self, cursor: Cursor) -> Steps[None]:
         """Raises unless the results are complete. The cursor is at the run's end."""
-        _operations.check(self._run, cursor.status)
+        yield from _failures.check(self._run, cursor.status)
         if any(attempt.loss for attempt in self.attempts.values()):
             for task in (yield from _operations.get(self._run)).tasks:
                 attempt = self.attempts.get(task.name)

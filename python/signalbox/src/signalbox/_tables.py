@@ -5,14 +5,17 @@ from __future__ import annotations
 import importlib
 from collections.abc import Sequence
 from contextlib import suppress
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from signalbox import _types, _values
+from signalbox.errors import InvalidRequest
 from signalbox.events import Column
 
 if TYPE_CHECKING:
     from signalbox._columns import ColumnData
 
+_ROW_GROUP_BYTES = 32 << 20
 _PANDAS_PARSERS: _values.Parsers = {**_types.NATIVE_PARSERS, "decimal": float}
 
 
@@ -94,3 +97,44 @@ def to_polars(columns: Sequence[Column], responses: Sequence[Any], native: bool)
             unique = f"{name}_{count}"
         names.append(unique)
     return polars.from_arrow(table.rename_columns(names))
+
+
+def write_parquet(frame: Any, file: Path) -> None:
+    pa = require("pyarrow")
+    try:
+        table = _as_table(pa, frame)
+        names = [name.lower() for name in table.column_names]
+        if not names or "" in names or len(set(names)) < len(names):
+            raise ValueError("it needs columns with names that differ in more than case")
+        for field in table.schema:
+            _check_storable(pa, field.name, field.type)
+        # The task that loads the file holds a row group in memory.
+        rows = max(1, min(100_000, len(table) * _ROW_GROUP_BYTES // max(1, table.nbytes)))
+        require("pyarrow.parquet").write_table(table, file, row_group_size=rows)
+    except (pa.ArrowException, ValueError, TypeError, OverflowError) as error:
+        raise InvalidRequest("SB-REQUEST-400", f"cannot upload the frame: {error}") from None
+
+
+def _as_table(pa: Any, frame: Any) -> Any:
+    if hasattr(type(frame), "itertuples"):  # pandas, whose named index holds data.
+        named = [name for name in frame.index.names if name is not None]
+        return pa.Table.from_pandas(frame.reset_index(named), preserve_index=False)
+    if hasattr(frame, "to_arrow"):
+        frame = frame.to_arrow()
+    if not hasattr(frame, "__arrow_c_stream__"):
+        raise TypeError(f"{type(frame).__name__} is not a pandas, Polars or Arrow table")
+    return pa.table(frame)
+
+
+def _check_storable(pa: Any, name: str, kind: Any) -> None:
+    """Rejects the types that would silently become plain integers or floats."""
+    if (
+        pa.types.is_duration(kind)
+        or (pa.types.is_decimal(kind) and kind.precision > 38)
+        or getattr(kind, "extension_name", "").startswith("pandas.")
+    ):
+        raise TypeError(f"column {name!r} has the type {kind}; convert it to a number or text")
+    if pa.types.is_dictionary(kind):
+        _check_storable(pa, name, kind.value_type)
+    for at in range(kind.num_fields):
+        _check_storable(pa, name, kind.field(at).type)

@@ -70,6 +70,9 @@ class RunError(SignalboxError):
 class RunFailed(RunError):
     """The run ended in the state FAILED."""
 
+    sql_state: str = ""
+    """The SQLSTATE of the statement that failed, such as 23505. Empty if it is unknown."""
+
 
 class RunCancelled(RunError):
     """The run ended in the state CANCELLED."""

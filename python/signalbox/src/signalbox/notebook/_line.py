@@ -22,9 +22,15 @@ _UNQUOTED = re.compile(
 )
 
 
+class Assignment(str):
+    """An argument of the form NAME=$list, which keeps the list."""
+
+    value: object
+
+
 def split(line: str, variables: dict[str, Any]) -> list[str]:
     """Raises ValueError for an invalid line. A value never becomes several arguments."""
-    values: list[str] = []
+    values: list[tuple[object, str]] = []
 
     def replace(match: re.Match[str]) -> str:
         match match.lastgroup:
@@ -39,16 +45,23 @@ def split(line: str, variables: dict[str, Any]) -> list[str]:
                 return f"\0{len(values) - 1}\0"
         return match[0]
 
-    words = shlex.split(_UNQUOTED.sub(replace, line))
-    return [re.sub("\0([0-9]+)\0", lambda mark: values[int(mark[1])], word) for word in words]
+    def expand(word: str) -> str:
+        text = re.sub("\0([0-9]+)\0", lambda mark: values[int(mark[1])][1], word)
+        whole = re.fullmatch(r"\w+=\x00([0-9]+)\x00", word)
+        if whole and _requests.is_list(value := values[int(whole[1])][0]):
+            text = Assignment(text)
+            text.value = value
+        return text
+
+    return [expand(word) for word in shlex.split(_UNQUOTED.sub(replace, line))]
 
 
-def _evaluate(code: str, written: str, variables: dict[str, Any]) -> str:
+def _evaluate(code: str, written: str, variables: dict[str, Any]) -> tuple[object, str]:
     try:
         value = eval(code, variables)  # The user's own code, in the user's kernel.
     except Exception as error:
         raise ValueError(f"cannot evaluate {written}: {type(error).__name__}: {error}") from error
     try:
-        return _requests.as_text(written, value)
+        return value, _requests.as_text(written, value)
     except InvalidRequest as error:
         raise ValueError(error.message) from None

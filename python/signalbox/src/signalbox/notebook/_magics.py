@@ -9,7 +9,7 @@ from typing import Any, NoReturn
 
 from IPython.core.error import UsageError
 
-from signalbox import _operations, _requests, _tables
+from signalbox import _failures, _projects, _steps, _submissions, _tables
 from signalbox._client import Client, Run
 from signalbox._requests import RunOptions
 from signalbox._types import is_picture
@@ -70,8 +70,14 @@ def _parser(name: str, description: str) -> _Parser:
 
 
 def line_parser() -> _Parser:
-    parser = _parser("%signalbox", "Shows an existing run. An interrupt does not cancel it.")
-    parser.add_argument("reference", metavar="RUN", help="a run id, a token or a job name")
+    parser = _parser("%signalbox", "Shows an existing run, or uploads a data frame to a table.")
+    add = parser.add_argument
+    add("reference", metavar="RUN|TABLE", help="a run id, a token or a job name; or the table")
+    add("--upload", type=_variable, metavar="VAR", help="write this data frame to the table")
+    add("--datasource", metavar="NAME", help="with --upload, the database, by name or URL")
+    add("--mode", choices=["append", "replace", "merge"], help="with --upload; append by default")
+    add("--key", action="append", metavar="COLUMN", help="with --mode merge, a column to match")
+    add("--no-atomic", action="store_true", help="accept that a failed upload leaves some rows")
     return parser
 
 
@@ -113,7 +119,7 @@ def execute(line: str, cell: str | None, variables: dict[str, Any]) -> None:
         client = _client(arguments.client, variables)
         sent: list[str] = []
         if cell is None:
-            run = client.attach(arguments.reference)
+            run = _attach_or_upload(client, arguments, variables)
         else:
             run, sent = _submit(client, arguments, cell, variables)
         if arguments.run:
@@ -121,8 +127,10 @@ def execute(line: str, cell: str | None, variables: dict[str, Any]) -> None:
         progress = Progress(run.id, run.url, arguments.rows)
         if sent:
             progress.note(f"signalbox: sent {', '.join(sent)}")
-        Follower(run, progress).follow(cancel_on_interrupt=cell is not None)
-        _operations.check(run._handle, Status(progress.state, progress.message))
+        Follower(run, progress).follow(
+            cancel_on_interrupt=cell is not None or bool(arguments.upload)
+        )
+        _steps.run(_failures.check(run._handle, Status(progress.state, progress.message)))
         if arguments.out:
             variables[arguments.out] = _last_table(run, arguments.polars, arguments.native)
     except (SignalboxError, KeyboardInterrupt) as error:
@@ -150,6 +158,29 @@ def _client(name: str | None, variables: dict[str, Any]) -> Client:
     return client
 
 
+def _attach_or_upload(
+    client: Client, arguments: argparse.Namespace, variables: dict[str, Any]
+) -> Run:
+    if not arguments.upload:
+        if arguments.datasource or arguments.mode or arguments.key or arguments.no_atomic:
+            raise UsageError("--datasource, --mode, --key and --no-atomic need --upload")
+        return client.attach(arguments.reference)
+    if arguments.upload not in variables:
+        raise UsageError(f"--upload: there is no Python variable {arguments.upload}")
+    if arguments.out:
+        raise UsageError("--upload has no result for --out")
+    into = _submissions.target(
+        arguments.reference,
+        arguments.datasource,
+        arguments.mode or "append",
+        arguments.key,
+        not arguments.no_atomic,
+    )
+    frame = variables[arguments.upload]
+    steps = _submissions.start_upload(client._link, client.namespace, frame, into, {})
+    return Run(_steps.run(steps))
+
+
 def _submit(
     client: Client, arguments: argparse.Namespace, cell: str, variables: dict[str, Any]
 ) -> tuple[Run, list[str]]:
@@ -164,25 +195,22 @@ def _submit(
     if arguments.job:
         if arguments.asset:
             raise UsageError('--asset is for SQL; list the files of a job under "assets"')
-        declared = _requests._declared_assets(cell, Path())
+        declared = _projects.declared_assets(cell, Path())
         return client.submit_job(cell, assets=declared, **options), list(declared)
     use = _files.file_use(cell)
     assets = _files.assets(use, arguments.asset)
     for warning in _files.warnings(use):
         print(printable(f"signalbox: warning: {warning}"), file=sys.stderr)
-    if not assets:
-        return client.submit_sql(cell, data_source=arguments.datasource, **options), []
-    _requests.check_sql_names(options["params"] or ())
-    job = {"sql": cell, "assets": list(assets)}
-    if arguments.datasource:
-        job["datasource"] = arguments.datasource
-    return client.submit_job(job, assets=assets, **options), list(assets)
+    steps = _submissions.sql(
+        client._link, client.namespace, cell, arguments.datasource, options, assets=assets
+    )
+    return Run(_steps.run(steps)), list(assets)
 
 
 def _param(text: str, variables: dict[str, Any]) -> tuple[str, object]:
     name, equals, value = text.partition("=")
     if equals:
-        return name, value
+        return name, text.value if isinstance(text, _line.Assignment) else value
     if name not in variables:
         raise UsageError(f"-p {name}: there is no Python variable {name}; use -p {name}=VALUE")
     return name, variables[name]
@@ -191,5 +219,8 @@ def _param(text: str, variables: dict[str, Any]) -> tuple[str, object]:
 def _last_table(run: Run, polars: bool, native: bool) -> object:
     tables = [result for result in run.results() if not is_picture(result.columns)]
     if not tables:
-        raise NotFound("SB-PYTHON-404", f"run {run.id} has no result for --out")
+        raise NotFound(
+            "SB-PYTHON-404",
+            f"run {run.id} succeeded, but has no result for --out; end the program with a SELECT",
+        )
     return (tables[-1].to_polars if polars else tables[-1].to_pandas)(native=native)

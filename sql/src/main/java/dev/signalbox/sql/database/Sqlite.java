@@ -1,4 +1,5 @@
 package dev.signalbox.sql.database;
+import dev.signalbox.core.expression.ValueType;
 
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.TypeNames;
@@ -73,7 +74,7 @@ final class Sqlite extends JdbcDatabase {
     }
     try (PreparedStatement insert =
         connection().prepareStatement("insert into signalbox_params values (?, ?)")) {
-      for (Map.Entry<String, String> param : params.entrySet()) {
+      for (Map.Entry<String, String> param : ValueType.visible(params).entrySet()) {
         insert.setString(1, param.getKey());
         insert.setString(2, param.getValue());
         insert.execute();

@@ -1,0 +1,160 @@
+"""Finds the files of a job's assets, by the rules of docs/guides/assets.md."""
+
+import json
+import os
+import re
+from collections.abc import Callable, Iterator, Sequence
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any
+
+from signalbox.errors import InvalidRequest
+
+_ASSETS_KEY = re.compile(r"""(^|[{,])\s*["']?assets["']?\s*:""", re.MULTILINE)
+
+
+def _invalid(text: str) -> InvalidRequest:
+    return InvalidRequest("SB-REQUEST-400", text)
+
+
+def declaration(text: str) -> Any:
+    """The value of a job's key `assets`. The server reports what is wrong with the text."""
+    if not _ASSETS_KEY.search(text):
+        return None
+    try:
+        parsed = json.loads(text)
+    except ValueError:
+        try:
+            import yaml
+        except ImportError:
+            raise _invalid(
+                "finding the assets of a YAML file needs PyYAML; pip install PyYAML, or pass"
+                " the files as assets={name: Path}"
+            ) from None
+        try:
+            parsed = yaml.load(text, yaml.BaseLoader)  # It builds only str, list and dict.
+        except yaml.YAMLError:
+            return None
+    return parsed.get("assets") if isinstance(parsed, dict) else None
+
+
+def is_project(declared: Any) -> bool:
+    return isinstance(declared, dict) and isinstance(declared.get("paths"), list)
+
+
+def _texts(value: Any) -> list[str]:
+    if isinstance(value, list):
+        return [str(each) for each in value]
+    return [value] if isinstance(value, str) else []
+
+
+def declared_assets(text: str, directory: Path) -> dict[str, Path]:
+    declared = declaration(text)
+    names = _texts(declared["paths"] if is_project(declared) else declared)
+    for name in names:
+        if os.path.isabs(name) or ".." in Path(name).parts:
+            base = "project's root" if is_project(declared) else "job file's directory"
+            raise _invalid(f"the asset {name!r} is outside the {base}")
+    if not is_project(declared):
+        return {name: directory / name for name in names}
+    root = (directory / str(declared.get("root", "."))).resolve()
+    rules = _IgnoreRules(root, directory.resolve(), _texts(declared.get("exclude")))
+    found: dict[str, Path] = {}
+    for name in names:
+        if not (below := list(files(root / name, rules.ignores))):
+            raise _invalid(f'the asset {name!r} is empty, or .gitignore or "exclude" leaves it out')
+        found |= {file.relative_to(root).as_posix(): file for file in below}
+    return found
+
+
+def files(
+    path: Path, ignores: Callable[[Path], bool] | None = None, above: tuple[Path, ...] = ()
+) -> Iterator[Path]:
+    """The file, or those below the directory. It follows symbolic links."""
+    if ignores and ignores(path):
+        return
+    if path.is_file():
+        yield path
+    elif not path.is_dir():
+        raise _invalid(f"the asset {path} is not a file")
+    elif (real := path.resolve()) in above:
+        raise _invalid(f"a symbolic link loops at {path}")
+    else:
+        for child in sorted(path.iterdir()):
+            yield from files(child, ignores, (*above, real))
+
+
+class _Pattern:
+    """A line of .gitignore."""
+
+    def __init__(self, line: str) -> None:
+        if re.search(r"\[[^]]*(\[:|\\)", re.sub(r"\\\[", "", line)):
+            raise _invalid(
+                f"the Python client cannot match the ignore pattern {line!r}; write its brackets"
+                " without named classes and backslashes, or use the signalbox command"
+            )
+        self.negated = line.startswith("!")
+        line = re.sub(r"\\([*?[ ])|\\(.)|\[\^", self._for_fnmatch, line.removeprefix("!")).rstrip(
+            " "
+        )
+        self._only_directories = line.endswith("/")
+        line = line.removesuffix("/")
+        self._globs = line.removeprefix("/").split("/") if "/" in line else ["**", line]
+        if self._globs[-1] == "**":
+            self._globs.append("*")
+
+    @staticmethod
+    def _for_fnmatch(match: re.Match[str]) -> str:
+        return f"[{match[1]}]" if match[1] else match[2] or "[!"
+
+    def matches(self, names: Sequence[str], is_directory: bool) -> bool:
+        ends = [0]
+        for glob in self._globs:
+            if glob == "**" and ends:
+                ends = list(range(ends[0], len(names)))
+            else:
+                ends = [at + 1 for at in ends if at < len(names) and fnmatchcase(names[at], glob)]
+        return len(names) in ends and (is_directory or not self._only_directories)
+
+
+def _patterns(lines: list[str]) -> list[_Pattern]:
+    """In the order of precedence."""
+    return [_Pattern(line) for line in reversed(lines) if line and not line.startswith("#")]
+
+
+class _IgnoreRules:
+    def __init__(self, root: Path, job_directory: Path, exclude: list[str]) -> None:
+        above = [root, *root.parents]
+        repositories = [each for each in above if (each / ".git").exists()]
+        self._top = [*repositories, *filter(job_directory.is_relative_to, above), root][0]
+        self._root = root
+        self._job_directory = job_directory
+        self._exclude = _patterns(exclude)
+        self._by_directory: dict[Path, list[_Pattern]] = {}
+        self._decided = {root: False}
+
+    def ignores(self, path: Path) -> bool:
+        if path not in self._decided:
+            real = Path(os.path.relpath(os.path.realpath(path), self._job_directory))
+            in_git = ".git" in (path.name, *real.parts)
+            self._decided[path] = in_git or self.ignores(path.parent) or self._matches(path)
+        return self._decided[path]
+
+    def _matches(self, path: Path) -> bool:
+        is_directory = path.is_dir()
+        above = [(at, self._read(at)) for at in path.parents if at.is_relative_to(self._top)]
+        for directory, patterns in [(self._root, self._exclude), *above]:
+            names = path.relative_to(directory).parts
+            for pattern in patterns:
+                if pattern.matches(names, is_directory):
+                    return not pattern.negated
+        return False
+
+    def _read(self, directory: Path) -> list[_Pattern]:
+        if directory not in self._by_directory:
+            lines = []
+            for file in (directory / ".git/info/exclude", directory / ".gitignore"):
+                if file.is_file() and not file.is_symlink():
+                    lines += file.read_text("utf-8-sig", "replace").splitlines()
+            self._by_directory[directory] = _patterns(lines)
+        return self._by_directory[directory]

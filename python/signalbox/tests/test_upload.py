@@ -1,0 +1,97 @@
+"""Writing data frames and results to tables."""
+
+import asyncio
+from datetime import date, datetime, time, timedelta, timezone
+from decimal import Decimal
+
+import numpy as np
+import pandas as pd
+import polars as pl
+import pyarrow as pa
+import pytest
+
+import signalbox
+from signalbox import errors
+
+ROW = {
+    "id": 2**53 + 1,
+    "a text": "",
+    "paid": False,
+    "price": Decimal("1.50"),
+    "day": date(2026, 1, 31),
+    "clock": time(1, 2, 3, 4),
+    "at": datetime(2026, 1, 31, 1, 2, 3, 4, timezone.utc),
+    "data": b"\x00\xff",
+    "sizes": [1, None],
+    "point": {"x": 0.1},
+}
+
+
+@pytest.fixture(scope="module")
+def client(server):
+    with signalbox.Client(server.address) as connected:
+        yield connected
+
+
+def rows(client, table, **options):
+    return list(client.submit_sql(f"SELECT * FROM {table} ORDER BY 1", **options).rows())
+
+
+@pytest.mark.parametrize(
+    "make", [pa.Table.from_pylist, pl.DataFrame, lambda data: pd.DataFrame(data, dtype=object)]
+)
+def test_values_survive_an_upload(client, make):
+    data = [ROW, dict.fromkeys(ROW)]
+
+    client.upload(make(data), "uploaded", mode="replace")
+
+    assert client.submit_sql("FROM uploaded").to_arrow(native=True).to_pylist() == data
+
+
+def test_default_mode_keeps_rows_and_only_a_named_index_is_a_column(client):
+    client.upload(pd.DataFrame({"id": [1], "v": ["a"]}, index=[7]), "modes")
+    client.upload(pd.DataFrame({"id": [2], "v": ["b"]}).set_index("id"), "modes")
+    client.upload(pl.DataFrame({"id": [2, 3], "v": ["c", "d"]}), "modes", mode="merge", keys="id")
+
+    with pytest.raises(errors.RunFailed, match="unknown"):
+        client.upload(pl.DataFrame({"unknown": [1]}), "modes")
+    assert rows(client, "modes") == [(1, "a"), (2, "c"), (3, "d")]
+
+
+def test_query_is_copied_to_another_data_source(client, tmp_path):
+    into = {"datasource": f"sqlite:{tmp_path}/copy.db", "table": "t", "mode": "replace"}
+
+    client.submit_sql("SELECT unnest(getvariable('n')) n", params={"n": [1, 2]}, into=into).wait()
+    client.upload(pa.table({"n": [3]}), "t", data_source=into["datasource"])
+
+    assert rows(client, "t", data_source=into["datasource"]) == [(1,), (2,), (3,)]
+
+
+@pytest.mark.parametrize(
+    ("frame", "options", "message"),
+    [
+        ([1], {}, "list is not a pandas"),
+        (pd.DataFrame({"a": [1], "A": [2]}), {}, "names that differ"),
+        (pd.DataFrame({"a": [1, "x"]}), {}, "column a"),
+        (pl.DataFrame({"a": [[timedelta(1)]]}), {}, "'a' has the type duration"),
+        (pd.DataFrame({"a": [pd.Period("2026-01")]}), {}, "'a' has the type"),
+        (pa.table({"a": [1]}), {"mode": "merge"}, "needs keys"),
+        (pa.table({"a": [1]}), {"mode": "overwrite"}, "append, replace or merge"),
+    ],
+)
+def test_bad_upload_is_rejected(client, frame, options, message):
+    with pytest.raises(errors.InvalidRequest, match=message):
+        client.upload(frame, "rejected", **options)
+
+
+def test_runner_uploads_a_large_frame_once(cluster):
+    token = cluster.create_token("uploader", "runner:uploads")
+    frame = pd.DataFrame({"n": np.random.default_rng(1).integers(2**62, size=400_000)})
+
+    async def upload_twice():
+        async with signalbox.AsyncClient(cluster.addresses, token=token, namespace="uploads") as c:
+            for _ in range(2):
+                await c.upload(frame, "large", request_id="large")
+            return await (await c.submit_sql("FROM large")).to_pandas()
+
+    assert asyncio.run(upload_twice()).equals(frame)
