@@ -101,6 +101,8 @@ class DuckDbsTest {
         "load json",
         "call enable_logging(); select write_log('mine'); call disable_logging()",
         "from enable_logging()",
+        "from enable_logging('HTTP'); from disable_logging()",
+        "from register_external_resource_type('x', kind := 'k', create_function := 'f')",
         "from enable_logging(); select write_log('mine'); from disable_logging()",
         "set cache_local_files = true; copy kept to 'DIR/f.parquet'; from 'DIR/f.parquet'",
         "prepare p as select 1; execute p",
