@@ -335,10 +335,12 @@ public record ServerConfig(
     SortedMap<String, DataSourceConfig> sources = new TreeMap<>();
     for (String name : settings.names("datasources.", ".url", DataSourceConfig::isName)) {
       String key = "datasources." + name;
+      String url = settings.unshown(key + ".url", DataSourceConfig::url, "");
       sources.put(
           name,
           new DataSourceConfig(
-              settings.unshown(key + ".url", DataSourceConfig::url, ""),
+              settings.named(
+                  key + ".dialect", dialect -> DataSourceConfig.withDialect(url, dialect), url),
               settings.named(key + ".user", Function.identity(), ""),
               settings.unshown(key + ".password", DataSourceConfig::passwordReference, "")));
     }
