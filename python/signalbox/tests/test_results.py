@@ -1,6 +1,7 @@
 """SQL results from a real server: their types, and that they are whole or an error."""
 
 import pickle
+import socket
 from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from uuid import UUID
@@ -200,6 +201,16 @@ def test_failure_has_its_sql_state(client):
         with pytest.raises(errors.RunFailed) as raised:
             read()
         assert pickle.loads(pickle.dumps(raised.value)).sql_state.startswith("23")
+
+
+def test_failure_to_connect_has_its_sql_state(client):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        url = f"postgresql://user@127.0.0.1:{closed.getsockname()[1]}/db"
+        with pytest.raises(errors.RunFailed) as raised:
+            client.submit_sql("SELECT 1", data_source=url).wait()
+
+    assert raised.value.sql_state.startswith("08")
 
 
 def test_cancelled_run_gives_no_table(client):

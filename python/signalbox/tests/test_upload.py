@@ -67,6 +67,11 @@ def test_query_is_copied_to_another_data_source(client, tmp_path):
     assert rows(client, "t", data_source=into["datasource"]) == [(1,), (2,), (3,)]
 
 
+def test_column_that_the_target_stores_as_text_is_reported(client, tmp_path):
+    with pytest.warns(errors.ConversionWarning, match="sizes"):
+        client.upload(pa.table({"sizes": [[1]]}), "t", data_source=f"sqlite:{tmp_path}/text.db")
+
+
 @pytest.mark.parametrize(
     ("frame", "options", "message"),
     [
@@ -74,6 +79,7 @@ def test_query_is_copied_to_another_data_source(client, tmp_path):
         (pd.DataFrame({"a": [1], "A": [2]}), {}, "names that differ"),
         (pd.DataFrame({"a": [1, "x"]}), {}, "column a"),
         (pl.DataFrame({"a": [[timedelta(1)]]}), {}, "'a' has the type duration"),
+        (pl.DataFrame({"a": [object()]}), {}, "'a' has Python objects"),
         (pd.DataFrame({"a": [pd.Period("2026-01")]}), {}, "'a' has the type"),
         (pa.table({"a": [1]}), {"mode": "merge"}, "needs keys"),
         (pa.table({"a": [1]}), {"mode": "overwrite"}, "append, replace or merge"),

@@ -1,5 +1,6 @@
 """Adds the SQLSTATE to the error of a failed run."""
 
+import re
 import time
 from contextlib import suppress
 from typing import TypeVar
@@ -33,6 +34,10 @@ def check(run: Handle, end: Status) -> Steps[None]:
 
 
 def _add_sql_state(run: Handle, failure: RunFailed) -> Steps[None]:
+    # A failure to connect belongs to no statement.
+    if connecting := re.search(r"SB-SQL-(?!422).*\(SQLSTATE (\w{5})\)$", failure.message):
+        failure.sql_state = connecting[1]
+        return
     retries = Retries(run.link, time.monotonic() + _LOOKUP_S)
     # An old or unreachable server must not hide the run's failure.
     with suppress(SignalboxError):

@@ -3,6 +3,7 @@
 import tempfile
 import warnings
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any, Literal
@@ -12,7 +13,7 @@ from signalbox._link import Link
 from signalbox._operations import Handle
 from signalbox._requests import Assets, Document, RunOptions
 from signalbox._steps import Blocking, Steps
-from signalbox.errors import InvalidRequest
+from signalbox.errors import ConversionWarning, InvalidRequest, SignalboxError
 
 Mode = Literal["append", "replace", "merge"]
 
@@ -102,4 +103,11 @@ def upload(
 ) -> Steps[Handle]:
     run = yield from start_upload(link, namespace, frame, into, options)
     yield from _failures.with_sql_state(run, _operations.wait(run, None, True))
+    cursor = _operations.Cursor(run, run.start)
+    # The rows are written, so an error here must not make the caller upload them again.
+    with suppress(SignalboxError):
+        while cursor.more:
+            for response in (yield from cursor.next()):
+                if response.log.text.startswith('Column "'):
+                    warnings.warn(response.log.text, ConversionWarning, stacklevel=2)
     return run

@@ -120,6 +120,9 @@ def _as_table(pa: Any, frame: Any) -> Any:
         named = [name for name in frame.index.names if name is not None]
         return pa.Table.from_pandas(frame.reset_index(named), preserve_index=False)
     if hasattr(frame, "to_arrow"):
+        for name, dtype in zip(getattr(frame, "columns", ()), getattr(frame, "dtypes", ())):
+            if str(dtype) == "Object":  # Polars would export the objects' addresses.
+                raise TypeError(f"column {name!r} has Python objects; convert them to text")
         frame = frame.to_arrow()
     if not hasattr(frame, "__arrow_c_stream__"):
         raise TypeError(f"{type(frame).__name__} is not a pandas, Polars or Arrow table")

@@ -14,7 +14,7 @@ class SignalboxError(Exception):
 
 
 class ConversionWarning(UserWarning):
-    """A column of a result is text or floats instead of its type in the database."""
+    """A column of a result or an upload was converted to another type, such as text."""
 
 
 class InvalidRequest(SignalboxError):
