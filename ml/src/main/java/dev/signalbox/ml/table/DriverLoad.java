@@ -1,15 +1,15 @@
 package dev.signalbox.ml.table;
 
+import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -21,7 +21,7 @@ final class DriverLoad {
   /** Below SQL Server's limits of 2,100 parameters and 1,000 rows. */
   private static final int BATCH_VALUES = 1_000;
 
-  /** Trino takes statements of a million characters. */
+  /** ClickHouse takes statements of 256 KiB. */
   private static final int BATCH_CHARS = 100_000;
 
   private final Session session;
@@ -37,9 +37,10 @@ final class DriverLoad {
 
   private DriverLoad(Session session, CopySpec spec) throws SQLException {
     this.session = session;
-    this.dialect = session.database().dialect();
+    this.dialect = session.engine();
     this.upper =
-        !isHive() && session.database().connection().getMetaData().storesUpperCaseIdentifiers();
+        !DriverLiterals.supports(dialect)
+            && session.database().connection().getMetaData().storesUpperCaseIdentifiers();
     this.table =
         new TableName(
             TableName.split(spec.table(), part -> upper ? part.toUpperCase(Locale.ROOT) : part));
@@ -65,7 +66,8 @@ final class DriverLoad {
     load.columns = TargetColumn.match(rows.columns(), load.prepare(spec.mode(), rows.columns()));
     TableLoad.notes(rows.columns(), load.columns).forEach(session::log);
     // A value that does not fit fails before the first row is written.
-    rows.forEach(new Conversion(session, load.columns)::of);
+    Conversion trial = new Conversion(session, load.columns);
+    rows.forEach(row -> load.requireFit(trial.of(row)));
     Conversion conversion = new Conversion(session, load.columns);
     rows.forEach(row -> load.add(conversion.of(row)));
     load.flush();
@@ -85,7 +87,7 @@ final class DriverLoad {
       // Drivers have no common error for a missing table. If it exists, creating it fails.
       session.log(
           "Creating the table, because it cannot be read: "
-              + String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+              + session.database().failure(e, "").message().lines().findFirst().orElse(""));
       return create(result);
     }
   }
@@ -113,8 +115,16 @@ final class DriverLoad {
     return TargetColumn.of(session, table);
   }
 
-  private boolean isHive() {
-    return dialect == Dialect.HIVE || dialect == Dialect.SPARK;
+  private void requireFit(@Nullable Object[] row) {
+    for (int i = 0; i < row.length && DriverLiterals.supports(dialect); i++) {
+      TargetColumn column = columns.get(i);
+      if (!DriverLiterals.fits(row[i], column, dialect)) {
+        throw new ExtendedException(
+            ErrorCode.COPY_FAILED,
+            "column %s (%s) cannot hold %s. Cast it in the query, or change the table"
+                .formatted(Quoting.quote(column.name()), column.typeName(), row[i]));
+      }
+    }
   }
 
   private void add(@Nullable Object[] row) throws SQLException {
@@ -124,36 +134,20 @@ final class DriverLoad {
       tuple.add(value == null ? "null" : expression(value, columns.get(i)));
     }
     tuples.add(tuple.toString());
-    if ((tuples.size() + 1) * row.length > BATCH_VALUES || chars >= BATCH_CHARS) {
+    if (tuples.size() == BATCH_VALUES || bound.size() >= BATCH_VALUES || chars >= BATCH_CHARS) {
       flush();
     }
   }
 
   private String expression(Object value, TargetColumn column) {
-    chars += value instanceof byte[] bytes ? bytes.length : value.toString().length();
-    String type = (column.type().precision() > 0) ? column.type().toString() : column.typeName();
-    if (isHive()) {
-      // Hive's driver puts parameters into the text, and does not escape all of them.
-      String hex =
-          "unhex('"
-              + HexFormat.of()
-                  .formatHex(
-                      value instanceof byte[] bytes
-                          ? bytes
-                          : value.toString().getBytes(StandardCharsets.UTF_8))
-              + "')";
-      String text = "cast(" + hex + " as string)";
-      return value instanceof byte[]
-          ? hex
-          : column.type().id() == Id.VARCHAR ? text : "cast(" + text + " as " + type + ")";
+    if (DriverLiterals.supports(dialect)) {
+      String literal = DriverLiterals.of(value, column, dialect);
+      chars += literal.length();
+      return literal;
     }
-    // Trino converts no text by itself, and its driver cannot bind NaN.
-    boolean cast =
-        dialect == Dialect.TRINO && !(value instanceof byte[]) && column.type().id() != Id.VARCHAR;
-    bound.add(cast ? value.toString() : value);
-    return !cast
-        ? "?"
-        : column.type().id() == Id.JSON ? "json_parse(?)" : "cast(? as " + type + ")";
+    chars += value instanceof byte[] bytes ? bytes.length : value.toString().length();
+    bound.add(value);
+    return "?";
   }
 
   private void flush() throws SQLException {

@@ -9,6 +9,7 @@ import dev.signalbox.sql.database.DropIn;
 import dev.signalbox.sql.database.Rows;
 import dev.signalbox.sql.database.StderrLog;
 import dev.signalbox.sql.extended.ExtendedException;
+import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Statement;
 import java.io.IOException;
 import java.sql.PreparedStatement;
@@ -66,6 +67,13 @@ public final class Session {
         };
   }
 
+  /** The database's own dialect, if it is known, whichever one splits its programs. */
+  Dialect engine() {
+    return (database instanceof DropIn driver && driver.engine() != Dialect.GENERIC)
+        ? driver.engine()
+        : database.dialect();
+  }
+
   static ExtendedException unsupported() {
     return new ExtendedException(
         ErrorCode.MODEL_UNSUPPORTED_DATABASE,
@@ -86,8 +94,12 @@ public final class Session {
 
   public String quote(String identifier) {
     // SQLite would read an unknown name in double quotes as a string.
-    String mark = BACKTICKS.contains(database.dialect().name()) ? "`" : "\"";
-    return mark + identifier.replace(mark, mark + mark) + mark;
+    String mark = BACKTICKS.contains(engine().name()) ? "`" : "\"";
+    String name =
+        (engine() == Dialect.CLICKHOUSE || engine() == Dialect.BIGQUERY)
+            ? identifier.replace("\\", "\\\\")
+            : identifier;
+    return mark + name.replace(mark, mark + mark) + mark;
   }
 
   public String quote(TableName name) {

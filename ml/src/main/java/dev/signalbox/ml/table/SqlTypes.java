@@ -31,7 +31,7 @@ final class SqlTypes {
       case POSTGRES -> postgres(signed(type));
       case SQLITE -> sqlite(signed(type));
       case MYSQL -> mysql(signed(type), session.database().dialect(), key);
-      case OTHER -> other(signed(type), session.database().dialect());
+      case OTHER -> other(signed(type), session.engine());
     };
   }
 
@@ -115,15 +115,28 @@ final class SqlTypes {
   private static String other(ColumnType type, Dialect dialect) {
     boolean hive = dialect == Dialect.HIVE || dialect == Dialect.SPARK;
     boolean clickHouse = dialect == Dialect.CLICKHOUSE;
-    String text = hive ? "STRING" : "VARCHAR";
+    boolean trino = dialect == Dialect.TRINO;
+    String text = hive ? "STRING" : dialect == Dialect.SQLSERVER ? "NVARCHAR(MAX)" : "VARCHAR";
+    int digits = (type.id() == Id.TIMESTAMP_NS || type.id() == Id.TIME_NS) ? 9 : 6;
     String name =
         switch (family(type.id())) {
           case BOOLEAN, BIGINT -> type.toString();
           case DOUBLE -> hive ? "DOUBLE" : "DOUBLE PRECISION";
           case DECIMAL -> within(type, 38) ? type.toString() : text;
           case DATE -> clickHouse ? "Date32" : "DATE";
-          case TIMESTAMP ->
-              clickHouse ? "DateTime64(6, 'UTC')" : hive ? "TIMESTAMP" : "TIMESTAMP(6)";
+          case BLOB -> hive ? "BINARY" : trino ? "VARBINARY" : text;
+          case TIME -> trino ? "TIME(" + digits + ")" : text;
+          case UUID -> (trino || clickHouse) ? "UUID" : text;
+          case TIMESTAMP, TIMESTAMPTZ -> {
+            boolean zoned = type.id() == Id.TIMESTAMPTZ;
+            yield switch (dialect) {
+              // The server's zone would skip an hour of local times each year.
+              case CLICKHOUSE -> "DateTime64(" + digits + ", 'UTC')";
+              case SPARK -> zoned ? "TIMESTAMP" : "TIMESTAMP_NTZ";
+              case HIVE -> "TIMESTAMP";
+              default -> "TIMESTAMP(" + digits + ")" + (zoned ? " WITH TIME ZONE" : "");
+            };
+          }
           default -> text;
         };
     return clickHouse ? "Nullable(" + name + ")" : name;

@@ -6,6 +6,8 @@ import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.split.Dialect;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -13,6 +15,8 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +40,19 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
           .toList();
     }
     List<TargetColumn> columns = new ArrayList<>();
+    if (DriverLiterals.supports(session.engine())) {
+      try {
+        session.query(
+            "select * from " + session.quote(table) + " where 1 = 0",
+            rows -> {
+              rows.columns().forEach(column -> columns.add(named(column, session.engine())));
+              return Session.skip(rows);
+            });
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return columns;
+    }
     try (Statement ask = session.database().connection().createStatement();
         ResultSet empty =
             ask.executeQuery("select * from " + session.quote(table) + " where 1 = 0")) {
@@ -59,8 +76,7 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
       limit = name.equals("name") ? 63 : limit;
     } else if (session.product() == Product.DUCKDB) {
       limit = name.contains("TIMESTAMP_S") ? 0 : name.contains("TIMESTAMP_MS") ? 3 : 6;
-    } else if (session.database().dialect() == Dialect.SPARK) {
-      limit = 6;
+
     } else if (name.equals("money")) {
       type = ColumnType.decimal(19, 2);
     } else if (session.product() == Product.MYSQL
@@ -69,7 +85,29 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
       // DOUBLE(10,2) rounds as a decimal does.
       type = ColumnType.decimal(meta.getPrecision(i), limit);
     }
-    return new TargetColumn(meta.getColumnLabel(i), name, type, limit);
+    return new TargetColumn(
+        meta.getColumnLabel(i),
+        name,
+        (session.product() == Product.OTHER && meta.getColumnType(i) == java.sql.Types.REAL)
+            ? ColumnType.of(Id.FLOAT)
+            : type,
+        limit);
+  }
+
+  /** For drivers that report a column's limits only in the name of its type. */
+  private static TargetColumn named(Column column, Dialect engine) {
+    ColumnType type =
+        (column.type().matches("real|float|.*\\bFloat32\\)*")
+                && column.logicalType().id() == Id.DOUBLE)
+            ? ColumnType.of(Id.FLOAT)
+            : column.logicalType();
+    Matcher size = Pattern.compile("\\((\\d{1,9})[,)]").matcher(column.type());
+    int unsized =
+        type.id() == Id.VARCHAR ? Integer.MAX_VALUE : engine == Dialect.CLICKHOUSE ? 0 : 6;
+    // Hive puts the table's name before a column's.
+    String name = engine == Dialect.HIVE ? column.name().replaceFirst(".*\\.", "") : column.name();
+    return new TargetColumn(
+        name, column.type(), type, size.find() ? Integer.parseInt(size.group(1)) : unsized);
   }
 
   /** SQLite's rules for what it converts a value to. */

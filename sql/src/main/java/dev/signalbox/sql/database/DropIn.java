@@ -121,7 +121,7 @@ public final class DropIn extends JdbcDatabase {
       return runAll(run, statement, reader);
     }
     String body = statement.body().text();
-    boolean query = statement.kind() == dev.signalbox.sql.split.Statement.Kind.QUERY;
+    boolean query = SparkQuery.isQuery(body);
     Optional<SparkQuery> encoded =
         (engine == Dialect.SPARK && query)
             ? SparkQuery.describe(run, bind(body).sql())

@@ -5,6 +5,7 @@ import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
+import dev.signalbox.sql.split.SqlToken;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -32,18 +33,21 @@ import org.jspecify.annotations.Nullable;
  * {@code x} precedes a scalar in hexadecimal.
  */
 record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
-  private static final Pattern QUERY =
-      Pattern.compile("(?i)[(\\s]*(select|with|values|table|from)\\b");
+  private static final Pattern QUERY = Pattern.compile("(?i)[(]|select|with|values|table|from");
   private static final DropInValues VALUES = new DropInValues(Dialect.SPARK);
+
+  static boolean isQuery(String body) {
+    return SqlToken.first(body, Dialect.SPARK, 1).stream()
+        .anyMatch(first -> QUERY.matcher(first.text()).matches());
+  }
 
   /** Empty if the query should run as it is. */
   static Optional<SparkQuery> describe(Statement run, String query) throws SQLException {
     // Spark has unix_micros since 3.1.
-    if (!QUERY.matcher(query).lookingAt()
-        || run.getConnection()
-            .getMetaData()
-            .getDatabaseProductVersion()
-            .matches("([12]|3\\.0)\\..*")) {
+    if (run.getConnection()
+        .getMetaData()
+        .getDatabaseProductVersion()
+        .matches("([12]|3\\.0)\\..*")) {
       return Optional.empty();
     }
     List<Column> columns = new ArrayList<>();

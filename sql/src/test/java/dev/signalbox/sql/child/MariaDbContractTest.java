@@ -391,4 +391,13 @@ class MariaDbContractTest extends DatabaseContract {
         .contains("Access denied")
         .doesNotContain("falsches");
   }
+
+  @Test
+  void logicalTypesMatchTheValues() throws Exception {
+    Result result = run("create table t (a bit, b bit(9), p point); select a, b, p from t");
+
+    assertThat(result.all(Frame.Head.class).getFirst().columns())
+        .map(column -> String.valueOf(column.logicalType()))
+        .containsExactly("BOOLEAN", "OTHER", "BLOB");
+  }
 }
