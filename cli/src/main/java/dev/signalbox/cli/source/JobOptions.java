@@ -101,6 +101,25 @@ public final class JobOptions {
   List<String> artifacts = new ArrayList<>();
 
   @Option(
+      names = "--into",
+      paramLabel = "TABLE",
+      description =
+          "Copy the last result of a SQL program into this table, or into an artifact that ends with .parquet or .csv.")
+  @Nullable String into;
+
+  @Option(
+      names = "--into-datasource",
+      paramLabel = "NAME",
+      description = "The data source of that table. Default: the program's.")
+  @Nullable String intoDatasource;
+
+  @Option(
+      names = "--into-mode",
+      paramLabel = "MODE",
+      description = "replace, append, or merge:KEY[,KEY...]. Required with a table.")
+  @Nullable String intoMode;
+
+  @Option(
       names = "--fetch-timeout",
       paramLabel = "DURATION",
       description = "Cancel the run if no client fetches it for this long.")

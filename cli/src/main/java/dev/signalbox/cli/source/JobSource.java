@@ -12,11 +12,13 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
+import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -24,6 +26,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -51,6 +55,10 @@ public final class JobSource {
   private RunRequest request(boolean input) {
     RunRequest.Builder request = RunRequest.newBuilder();
     List<String> command = context.tail();
+    if (options.into == null && (options.intoMode != null || options.intoDatasource != null)) {
+      throw CliException.usage(
+          ErrorCode.CLI_OPTION_CONFLICT, "--into-mode and --into-datasource require --into");
+    }
     if (options.file == null && command.isEmpty()) {
       throw CliException.usage(
           ErrorCode.CLI_USAGE,
@@ -141,7 +149,32 @@ public final class JobSource {
             large.isPresent() ? "" : file.text(), datasource, "", options.parallel != null, false);
     TaskSpec task =
         TaskSpec.of(file.name(), sql).withFiles(FileSpec.NONE.withSqlFile(large.orElse("")));
-    single(task, Path.of(file.directory()), request);
+    single(task.with(TaskOption.COPY, copy(datasource)), Path.of(file.directory()), request);
+  }
+
+  private CopySpec copy(String datasource) {
+    String into = options.into;
+    if (into == null) {
+      return CopySpec.NONE;
+    }
+    if (options.intoMode == null
+        && options.intoDatasource == null
+        && into.matches("(?i).*\\.(csv|parquet)")) {
+      return new CopySpec("", "", "", CopySpec.Mode.REPLACE, List.of(), into, true);
+    }
+    String mode = Objects.requireNonNullElse(options.intoMode, "");
+    if (!mode.matches("replace|append|merge:.+")) {
+      throw CliException.invalid("--into-mode", mode, "replace, append, or merge:KEY");
+    }
+    List<String> words = List.of(mode.split("[:,]", -1));
+    return new CopySpec(
+        "",
+        Objects.requireNonNullElse(options.intoDatasource, datasource),
+        into,
+        CopySpec.Mode.valueOf(words.getFirst().toUpperCase(Locale.ROOT)),
+        words.subList(1, words.size()),
+        "",
+        true);
   }
 
   private static void check(JobSpec job, RunRequest.Builder request) {
@@ -154,6 +187,7 @@ public final class JobSource {
 
   private void fromCommand(List<String> command, boolean input, RunRequest.Builder request) {
     refuseForCommand(options.parallel, "--parallel");
+    refuseForCommand(options.into, "--into");
     refuseForCommand(options.datasource, "--datasource");
     if (command.getFirst().isEmpty()) {
       throw CliException.usage(
@@ -261,6 +295,7 @@ public final class JobSource {
     refuseForJobFile(options.runsOn.isEmpty() ? null : options.runsOn, "--runs-on");
     refuseForJobFile(options.parallel, "--parallel");
     refuseForJobFile(options.image, "--image");
+    refuseForJobFile(options.into, "--into");
     refuseForJobFile(options.assets.isEmpty() ? null : options.assets, "--asset");
     refuseForJobFile(options.artifacts.isEmpty() ? null : options.artifacts, "--artifact");
   }

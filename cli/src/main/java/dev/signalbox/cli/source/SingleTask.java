@@ -12,6 +12,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobWriter;
@@ -68,7 +69,11 @@ public final class SingleTask {
       }
       assets.addAll(read);
     }
-    boolean plain = assets.isEmpty() && task.files().isNone() && task.container().isNone();
+    boolean plain =
+        assets.isEmpty()
+            && task.files().isNone()
+            && task.get(TaskOption.COPY).isNone()
+            && task.container().isNone();
     if (plain && (task.input() || destination.worker().isEmpty())) {
       upload.warn(JobSpec.of(job, task), new AssetFiles(directory), "");
       request.getSpecBuilder().setName(job).addTasks(spec());

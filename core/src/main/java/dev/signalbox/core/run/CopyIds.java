@@ -1,5 +1,7 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -8,8 +10,8 @@ import java.util.TreeMap;
 
 /** Identifies an append across attempts and retries, so that its target can recognize a repeat. */
 public final class CopyIds {
-  /** Marks the checkpoints that name the first run of an append. No task's name has a colon. */
-  private static final String CHECKPOINT = "copy:";
+  /** Starts the hidden facts that name, by task, the first run of an append. */
+  static final String FACT = "copy:";
 
   private CopyIds() {}
 
@@ -22,23 +24,45 @@ public final class CopyIds {
             .count();
     return String.join(
         "/",
-        checkpoints(run).getOrDefault(CHECKPOINT + spec.name(), stamp(run)),
+        run.submission().origin().facts().getOrDefault(FACT + spec.name(), stamp(run)),
         spec.name(),
         EarlierResults.item(run, task),
         Long.toString(repetition));
   }
 
-  /** The checkpoints for a retry: the appends that may have committed without succeeding. */
-  static Map<String, String> inDoubt(Run run) {
-    Map<String, String> open = new TreeMap<>(checkpoints(run));
-    open.keySet().removeIf(key -> !key.startsWith(CHECKPOINT));
+  /**
+   * Gives a retry the ids of the appends that may have committed without succeeding. With other
+   * parameters, they may have other rows.
+   */
+  public static Submission inherit(Run earlier, Submission retry) {
+    Map<String, String> facts = inDoubt(earlier);
+    Map<String, String> params = retry.effectiveParams();
+    Map<String, String> before = earlier.submission().effectiveParams();
+    // A retry's variables are not filled in yet.
+    if (facts.isEmpty()
+        || Parameters.withoutVariables(params).entrySet().stream()
+            .anyMatch(
+                param ->
+                    !EarlyVariables.areIn(param.getValue())
+                        && !param
+                            .getValue()
+                            .equals(before.getOrDefault(param.getKey(), param.getValue())))) {
+      return retry;
+    }
+    facts.putAll(retry.origin().facts());
+    return retry.withOrigin(retry.origin().withFacts(facts));
+  }
+
+  private static Map<String, String> inDoubt(Run run) {
+    Map<String, String> open = new TreeMap<>(run.submission().origin().facts());
+    open.keySet().removeIf(key -> !key.startsWith(FACT));
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskSpec spec = run.taskSpec(task);
       if (run.task(task).state() == TaskState.SUCCEEDED) {
-        open.remove(CHECKPOINT + spec.name());
+        open.remove(FACT + spec.name());
       } else if (spec.get(TaskOption.COPY).mode() == CopySpec.Mode.APPEND
           && !run.task(task).attempts().isEmpty()) {
-        open.putIfAbsent(CHECKPOINT + spec.name(), stamp(run));
+        open.putIfAbsent(FACT + spec.name(), stamp(run));
       }
     }
     return open;
@@ -47,10 +71,5 @@ public final class CopyIds {
   /** The time tells apart the runs of different clusters. */
   private static String stamp(Run run) {
     return run.id() + "@" + run.createdMs();
-  }
-
-  private static Map<String, String> checkpoints(Run run) {
-    Reuse reuse = run.submission().origin().reuse();
-    return reuse == null ? Map.of() : reuse.checkpoints();
   }
 }

@@ -42,7 +42,6 @@ public final class EarlierResults {
   private final Set<String> finished = new TreeSet<>();
   private final Map<String, String> checkpoints = new TreeMap<>();
   private final Map<String, String> params;
-  private final Map<String, String> appendsInDoubt;
   private final Map<String, String> items = new TreeMap<>();
   private final Set<String> leftOut = new TreeSet<>();
 
@@ -57,7 +56,6 @@ public final class EarlierResults {
    *     retried follow, newest first. Empty for a run that is no retry
    */
   public EarlierResults(List<Run> runs, RunContext context) {
-    appendsInDoubt = runs.isEmpty() ? Map.of() : CopyIds.inDoubt(runs.getFirst());
     params =
         runs.isEmpty()
             ? Map.of()
@@ -261,10 +259,5 @@ public final class EarlierResults {
     return spec(task.name())
         .filter(before -> before.action().equals(task.action()))
         .map(_ -> checkpoints.get(task.name()));
-  }
-
-  /** With other parameters, an append may have other rows. */
-  Map<String, String> appendsInDoubt(Submission next) {
-    return hasOtherParams(next) ? Map.of() : appendsInDoubt;
   }
 }

@@ -91,7 +91,6 @@ public final class RetryPlanner {
     this.repeated = new TreeSet<>(repeated);
     this.earlier = earlier;
     this.selection = selection;
-    checkpoints.putAll(earlier.appendsInDoubt(next));
     chosen = new TreeSet<>(selection.tasks());
     groups = new TaskGroups(next.spec());
     Reuse reuse = new Reuse(assumed, forced(next.spec()), Set.of(), Map.of());

@@ -95,7 +95,7 @@ public final class Reuse {
    * @param forced tasks that start even if a dependency is left out
    * @param added tasks that the first run's job did not have
    * @param checkpoints where a task continues: the statement of a SQL program on Argo, or the
-   *     fingerprints of the child tasks that have succeeded; also see {@link CopyIds}
+   *     fingerprints of the child tasks that have succeeded
    */
   Reuse(
       Map<String, Result> results,
@@ -130,10 +130,6 @@ public final class Reuse {
   List<String> fingerprints(String task) {
     String joined = checkpoints.get(task);
     return joined == null ? List.of() : List.of(joined.split(",", -1));
-  }
-
-  Map<String, String> checkpoints() {
-    return Collections.unmodifiableMap(checkpoints);
   }
 
   Set<String> added() {

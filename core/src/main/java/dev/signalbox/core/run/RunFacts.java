@@ -82,6 +82,7 @@ public final class RunFacts {
   public static Map<String, String> of(Run run) {
     Cause cause = run.submission().cause();
     Map<String, String> facts = new TreeMap<>(run.submission().origin().facts());
+    facts.keySet().removeIf(name -> name.startsWith(CopyIds.FACT));
     facts.put("run.id", run.id().toString());
     facts.putIfAbsent(
         KIND,

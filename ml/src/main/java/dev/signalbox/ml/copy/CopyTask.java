@@ -157,9 +157,7 @@ public final class CopyTask implements Copy {
                     .line(
                         "Column "
                             + Quoting.quote(column.name())
-                            + " is read as text, because not all of its values are a "
-                            + column.logicalType()
-                            + "."));
+                            + " is read as text, because no other type holds all of its values."));
   }
 
   private static void requireExact(Session source, Column column) {
@@ -187,7 +185,7 @@ public final class CopyTask implements Copy {
           .log()
           .line(
               all.columns().stream()
-                  .map(column -> column.name() + " " + column.logical())
+                  .map(column -> column.name() + " " + column.logical().replace("ANY", "(empty)"))
                   .collect(Collectors.joining(", ", "The columns of " + spec.load() + ": ", "")));
       return;
     }
@@ -252,7 +250,9 @@ public final class CopyTask implements Copy {
   }
 
   private String name() {
-    return spec.artifact().isEmpty() ? spec.table() + " in " + context.target() : spec.artifact();
+    return spec.artifact().isEmpty()
+        ? spec.table() + " (" + context.target().name().replace(":…", "") + ")"
+        : spec.artifact();
   }
 
   private RefusedException refusal(Exception error) {

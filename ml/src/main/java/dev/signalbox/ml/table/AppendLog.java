@@ -22,12 +22,14 @@ final class AppendLog {
 
   private final Session session;
   private final TableName table;
+  private final TableName target;
   private final String id;
   private final boolean used;
   private @Nullable Map<String, String> earlier;
 
   AppendLog(Session session, TableName target, CopyOrder order) {
     this.session = session;
+    this.target = target;
     this.table = target.sibling(TABLE);
     this.id =
         UUID.nameUUIDFromBytes((order.id() + "/" + target.table()).getBytes(StandardCharsets.UTF_8))
@@ -48,7 +50,9 @@ final class AppendLog {
     }
     String where = " from " + session.quote(table) + " where id = ?";
     for (String outputs : session.strings("select outputs" + where, List.of(id))) {
-      if (targetExists) {
+      // A retry may have dropped or emptied the table first.
+      if (targetExists
+          && !session.string("select 1 from " + session.quote(target) + " limit 1").isEmpty()) {
         earlier = new ByteReader(Base64.getDecoder().decode(outputs)).map();
       } else {
         session.update("delete" + where, List.of(id));

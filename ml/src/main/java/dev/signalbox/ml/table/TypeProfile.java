@@ -73,6 +73,12 @@ final class TypeProfile {
     fitsDouble = fitsDouble && declared.id() == Id.ANY && Conversion.fitsDouble(number);
   }
 
+  /** Whether values that are not text become text. */
+  boolean isDegraded() {
+    return type().id() == Id.VARCHAR
+        && (seen.size() > 1 || (declared.id() != Id.VARCHAR && declared.id() != Id.ANY));
+  }
+
   /** It stays ANY only if all values are NULL. */
   ColumnType type() {
     if (seen.isEmpty()) {

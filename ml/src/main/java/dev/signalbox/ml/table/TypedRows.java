@@ -1,7 +1,6 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.Value;
@@ -106,12 +105,11 @@ public final class TypedRows implements AutoCloseable {
         .toList();
   }
 
-  /** The columns whose values fit no type but text, although the source declares another. */
+  /** The columns whose values fit no type but text. */
   public List<Column> degraded() {
     return IntStream.range(0, declared.size())
-        .filter(i -> profiles.get(i).type().id() == Id.VARCHAR)
+        .filter(i -> profiles.get(i).isDegraded())
         .mapToObj(declared::get)
-        .filter(column -> !Set.of(Id.VARCHAR, Id.ANY).contains(column.logicalType().id()))
         .toList();
   }
 

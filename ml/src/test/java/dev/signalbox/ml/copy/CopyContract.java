@@ -118,6 +118,9 @@ abstract class CopyContract {
         .isEqualTo(Map.of("last", "1", "rows", "1"));
     copies.copy(url, "select 3 n", spec, "two", Map.of());
     assertThat(sql("select n from t order by n")).containsExactly("[1]", "[3]");
+    sql("delete from t");
+    copies.copy(url, "select 4 n", spec, "two", Map.of());
+    assertThat(sql("select n from t")).containsExactly("[4]");
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.CopyIds;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
 import dev.signalbox.core.run.Rerun;
@@ -93,7 +94,7 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(withFacts(build(rules).submission()));
+    return TaskSelections.checkSize(CopyIds.inherit(before, withFacts(build(rules).submission())));
   }
 
   private Submission withFacts(Submission plain) {

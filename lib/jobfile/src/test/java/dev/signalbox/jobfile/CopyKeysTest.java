@@ -1,0 +1,114 @@
+package dev.signalbox.jobfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.core.access.SharedValue;
+import dev.signalbox.core.auth.NamespacePolicy;
+import dev.signalbox.core.auth.PolicyCheck;
+import dev.signalbox.core.job.JobSpec;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.queue.Labels;
+import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.state.Command;
+import dev.signalbox.jobfile.yaml.JsonWriter;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The keys {@code into} and {@code load}, and what a run makes of them. */
+class CopyKeysTest {
+  private final JobDriver jobs = new JobDriver();
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+    {script: x, into: {artifact: a.csv}}                   | requires "sql" or "load"
+    {load: a.csv}                                          | requires "into"
+    {load: ../a.csv, into: {artifact: a.csv}}              | relative path
+    {sql: x, into: {artifact: a.json}}                     | .parquet or .csv
+    {sql: x, into: {artifact: a.csv, mode: append}}        | cannot be used with "artifact"
+    {sql: x, into: {}}                                     | needs a "table"
+    {sql: x, into: {table: t}}                             | needs a "mode"
+    {sql: x, into: {table: t, mode: merge}}                | needs "keys"
+    {sql: x, into: {table: t, mode: append, keys: id}}     | requires "mode: merge"
+    {sql: x, retry: statement, into: {artifact: a.csv}}    | retry: program
+    {load: a.csv, container: i, into: {table: t, mode: append}} | the default database
+    """)
+  void invalidCombinationIsReported(String job, String message) {
+    assertThat(JobDriver.read(job).toString()).contains(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{sql: x, into: {artifact: a.csv}}",
+        "{sql: x, datasource: s, into: {datasource: default, table: t, mode: replace}}",
+        "{load: a.csv, datasource: w, into: {table: t, mode: merge, keys: [a, b], atomic: false}}"
+      })
+  void writtenJobReadsTheSame(String text) {
+    JobSpec job = JobDriver.parse(text);
+    assertThat(JobDriver.parse(JsonWriter.of(JobWriter.document(job, 0)))).isEqualTo(job);
+  }
+
+  @Test
+  void targetNeedsThePermissionOfASource() {
+    var policy =
+        new NamespacePolicy(
+            "a", "nobody", List.of("sql"), List.of(), List.of("w"), List.of(), List.of());
+    List<TaskSpec> tasks =
+        JobDriver.parse(
+                """
+    defaults: {datasource: w}
+    tasks:
+      a: {load: a.csv, into: {table: t, mode: append}}
+      b: {sql: x, into: {datasource: other, table: t, mode: append}}
+    """)
+            .tasks();
+    assertThat(PolicyCheck.problem(policy, tasks.getFirst())).isEmpty();
+    assertThat(PolicyCheck.problem(policy, tasks.getLast()).orElseThrow()).contains("\"other\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"default", "sqlite:/data/a.db"})
+  void targetInAFileDecidesWhereTheTaskRuns(String target) {
+    jobs.apply(new Command.ShareValue(SharedValue.Kind.VARIABLE, "w", target, "ann"));
+    jobs.submit("{sql: x, datasource: s, into: {datasource: '${vars.w}', table: t, mode: append}}");
+    assertThat(Labels.asked(jobs.run().taskSpec(0))).contains(Labels.DEFAULT_DATABASE);
+  }
+
+  @Test
+  void appendKeepsItsIdUntilItHasSucceeded() {
+    jobs.submit("params: {day: 1}\ntasks: {a: {sql: x, into: {table: t, mode: append}}}");
+    String first = CopyIds.of(jobs.run(), 0);
+    for (int i = 0; i < 2; i++) {
+      jobs.exit("a", 1);
+      assertThat(retry("1")).isEqualTo(first);
+    }
+    jobs.exit("a", 1);
+    String other = retry("2");
+    jobs.succeed("a");
+    assertThat(List.of(first, other, retry("2"))).doesNotHaveDuplicates();
+  }
+
+  private String retry(String day) {
+    jobs.submit(
+        CopyIds.inherit(
+            jobs.run(), Submission.of(jobs.run().spec()).withParams(Map.of("day", day))));
+    return CopyIds.of(jobs.run(), 0);
+  }
+
+  @Test
+  void eachRepetitionAppends() {
+    jobs.submit(
+        "tasks: {a: {sql: x, repeat: {until: self.rows == 0, at-most: 3}, into: {table: t, mode: append}}}");
+    String first = CopyIds.of(jobs.run(), 0);
+    jobs.output("a", "rows", "5");
+    assertThat(CopyIds.of(jobs.run(), 0)).isNotEqualTo(first);
+  }
+}

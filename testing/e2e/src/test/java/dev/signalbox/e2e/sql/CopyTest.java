@@ -1,0 +1,117 @@
+package dev.signalbox.e2e.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.signalbox.e2e.support.ClusterClient;
+import dev.signalbox.e2e.support.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies through a server, which supplies the target's login and the id of an append. */
+@Tag("slow")
+class CopyTest {
+  private static final String PASSWORD = "target-4711";
+
+  @TempDir static Path temp;
+  private static ServerProcess server;
+  private static ClusterClient cli;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Path drivers = Files.createDirectories(temp.resolve("data/drivers"));
+    try (Stream<Path> jars = Files.list(Path.of(System.getProperty("signalbox.test.drivers")))) {
+      for (Path jar : jars.toList()) {
+        Files.copy(jar, drivers.resolve(jar.getFileName()));
+      }
+    }
+    server = ServerProcess.start(temp.resolve("data"));
+    cli = new ClusterClient(server.address(), temp);
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static String rows(String source, String query) throws Exception {
+    return cli.succeeds("sql", "--datasource", source, "--output", "csv", "-e", query);
+  }
+
+  /** The missing artifact fails each attempt after its commit. */
+  @Test
+  void committedAppendIsNotRepeatedByAttemptsOrRetries() throws Exception {
+    Files.writeString(
+        temp.resolve("late.yaml"),
+        """
+    sql: select 1 n
+    into: {table: late, mode: append}
+    artifacts: [missing.txt]
+    retries: {count: 1, delay: 1ms}
+    """);
+    for (List<String> command :
+        List.of(
+            List.of("run", "late.yaml"),
+            List.of("retry", "late"),
+            List.of("retry", "late", "--failed"))) {
+      assertThat(cli.run(command.toArray(String[]::new)).err())
+          .contains("An earlier attempt has appended");
+    }
+    assertThat(rows("default", "from late").lines()).containsExactly("n", "1");
+  }
+
+  @Test
+  void filesPassFromAnAssetThroughArtifacts() throws Exception {
+    Files.writeString(temp.resolve("in.csv"), "zip\n01067\n");
+    Files.writeString(
+        temp.resolve("files.yaml"),
+        """
+    assets: {paths: [in.csv]}
+    params: {table: zips}
+    tasks:
+      a: {for-each: [x], load: in.csv, into: {artifact: "out/${each}.parquet"}}
+      b: {needs: a, load: out/x.parquet, into: {table: "${params.table}", mode: replace}}
+      c: {needs: b, command: [test, "${tasks.b.rows}", "=", "1"]}
+    """);
+    cli.succeeds("run", "files.yaml");
+    assertThat(rows("default", "from zips")).contains("01067");
+  }
+
+  @Test
+  void dropInTargetMustBeAcceptedAndItsPasswordIsHidden() throws Exception {
+    String url = "jdbc:h2:" + temp + "/h2;USER=app;PASSWORD=" + PASSWORD;
+    Files.writeString(temp.resolve("q.sql"), "select error('it ran'); select 1 n");
+    assertThat(
+            cli.run(
+                    "run",
+                    "q.sql",
+                    "--into",
+                    "t",
+                    "--into-datasource",
+                    url,
+                    "--into-mode",
+                    "append")
+                .err())
+        .contains("atomic: false")
+        .doesNotContain("it ran");
+    Files.writeString(
+        temp.resolve("h2.yaml"),
+        """
+    sql: select 1.50 d, date '2026-01-31' born
+    into: {datasource: "%s", table: t, mode: append, atomic: false}
+    """
+            .formatted(url));
+    cli.succeeds("run", "h2.yaml");
+    assertThat(rows(url, "select d, born from t")).contains("1.50,2026-01-31");
+    assertThat(cli.succeeds("get", "h2", "--json"))
+        .contains("atomic")
+        .doesNotContain(PASSWORD, "sealed:");
+    assertThat(cli.run("job", "apply", "h2.yaml").err()).contains("into.datasource", "password");
+  }
+}
