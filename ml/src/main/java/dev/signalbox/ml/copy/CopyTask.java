@@ -263,7 +263,7 @@ public final class CopyTask implements Copy {
       reason = own.code().textOf(reason);
       code = own.code() == code ? code : ErrorCode.COPY_INVALID;
     } else if (error instanceof SQLException sql && target != null) {
-      reason = target.database().failure(sql, "").message();
+      reason = target.database().failure(sql, "").withState();
     }
     return new RefusedException(code, "cannot copy into " + name() + ": " + reason);
   }

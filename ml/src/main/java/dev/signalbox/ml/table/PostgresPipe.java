@@ -199,7 +199,7 @@ public final class PostgresPipe {
   private ExtendedException rejected(SQLException error) {
     return new ExtendedException(
         ErrorCode.COPY_FAILED,
-        "the target failed: " + target.database().failure(error, "").message());
+        "the target failed: " + target.database().failure(error, "").withState());
   }
 
   public long rows() {

@@ -3,21 +3,29 @@ package dev.signalbox.ml.copy;
 import dev.signalbox.ml.predict.MySqlServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("databases")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MySqlCopyTest extends MariaDbCopyTest {
-  private static final MySqlServer SERVER = new MySqlServer();
-  @TempDir static Path home;
+  private final MySqlServer server = new MySqlServer();
+  private Path home;
+
+  @BeforeAll
+  void chooseHome(@TempDir Path directory) {
+    home = directory;
+  }
 
   @Override
   String createDatabase() throws Exception {
-    return SERVER.createUrl(home);
+    return server.createUrl(home);
   }
 
   @AfterAll
-  static void stop() throws InterruptedException {
-    SERVER.stop();
+  void stop() throws InterruptedException {
+    server.stop();
   }
 }

@@ -2,6 +2,7 @@ package dev.signalbox.e2e.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.ServerProcess;
 import java.nio.file.Files;
@@ -12,19 +13,22 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Copies through a server, which supplies the target's login and the id of an append. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CopyTest {
   private static final String PASSWORD = "target-4711";
 
-  @TempDir static Path temp;
-  private static ServerProcess server;
-  private static ClusterClient cli;
+  private Path temp;
+  private ServerProcess server;
+  private ClusterClient cli;
 
   @BeforeAll
-  static void start() throws Exception {
+  void start(@TempDir Path directory) throws Exception {
+    temp = directory;
     Path drivers = Files.createDirectories(temp.resolve("data/drivers"));
     try (Stream<Path> jars = Files.list(Path.of(System.getProperty("signalbox.test.drivers")))) {
       for (Path jar : jars.toList()) {
@@ -36,11 +40,11 @@ class CopyTest {
   }
 
   @AfterAll
-  static void stop() {
+  void stop() {
     server.close();
   }
 
-  private static String rows(String source, String query) throws Exception {
+  private String rows(String source, String query) throws Exception {
     return cli.succeeds("sql", "--datasource", source, "--output", "csv", "-e", query);
   }
 
@@ -109,7 +113,7 @@ class CopyTest {
             .formatted(url));
     cli.succeeds("run", "h2.yaml");
     assertThat(rows(url, "select d, born from t")).contains("1.50,2026-01-31");
-    assertThat(cli.succeeds("get", "h2", "--json"))
+    assertThat(server.api().get(GetRequest.newBuilder().setRun("h2").build()).toString())
         .contains("atomic")
         .doesNotContain(PASSWORD, "sealed:");
     assertThat(cli.run("job", "apply", "h2.yaml").err()).contains("into.datasource", "password");

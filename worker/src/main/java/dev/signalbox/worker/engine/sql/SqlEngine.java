@@ -127,12 +127,8 @@ public final class SqlEngine extends SupervisedEngine {
     }
     Map<String, String> env =
         child.env(limits.memoryBytes(), outputBytesMax, new File(programFile).length());
-    adaptToPolicy(env, order, made, connection);
-    if (connection.containsKey(CopyOrder.SETTING)) {
-      // An idle child of an earlier release would ignore the copy. It lacks this variable, so it is
-      // not reused.
-      env.put("SIGNALBOX_SQL_COPIES", "true");
-    }
+    addVariables(env, order, made, connection);
+
     return new Launch(
         Mode.FRAMES,
         child.command(),
@@ -143,12 +139,16 @@ public final class SqlEngine extends SupervisedEngine {
         serial);
   }
 
-  private static void adaptToPolicy(
+  private static void addVariables(
       Map<String, String> env,
       AttemptOrder order,
       AttemptPlace made,
       Map<String, String> connection)
       throws IOException {
+    if (connection.containsKey(CopyOrder.SETTING)) {
+      // An idle child of an earlier release would ignore the copy. It lacks this variable.
+      env.put("SIGNALBOX_SQL_COPIES", "true");
+    }
     if (!order.policy().namespace().isEmpty()) {
       // The supervisor reuses a child only for orders with the same variables.
       env.put("SIGNALBOX_SQL_NAMESPACE", order.policy().namespace());
