@@ -175,6 +175,7 @@ final class CsvFile {
     return switch (text) {
       case "true", "True", "TRUE", "false", "False", "FALSE" ->
           new Value.Bool(Boolean.parseBoolean(text));
+      case "inf", "-inf" -> new Value.Real(Double.parseDouble(text.replace("inf", "Infinity")));
       case "NaN", "Infinity", "-Infinity" -> new Value.Real(Double.parseDouble(text));
       default -> Value.Text.of(text);
     };

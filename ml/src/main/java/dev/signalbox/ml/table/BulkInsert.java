@@ -19,6 +19,9 @@ final class BulkInsert implements RowWriter {
   /** With one more row, a batch fits in a {@code max_allowed_packet} of 1 MiB. */
   private static final int BATCH_BYTES = 400_000;
 
+  /** Each flush of DuckDB's appender plans and runs a statement. */
+  private static final int APPENDER_BYTES = 16 << 20;
+
   private static final int NUMBER_BYTES = 26;
 
   private final Session session;
@@ -69,7 +72,9 @@ final class BulkInsert implements RowWriter {
               + (value instanceof byte[] bytes ? 2L * bytes.length : 0);
     }
     rows++;
-    if (values.size() >= BATCH_VALUES || batchBytes >= BATCH_BYTES) {
+    if (session.product() == Product.DUCKDB
+        ? batchBytes >= APPENDER_BYTES
+        : (values.size() >= BATCH_VALUES || batchBytes >= BATCH_BYTES)) {
       flush();
     }
   }

@@ -26,6 +26,11 @@ import java.util.stream.IntStream;
  * #begin}, write the rows, then {@link #commit}.
  */
 public final class TableLoad implements AutoCloseable {
+  /** DuckDB holds a row group of Parquet in memory. */
+  private static final int ROW_GROUP_BYTES = 16 << 20;
+
+  private static final int ROW_GROUP_ROWS = 122_880;
+
   /** How the rows reach the table. */
   private enum Route {
     DIRECT,
@@ -125,7 +130,9 @@ public final class TableLoad implements AutoCloseable {
             + duckDb.quote(table)
             + " to '"
             + file.toString().replace("'", "''")
-            + "' (format parquet)");
+            + "' (format parquet, row_group_size "
+            + Math.clamp(ROW_GROUP_BYTES / rows.bytesPerRow(), 1, ROW_GROUP_ROWS)
+            + ")");
     notes(rows.columns(), columns).forEach(duckDb::log);
   }
 

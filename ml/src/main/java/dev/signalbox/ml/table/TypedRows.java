@@ -94,6 +94,10 @@ public final class TypedRows implements AutoCloseable {
     return count;
   }
 
+  long bytesPerRow() throws IOException {
+    return 1 + file.length() / Math.max(1, count);
+  }
+
   public List<Column> columns() {
     return IntStream.range(0, declared.size())
         .mapToObj(
