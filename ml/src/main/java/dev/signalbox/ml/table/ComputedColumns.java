@@ -111,6 +111,7 @@ public final class ComputedColumns {
   private void materialize(String select) throws SQLException {
     String create = "create temporary table " + session.quote(selected);
     switch (session.product()) {
+      case OTHER -> throw Session.unsupported();
       case DUCKDB, POSTGRES ->
           session.executeWith(
               create + " as select row_number() over () as " + ROW + ", q.* from (", select, ") q");
