@@ -93,7 +93,12 @@ public final class DropIn extends JdbcDatabase {
     BoundStatement bound = bind(body);
     sent = bound.sql();
     if (bound.values().isEmpty()) {
-      return super.statement(body);
+      Statement plain = super.statement(body);
+      if (engine == Dialect.SPARK) {
+        // Each fetch takes milliseconds. This restores the driver's default, which the URL can set.
+        plain.setFetchSize(0);
+      }
+      return plain;
     }
     PreparedStatement prepared = connection().prepareStatement(bound.sql());
     prepared.setFetchSize(FETCH_ROWS);
@@ -104,13 +109,26 @@ public final class DropIn extends JdbcDatabase {
   boolean execute(Statement run, String body) throws SQLException {
     BoundStatement bound = bind(body);
     if (bound.values().isEmpty()) {
-      return run.execute(bound.sql());
+      return guarded(() -> run.execute(bound.sql()));
     }
     PreparedStatement prepared = (PreparedStatement) run;
     for (int i = 0; i < bound.values().size(); i++) {
       prepared.setString(i + 1, bound.values().get(i));
     }
-    return prepared.execute();
+    return guarded(prepared::execute);
+  }
+
+  private interface DriverCall<T> {
+    T call() throws SQLException;
+  }
+
+  /** A driver's bug or missing dependency fails the statement, instead of ending the process. */
+  private static <T> T guarded(DriverCall<T> call) throws SQLException {
+    try {
+      return call.call();
+    } catch (RuntimeException | LinkageError e) {
+      throw new SQLException("the driver failed: " + e, e);
+    }
   }
 
   @Override
@@ -167,7 +185,7 @@ public final class DropIn extends JdbcDatabase {
   public ColumnReader reader(String type) {
     ColumnType named = JdbcTypes.named(type, engine);
     DropInValues values = new DropInValues(engine);
-    return (rows, column) -> values.read(rows, column, named);
+    return (rows, column) -> guarded(() -> values.read(rows, column, named));
   }
 
   @Override

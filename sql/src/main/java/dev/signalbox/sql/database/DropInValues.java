@@ -14,7 +14,6 @@ import java.sql.Array;
 import java.sql.Date;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Struct;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -154,6 +153,8 @@ record DropInValues(Dialect engine) {
     };
   }
 
+  // Time.toLocalTime drops the milliseconds.
+  @SuppressWarnings("JavaUtilDate")
   private static Value scalar(Object value, Id id) throws SQLException {
     Object exact =
         switch (value) {
@@ -207,7 +208,7 @@ record DropInValues(Dialect engine) {
         values.add(read(elements, 2, type.element()));
       }
       return new Value.Array(values);
-    } catch (SQLFeatureNotSupportedException | UnsupportedOperationException e) {
+    } catch (SQLException | UnsupportedOperationException e) {
       return of(array.getArray(), type);
     }
   }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Gives each test a schema of its own in a real engine. */
 @Tag("warehouses")
+@Timeout(600)
 abstract class WarehouseContract extends DriverContract {
   private final Warehouse warehouse;
   private @Nullable Setup setup;

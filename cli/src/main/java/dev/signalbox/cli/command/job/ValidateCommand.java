@@ -85,7 +85,7 @@ public final class ValidateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description =
           "The SQL dialect of the program: duckdb (the default), postgres, mysql,"
-              + " mariadb, sqlite, hive, spark, trino, clickhouse, snowflake, oracle, sqlserver"
+              + " mariadb, sqlite, hive, spark, trino, clickhouse, snowflake, bigquery, oracle, sqlserver"
               + " or generic.")
   private @Nullable String dialect;
 
