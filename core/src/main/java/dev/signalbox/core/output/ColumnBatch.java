@@ -3,7 +3,6 @@ package dev.signalbox.core.output;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.output.ColumnType.Id;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,14 +44,14 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     if (depth > DEPTH_MAX) {
       throw new MalformedException("lists nested too deep");
     }
-    Id id = in.oneOf(Id.values());
+    TypeId id = in.oneOf(TypeId.values());
     ColumnType type =
-        id == Id.DECIMAL
+        id == TypeId.DECIMAL
             ? ColumnType.decimal(in.count(Integer.MAX_VALUE), in.count(Integer.MAX_VALUE))
             : ColumnType.of(id);
     List<ByteBuffer> buffers = new ArrayList<>(List.of(in.buffer(), in.buffer()));
     ColumnView elements = null;
-    if (id == Id.LIST) {
+    if (id == TypeId.LIST) {
       elements = readColumn(in, in.count(FrameCodec.FRAME_BYTES_MAX), depth + 1);
       type = ColumnType.list(elements.type());
     } else if (Layout.of(type).hasOffsets()) {
@@ -69,7 +68,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     out.i32(0).u8(FrameCodec.KIND_ROWS).u8(0).varint(rows).varint(columns.size());
     for (ColumnView column : flattened()) {
       out.u8(column.type().id().ordinal());
-      if (column.type().id() == Id.DECIMAL) {
+      if (column.type().id() == TypeId.DECIMAL) {
         out.varint(column.type().precision()).varint(column.type().scale());
       }
       column.buffers().forEach(out::buffer);

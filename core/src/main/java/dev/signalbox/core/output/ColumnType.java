@@ -10,45 +10,7 @@ import java.util.stream.Collectors;
  * @param precision of a decimal; 0 if its values may have any number of digits
  * @param fields the element of a list, the key and value of a map, or the fields of a struct
  */
-public record ColumnType(Id id, int precision, int scale, List<Field> fields) {
-  /** The names are those in the text of a type, and column batches store the ordinals. */
-  public enum Id {
-    BOOLEAN,
-    TINYINT,
-    SMALLINT,
-    INTEGER,
-    BIGINT,
-    UTINYINT,
-    USMALLINT,
-    UINTEGER,
-    UBIGINT,
-    FLOAT,
-    DOUBLE,
-    DECIMAL,
-    VARCHAR,
-    BLOB,
-    DATE,
-    TIME,
-    TIME_NS,
-    TIMETZ,
-    TIMESTAMP,
-    TIMESTAMP_NS,
-    TIMESTAMPTZ,
-    INTERVAL,
-    UUID,
-    JSON,
-    /** Its values are {@link Value.Array}s. */
-    LIST,
-    /** Its values are JSON objects, or arrays if the fields have no names. */
-    STRUCT,
-    /** Its values are JSON objects, with the text of each key. */
-    MAP,
-    /** Each value has its own type, as in SQLite. */
-    ANY,
-    /** A type that the model lacks. Its values are the database's text. */
-    OTHER
-  }
-
+public record ColumnType(TypeId id, int precision, int scale, List<Field> fields) {
   /** Only the fields of a struct can have names. */
   public record Field(String name, ColumnType type) {}
 
@@ -57,27 +19,27 @@ public record ColumnType(Id id, int precision, int scale, List<Field> fields) {
   }
 
   /** A type without parameters. */
-  public static ColumnType of(Id id) {
+  public static ColumnType of(TypeId id) {
     return new ColumnType(id, 0, 0, List.of());
   }
 
   /** Unconstrained, unless the scale is between 0 and the precision. */
   public static ColumnType decimal(int precision, int scale) {
     return (scale >= 0 && scale <= precision)
-        ? new ColumnType(Id.DECIMAL, precision, scale, List.of())
-        : of(Id.DECIMAL);
+        ? new ColumnType(TypeId.DECIMAL, precision, scale, List.of())
+        : of(TypeId.DECIMAL);
   }
 
   public static ColumnType list(ColumnType element) {
-    return new ColumnType(Id.LIST, 0, 0, List.of(new Field("", element)));
+    return new ColumnType(TypeId.LIST, 0, 0, List.of(new Field("", element)));
   }
 
   public static ColumnType map(ColumnType key, ColumnType value) {
-    return new ColumnType(Id.MAP, 0, 0, List.of(new Field("", key), new Field("", value)));
+    return new ColumnType(TypeId.MAP, 0, 0, List.of(new Field("", key), new Field("", value)));
   }
 
   public static ColumnType struct(List<Field> fields) {
-    return new ColumnType(Id.STRUCT, 0, 0, fields);
+    return new ColumnType(TypeId.STRUCT, 0, 0, fields);
   }
 
   /** Reads the text of a type, or a type name of DuckDB, PostgreSQL or MySQL. Never fails. */

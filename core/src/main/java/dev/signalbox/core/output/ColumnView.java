@@ -1,7 +1,6 @@
 package dev.signalbox.core.output;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
-import dev.signalbox.core.output.ColumnType.Id;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -91,7 +90,7 @@ public final class ColumnView {
     return switch (layout) {
       case BITS -> new Value.Bool(bit(data, row));
       case INTEGER ->
-          type.id() == Id.UBIGINT
+          type.id() == TypeId.UBIGINT
               ? new Value.Text(kind, Long.toUnsignedString(number(row)))
               : new Value.Int(number(row));
       case FLOATING -> new Value.Real(real(row));
@@ -120,7 +119,7 @@ public final class ColumnView {
   void visit(int row, RowVisitor visitor) {
     if (isNull(row)) {
       visitor.nothing();
-    } else if (layout == Layout.INTEGER && type.id() != Id.UBIGINT) {
+    } else if (layout == Layout.INTEGER && type.id() != TypeId.UBIGINT) {
       visitor.number(number(row));
     } else if (layout == Layout.FLOATING) {
       visitor.real(real(row));

@@ -1,6 +1,5 @@
 package dev.signalbox.core.output;
 
-import dev.signalbox.core.output.ColumnType.Id;
 import java.time.LocalDate;
 
 /** Formats Arrow's dates and times as the text of a {@link Value}, into a buffer that it reuses. */
@@ -18,7 +17,7 @@ final class TemporalText {
   private int daySize;
 
   /** Whether it is an infinity or 24:00:00, which databases have and Arrow lacks. */
-  static boolean isSpecial(Id type, long value) {
+  static boolean isSpecial(TypeId type, long value) {
     return switch (type) {
       case DATE -> Math.abs(value) == Integer.MAX_VALUE;
       case TIME -> value == (long) SECONDS_PER_DAY * MICROS;
@@ -28,16 +27,16 @@ final class TemporalText {
   }
 
   /** Returns the length of the text. All calls must have the same type. */
-  int format(Id type, long value) {
+  int format(TypeId type, long value) {
     size = 0;
-    boolean timeOfDay = type == Id.TIME || type == Id.TIME_NS;
+    boolean timeOfDay = type == TypeId.TIME || type == TypeId.TIME_NS;
     if (!timeOfDay && isSpecial(type, value)) {
       day = Long.MIN_VALUE;
       text(value < 0 ? "-infinity" : "infinity");
-    } else if (type == Id.DATE) {
+    } else if (type == TypeId.DATE) {
       date(value);
     } else {
-      int unit = (type == Id.TIME_NS || type == Id.TIMESTAMP_NS) ? NANOS : MICROS;
+      int unit = (type == TypeId.TIME_NS || type == TypeId.TIMESTAMP_NS) ? NANOS : MICROS;
       long seconds = Math.floorDiv(value, unit);
       int nanos = (int) (value - seconds * unit) * (NANOS / unit);
       if (!timeOfDay) {
@@ -46,7 +45,7 @@ final class TemporalText {
         seconds -= day * SECONDS_PER_DAY;
       }
       time((int) seconds, nanos);
-      if (type == Id.TIMESTAMPTZ) {
+      if (type == TypeId.TIMESTAMPTZ) {
         bytes[size++] = 'Z';
       }
     }

@@ -1,7 +1,6 @@
 package dev.signalbox.core.output;
 
 import dev.signalbox.core.output.ColumnType.Field;
-import dev.signalbox.core.output.ColumnType.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -27,7 +26,7 @@ public final class TypeNames {
     boolean bracketed = array.matches() && !arguments(array.group(1)).isEmpty();
     if (bracketed || (name.startsWith("_") && name.length() > 1)) {
       return depth == DEPTH_MAX
-          ? ColumnType.of(Id.JSON)
+          ? ColumnType.of(TypeId.JSON)
           : ColumnType.list(parse(bracketed ? array.group(1) : name.substring(1), depth + 1));
     }
     Matcher nested = NESTED.matcher(name);
@@ -36,7 +35,7 @@ public final class TypeNames {
           arguments(nested.group(2)).stream().map(each -> field(each, depth + 1)).toList();
       boolean map = nested.group(1).equals("MAP");
       if (map ? fields.size() == 2 : !fields.isEmpty()) {
-        return new ColumnType(map ? Id.MAP : Id.STRUCT, 0, 0, fields);
+        return new ColumnType(map ? TypeId.MAP : TypeId.STRUCT, 0, 0, fields);
       }
     }
     String upper = name.toUpperCase(Locale.ROOT);
@@ -87,36 +86,37 @@ public final class TypeNames {
     return (open == 0 && quote == 0) ? parts : List.of();
   }
 
-  private static Id scalar(String name) {
+  private static TypeId scalar(String name) {
     return switch (name) {
-      case "BOOLEAN", "BOOL" -> Id.BOOLEAN;
-      case "TINYINT" -> Id.TINYINT;
-      case "SMALLINT", "INT2", "SMALLSERIAL", "YEAR" -> Id.SMALLINT;
-      case "INTEGER", "INT", "MEDIUMINT", "INT4", "SERIAL" -> Id.INTEGER;
-      case "BIGINT", "INT8", "BIGSERIAL" -> Id.BIGINT;
-      case "UTINYINT", "TINYINT UNSIGNED" -> Id.UTINYINT;
-      case "USMALLINT", "SMALLINT UNSIGNED" -> Id.USMALLINT;
+      case "BOOLEAN", "BOOL" -> TypeId.BOOLEAN;
+      case "TINYINT" -> TypeId.TINYINT;
+      case "SMALLINT", "INT2", "SMALLSERIAL", "YEAR" -> TypeId.SMALLINT;
+      case "INTEGER", "INT", "MEDIUMINT", "INT4", "SERIAL" -> TypeId.INTEGER;
+      case "BIGINT", "INT8", "BIGSERIAL" -> TypeId.BIGINT;
+      case "UTINYINT", "TINYINT UNSIGNED" -> TypeId.UTINYINT;
+      case "USMALLINT", "SMALLINT UNSIGNED" -> TypeId.USMALLINT;
       case "UINTEGER", "INTEGER UNSIGNED", "INT UNSIGNED", "MEDIUMINT UNSIGNED", "OID" ->
-          Id.UINTEGER;
-      case "UBIGINT", "BIGINT UNSIGNED" -> Id.UBIGINT;
-      case "FLOAT", "REAL", "FLOAT4", "FLOAT UNSIGNED" -> Id.FLOAT;
-      case "DOUBLE", "FLOAT8", "DOUBLE UNSIGNED" -> Id.DOUBLE;
-      case "DECIMAL", "NUMERIC", "BIGNUM" -> Id.DECIMAL;
-      case "VARCHAR", "CHAR", "BPCHAR", "NAME", "ENUM", "SET", "CITEXT" -> Id.VARCHAR;
-      case "TEXT", "TINYTEXT", "MEDIUMTEXT", "LONGTEXT" -> Id.VARCHAR;
-      case "BLOB", "BYTEA", "BINARY", "VARBINARY", "TINYBLOB", "MEDIUMBLOB", "LONGBLOB" -> Id.BLOB;
-      case "DATE" -> Id.DATE;
-      case "TIME" -> Id.TIME;
-      case "TIME_NS" -> Id.TIME_NS;
-      case "TIMETZ", "TIME WITH TIME ZONE" -> Id.TIMETZ;
-      case "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "DATETIME" -> Id.TIMESTAMP;
-      case "TIMESTAMP_NS" -> Id.TIMESTAMP_NS;
-      case "TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE" -> Id.TIMESTAMPTZ;
-      case "INTERVAL" -> Id.INTERVAL;
-      case "UUID" -> Id.UUID;
-      case "JSON", "JSONB", "STRUCT", "TUPLE", "MAP" -> Id.JSON;
-      case "ANY", "UNION", "VARIANT", "NULL", "\"NULL\"" -> Id.ANY;
-      default -> Id.OTHER;
+          TypeId.UINTEGER;
+      case "UBIGINT", "BIGINT UNSIGNED" -> TypeId.UBIGINT;
+      case "FLOAT", "REAL", "FLOAT4", "FLOAT UNSIGNED" -> TypeId.FLOAT;
+      case "DOUBLE", "FLOAT8", "DOUBLE UNSIGNED" -> TypeId.DOUBLE;
+      case "DECIMAL", "NUMERIC", "BIGNUM" -> TypeId.DECIMAL;
+      case "VARCHAR", "CHAR", "BPCHAR", "NAME", "ENUM", "SET", "CITEXT" -> TypeId.VARCHAR;
+      case "TEXT", "TINYTEXT", "MEDIUMTEXT", "LONGTEXT" -> TypeId.VARCHAR;
+      case "BLOB", "BYTEA", "BINARY", "VARBINARY", "TINYBLOB", "MEDIUMBLOB", "LONGBLOB" ->
+          TypeId.BLOB;
+      case "DATE" -> TypeId.DATE;
+      case "TIME" -> TypeId.TIME;
+      case "TIME_NS" -> TypeId.TIME_NS;
+      case "TIMETZ", "TIME WITH TIME ZONE" -> TypeId.TIMETZ;
+      case "TIMESTAMP", "TIMESTAMP_S", "TIMESTAMP_MS", "DATETIME" -> TypeId.TIMESTAMP;
+      case "TIMESTAMP_NS" -> TypeId.TIMESTAMP_NS;
+      case "TIMESTAMPTZ", "TIMESTAMP WITH TIME ZONE" -> TypeId.TIMESTAMPTZ;
+      case "INTERVAL" -> TypeId.INTERVAL;
+      case "UUID" -> TypeId.UUID;
+      case "JSON", "JSONB", "STRUCT", "TUPLE", "MAP" -> TypeId.JSON;
+      case "ANY", "UNION", "VARIANT", "NULL", "\"NULL\"" -> TypeId.ANY;
+      default -> TypeId.OTHER;
     };
   }
 
@@ -125,10 +125,10 @@ public final class TypeNames {
     return ColumnType.of(
         switch (name.toUpperCase(Locale.ROOT)) {
           case "TINYINT", "SMALLINT", "MEDIUMINT", "INTEGER", "INT", "BIGINT", "INT2", "INT8" ->
-              Id.BIGINT;
-          case "FLOAT", "REAL", "DOUBLE", "DOUBLE PRECISION" -> Id.DOUBLE;
-          case "BLOB" -> Id.BLOB;
-          default -> Id.ANY;
+              TypeId.BIGINT;
+          case "FLOAT", "REAL", "DOUBLE", "DOUBLE PRECISION" -> TypeId.DOUBLE;
+          case "BLOB" -> TypeId.BLOB;
+          default -> TypeId.ANY;
         });
   }
 }

@@ -9,6 +9,7 @@ import dev.signalbox.core.output.ColumnBatch;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.ColumnView;
 import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;
 import java.io.IOException;
@@ -143,7 +144,7 @@ public final class ArrowStream implements AutoCloseable {
   boolean append(int column, Value value) {
     return vector(column).append(value)
         && (!textOnly
-            || types.get(column).id() != ColumnType.Id.ANY
+            || types.get(column).id() != TypeId.ANY
             || (value instanceof Value.Text text && isText(text.kind()))
             || value instanceof Value.Null);
   }

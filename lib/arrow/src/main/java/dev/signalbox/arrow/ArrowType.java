@@ -3,6 +3,7 @@ package dev.signalbox.arrow;
 import com.google.flatbuffers.FlatBufferBuilder;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.Layout;
+import dev.signalbox.core.output.TypeId;
 import java.util.function.ToIntFunction;
 import org.apache.arrow.flatbuf.Date;
 import org.apache.arrow.flatbuf.DateUnit;
@@ -37,11 +38,8 @@ record ArrowType(byte tag, String label, ToIntFunction<FlatBufferBuilder> table)
           switch (type.id()) {
             case DATE ->
                 new ArrowType(Type.Date, "date32", to -> Date.createDate(to, DateUnit.DAY));
-            case TIME, TIME_NS -> time64(type.id() == ColumnType.Id.TIME_NS);
-            default ->
-                timestamp(
-                    type.id() == ColumnType.Id.TIMESTAMP_NS,
-                    type.id() == ColumnType.Id.TIMESTAMPTZ);
+            case TIME, TIME_NS -> time64(type.id() == TypeId.TIME_NS);
+            default -> timestamp(type.id() == TypeId.TIMESTAMP_NS, type.id() == TypeId.TIMESTAMPTZ);
           };
     };
   }

@@ -4,6 +4,7 @@ import com.google.flatbuffers.FlatBufferBuilder;
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.ColumnView;
+import dev.signalbox.core.output.TypeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,9 +53,7 @@ final class Metadata {
   private int field(String name, ColumnType logical, int pairsAt) {
     ArrowType type = ArrowType.of(logical);
     int[] children =
-        logical.id() == ColumnType.Id.LIST
-            ? new int[] {field(ELEMENT, logical.element(), 0)}
-            : new int[0];
+        logical.id() == TypeId.LIST ? new int[] {field(ELEMENT, logical.element(), 0)} : new int[0];
     int childrenAt = Field.createChildrenVector(builder, children);
     int nameAt = builder.createString(name);
     int typeAt = type.table().applyAsInt(builder);

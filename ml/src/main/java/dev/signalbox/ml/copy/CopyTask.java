@@ -3,8 +3,8 @@ package dev.signalbox.ml.copy;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.run.CsvExport;
@@ -162,7 +162,7 @@ public final class CopyTask implements Copy {
 
   private static void requireExact(Session source, Column column) {
     if (Set.of(Dialect.MYSQL, Dialect.MARIADB).contains(source.database().dialect())
-        && column.logicalType().id() == ColumnType.Id.FLOAT) {
+        && column.logicalType().id() == TypeId.FLOAT) {
       throw TableLoad.invalid(
           "the database rounds the FLOAT column %1$s to six digits when it is read. Select CAST(%1$s AS DOUBLE) AS %1$s"
               .formatted(column.name()));

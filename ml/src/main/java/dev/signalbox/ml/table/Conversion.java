@@ -3,6 +3,7 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.table.Session.Product;
@@ -42,14 +43,9 @@ final class Conversion {
 
   /** The DuckDB type of the objects for a column. */
   static String carrier(ColumnType type) {
-    ColumnType.Id family = SqlTypes.family(type.id());
-    return (type.id() != ColumnType.Id.UBIGINT
-            && Set.of(
-                    ColumnType.Id.BOOLEAN,
-                    ColumnType.Id.BIGINT,
-                    ColumnType.Id.DOUBLE,
-                    ColumnType.Id.BLOB)
-                .contains(family))
+    TypeId family = SqlTypes.family(type.id());
+    return (type.id() != TypeId.UBIGINT
+            && Set.of(TypeId.BOOLEAN, TypeId.BIGINT, TypeId.DOUBLE, TypeId.BLOB).contains(family))
         ? family.name()
         : "VARCHAR";
   }
@@ -119,7 +115,7 @@ final class Conversion {
     return switch (value) {
       case Value.Bool(boolean truth) -> truth;
       case Value.Int(long number) -> number;
-      case Value.Real _ -> real(value, ColumnType.Id.DOUBLE);
+      case Value.Real _ -> real(value, TypeId.DOUBLE);
       case Value.Bytes(byte[] bytes) -> bytes;
       default -> text(value);
     };
@@ -129,7 +125,7 @@ final class Conversion {
     String text = text(value);
     if (product == Product.SQLITE && text.matches("[-+]?\\d+(\\.\\d*)?")) {
       // SQLite stores digits as a number in a column whose type it does not know.
-      return decimal(value, ColumnType.of(ColumnType.Id.DECIMAL));
+      return decimal(value, ColumnType.of(TypeId.DECIMAL));
     }
     if (product == Product.MYSQL) {
       return unchanged(value);
@@ -193,12 +189,12 @@ final class Conversion {
         "is out of range");
     if (product == Product.SQLITE
         && (number.scale() > 0 || number.toBigInteger().bitLength() >= Long.SIZE)) {
-      return real(value, ColumnType.Id.DOUBLE);
+      return real(value, TypeId.DOUBLE);
     }
     return number.toPlainString();
   }
 
-  private double real(Value value, ColumnType.Id id) {
+  private double real(Value value, TypeId id) {
     double real;
     if (value instanceof Value.Real(double number)) {
       real = number;
@@ -216,7 +212,7 @@ final class Conversion {
       require(
           product != Product.MYSQL && (product != Product.SQLITE || !Double.isNaN(real)),
           "cannot be stored in this database");
-    } else if (id == ColumnType.Id.FLOAT) {
+    } else if (id == TypeId.FLOAT) {
       require(
           (float) real == real || Double.parseDouble(Float.toString((float) real)) == real,
           ROUNDED);
@@ -250,14 +246,14 @@ final class Conversion {
         product == Product.POSTGRES || product == Product.DUCKDB,
         "cannot be written to a nested column of this database");
     List<Value> items =
-        (value instanceof Value.Array array && type.id() == ColumnType.Id.LIST)
+        (value instanceof Value.Array array && type.id() == TypeId.LIST)
             ? array.values()
             : NestedJson.items(text(value), type);
     StringJoiner text =
-        (type.id() == ColumnType.Id.LIST && product == Product.DUCKDB)
+        (type.id() == TypeId.LIST && product == Product.DUCKDB)
             ? new StringJoiner(",", "[", "]")
             : new StringJoiner(",", "{", "}");
-    for (int i = 0; i < items.size(); i += type.id() == ColumnType.Id.MAP ? 2 : 1) {
+    for (int i = 0; i < items.size(); i += type.id() == TypeId.MAP ? 2 : 1) {
       Value item = items.get(i);
       text.add(
           switch (type.id()) {
@@ -286,9 +282,7 @@ final class Conversion {
     return switch (of(
         value,
         type,
-        (product == Product.DUCKDB && type.id() == ColumnType.Id.VARCHAR)
-            ? Integer.MAX_VALUE
-            : limit)) {
+        (product == Product.DUCKDB && type.id() == TypeId.VARCHAR) ? Integer.MAX_VALUE : limit)) {
       case null -> "NULL";
       case byte[] bytes -> quoted(HexFormat.of().withPrefix("\\x").formatHex(bytes));
       case Object other -> type.fields().isEmpty() ? quoted(other.toString()) : other.toString();

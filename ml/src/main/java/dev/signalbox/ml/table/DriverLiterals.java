@@ -1,6 +1,6 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -34,16 +34,16 @@ final class DriverLiterals {
           + "')";
     }
     String text = string(value.toString(), engine);
-    Id id = column.type().id();
-    if (id == Id.VARCHAR) {
+    TypeId id = column.type().id();
+    if (id == TypeId.VARCHAR) {
       return text;
     }
     if (engine == Dialect.CLICKHOUSE
-        && id == Id.TIMESTAMPTZ
+        && id == TypeId.TIMESTAMPTZ
         && value.toString().matches(".* .*[-+].*")) {
       return "parseDateTime64BestEffort(" + text + ", " + column.limit() + ")";
     }
-    if (id == Id.JSON && engine != Dialect.CLICKHOUSE) {
+    if (id == TypeId.JSON && engine != Dialect.CLICKHOUSE) {
       return (engine == Dialect.TRINO ? "json_parse(" : "parse_json(") + text + ")";
     }
     // ClickHouse casts invalid text to NULL if the type allows that.

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.ColumnType.Field;
 import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,15 +31,14 @@ final class NestedJson {
     List<String> names = type.fields().stream().map(Field::name).toList();
     List<Value> items =
         new ArrayList<>(
-            Collections.nCopies(
-                type.id() == ColumnType.Id.STRUCT ? names.size() : 0, Value.Null.NULL));
+            Collections.nCopies(type.id() == TypeId.STRUCT ? names.size() : 0, Value.Null.NULL));
     try (JsonParser in = JSON.createParser(json)) {
       Conversion.require(
           in.nextToken()
-              == (type.id() == ColumnType.Id.LIST ? JsonToken.START_ARRAY : JsonToken.START_OBJECT),
+              == (type.id() == TypeId.LIST ? JsonToken.START_ARRAY : JsonToken.START_OBJECT),
           "has another structure");
       while (!in.nextToken().isStructEnd()) {
-        if (type.id() == ColumnType.Id.STRUCT) {
+        if (type.id() == TypeId.STRUCT) {
           int field = names.indexOf(in.currentName());
           Conversion.require(field >= 0, "has a field that the column lacks");
           in.nextToken();
@@ -64,10 +64,10 @@ final class NestedJson {
       return Value.Null.NULL;
     }
     Value text = Value.Text.of(in.getText());
-    if (type.id() == ColumnType.Id.JSON && in.currentToken() == JsonToken.VALUE_STRING) {
+    if (type.id() == TypeId.JSON && in.currentToken() == JsonToken.VALUE_STRING) {
       return Value.Text.of(JsonText.TRUSTING.of(text));
     }
-    return type.id() == ColumnType.Id.BLOB
+    return type.id() == TypeId.BLOB
         ? new Value.Bytes(Base64.getDecoder().decode(in.getText()))
         : text;
   }

@@ -2,8 +2,8 @@ package dev.signalbox.ml.table;
 
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.extended.ExtendedException;
@@ -129,10 +129,9 @@ public final class PostgresPipe {
     String name = source.quote(from.name());
     String type = plain(to.typeName());
     String own = plain(from.type());
-    ColumnType.Id id =
-        (to.type().id() == ColumnType.Id.LIST ? to.type().element() : to.type()).id();
+    TypeId id = (to.type().id() == TypeId.LIST ? to.type().element() : to.type()).id();
     boolean limited =
-        id == ColumnType.Id.VARCHAR
+        id == TypeId.VARCHAR
             ? to.limit() < Integer.MAX_VALUE
             : (type.matches("_?(time.*|interval)") && to.limit() < 6);
     boolean exact =
@@ -140,8 +139,7 @@ public final class PostgresPipe {
             || (own.matches("int[248]") && type.matches("int[248]"))
             || (own.startsWith("numeric") && type.equals("numeric"))
             || (type.matches("text|varchar")
-                && Set.of(ColumnType.Id.VARCHAR, ColumnType.Id.OTHER)
-                    .contains(from.logicalType().id()));
+                && Set.of(TypeId.VARCHAR, TypeId.OTHER).contains(from.logicalType().id()));
     return (exact && !limited && PORTABLE.matcher(type).matches())
         ? Optional.of(own.equals("bpchar") ? name : name + "::" + type)
         : Optional.empty();

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
 import java.util.stream.Collectors;
 
@@ -15,12 +15,12 @@ final class SqlTypes {
   private SqlTypes() {}
 
   /** The type that stands for all widths of this one. */
-  static Id family(Id id) {
+  static TypeId family(TypeId id) {
     return switch (id) {
-      case TINYINT, SMALLINT, INTEGER, UTINYINT, USMALLINT, UINTEGER, UBIGINT -> Id.BIGINT;
-      case FLOAT -> Id.DOUBLE;
-      case TIME_NS -> Id.TIME;
-      case TIMESTAMP_NS -> Id.TIMESTAMP;
+      case TINYINT, SMALLINT, INTEGER, UTINYINT, USMALLINT, UINTEGER, UBIGINT -> TypeId.BIGINT;
+      case FLOAT -> TypeId.DOUBLE;
+      case TIME_NS -> TypeId.TIME;
+      case TIMESTAMP_NS -> TypeId.TIMESTAMP;
       default -> id;
     };
   }
@@ -37,9 +37,9 @@ final class SqlTypes {
 
   private static ColumnType signed(ColumnType type) {
     return switch (type.id()) {
-      case TINYINT, UTINYINT -> ColumnType.of(Id.SMALLINT);
-      case USMALLINT -> ColumnType.of(Id.INTEGER);
-      case UINTEGER -> ColumnType.of(Id.BIGINT);
+      case TINYINT, UTINYINT -> ColumnType.of(TypeId.SMALLINT);
+      case USMALLINT -> ColumnType.of(TypeId.INTEGER);
+      case UINTEGER -> ColumnType.of(TypeId.BIGINT);
       case UBIGINT -> ColumnType.decimal(20, 0);
       default -> type;
     };
@@ -57,12 +57,12 @@ final class SqlTypes {
       case DECIMAL -> within(type, 38) ? type.toString() : TEXT;
       case LIST -> duckDb(type.element(), session, parquet) + "[]";
       case STRUCT, MAP ->
-          (type.id() == Id.STRUCT && type.fields().getFirst().name().isEmpty())
+          (type.id() == TypeId.STRUCT && type.fields().getFirst().name().isEmpty())
               ? "JSON"
               : type.fields().stream()
                   .map(
                       field ->
-                          (type.id() == Id.MAP ? "" : session.quote(field.name()) + " ")
+                          (type.id() == TypeId.MAP ? "" : session.quote(field.name()) + " ")
                               + duckDb(field.type(), session, parquet))
                   .collect(Collectors.joining(", ", type.id() + "(", ")"));
       default -> type.toString();
@@ -117,7 +117,7 @@ final class SqlTypes {
     boolean clickHouse = dialect == Dialect.CLICKHOUSE;
     boolean trino = dialect == Dialect.TRINO;
     String text = hive ? "STRING" : dialect == Dialect.SQLSERVER ? "NVARCHAR(MAX)" : "VARCHAR";
-    int digits = (type.id() == Id.TIMESTAMP_NS || type.id() == Id.TIME_NS) ? 9 : 6;
+    int digits = (type.id() == TypeId.TIMESTAMP_NS || type.id() == TypeId.TIME_NS) ? 9 : 6;
     String name =
         switch (family(type.id())) {
           case BOOLEAN, BIGINT -> type.toString();
@@ -128,7 +128,7 @@ final class SqlTypes {
           case TIME -> trino ? "TIME(" + digits + ")" : text;
           case UUID -> (trino || clickHouse) ? "UUID" : text;
           case TIMESTAMP, TIMESTAMPTZ -> {
-            boolean zoned = type.id() == Id.TIMESTAMPTZ;
+            boolean zoned = type.id() == TypeId.TIMESTAMPTZ;
             yield switch (dialect) {
               // The server's zone would skip an hour of local times each year.
               case CLICKHOUSE -> "DateTime64(" + digits + ", 'UTC')";

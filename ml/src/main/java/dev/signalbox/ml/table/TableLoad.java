@@ -3,9 +3,9 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.core.text.Quoting;
@@ -195,8 +195,7 @@ public final class TableLoad implements AutoCloseable {
   private void configureMySql(List<Column> result) throws SQLException {
     session.control(
         "set autocommit = 1, default_storage_engine = InnoDB, sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION'");
-    if (result.stream()
-        .anyMatch(column -> column.logicalType().id() == ColumnType.Id.TIMESTAMPTZ)) {
+    if (result.stream().anyMatch(column -> column.logicalType().id() == TypeId.TIMESTAMPTZ)) {
       session.control("set time_zone = '+00:00'");
     }
   }

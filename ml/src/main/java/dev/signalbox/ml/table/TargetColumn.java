@@ -1,8 +1,8 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.split.Dialect;
@@ -68,7 +68,7 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
     String name = session.database().typeName(meta, i);
     ColumnType type = session.database().logicalType(meta, i);
     int limit = meta.getScale(i);
-    if ((type.id() == Id.LIST ? type.element() : type).id() == Id.VARCHAR) {
+    if ((type.id() == TypeId.LIST ? type.element() : type).id() == TypeId.VARCHAR) {
       limit =
           (meta.getPrecision(i) > 0 && session.product() != Product.DUCKDB)
               ? meta.getPrecision(i)
@@ -80,7 +80,7 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
     } else if (name.equals("money")) {
       type = ColumnType.decimal(19, 2);
     } else if (session.product() == Product.MYSQL
-        && SqlTypes.family(type.id()) == Id.DOUBLE
+        && SqlTypes.family(type.id()) == TypeId.DOUBLE
         && limit <= 30) {
       // DOUBLE(10,2) rounds as a decimal does.
       type = ColumnType.decimal(meta.getPrecision(i), limit);
@@ -89,7 +89,7 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
         meta.getColumnLabel(i),
         name,
         (session.product() == Product.OTHER && meta.getColumnType(i) == java.sql.Types.REAL)
-            ? ColumnType.of(Id.FLOAT)
+            ? ColumnType.of(TypeId.FLOAT)
             : type,
         limit);
   }
@@ -98,12 +98,12 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
   private static TargetColumn named(Column column, Dialect engine) {
     ColumnType type =
         (column.type().matches("real|float|.*\\bFloat32\\)*")
-                && column.logicalType().id() == Id.DOUBLE)
-            ? ColumnType.of(Id.FLOAT)
+                && column.logicalType().id() == TypeId.DOUBLE)
+            ? ColumnType.of(TypeId.FLOAT)
             : column.logicalType();
     Matcher size = Pattern.compile("\\((\\d{1,9})[,)]").matcher(column.type());
     int unsized =
-        type.id() == Id.VARCHAR ? Integer.MAX_VALUE : engine == Dialect.CLICKHOUSE ? 0 : 6;
+        type.id() == TypeId.VARCHAR ? Integer.MAX_VALUE : engine == Dialect.CLICKHOUSE ? 0 : 6;
     // Hive puts the table's name before a column's.
     String name = engine == Dialect.HIVE ? column.name().replaceFirst(".*\\.", "") : column.name();
     return new TargetColumn(
@@ -113,16 +113,16 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
   /** SQLite's rules for what it converts a value to. */
   private static ColumnType affinity(String declared) {
     if (declared.contains("INT")) {
-      return ColumnType.of(Id.BIGINT);
+      return ColumnType.of(TypeId.BIGINT);
     }
     if (declared.matches(".*(CHAR|CLOB|TEXT).*")) {
-      return ColumnType.of(Id.VARCHAR);
+      return ColumnType.of(TypeId.VARCHAR);
     }
     if (declared.matches("|ANY|.*BLOB.*")) {
-      return ColumnType.of(Id.ANY);
+      return ColumnType.of(TypeId.ANY);
     }
     return declared.matches(".*(REAL|FLOA|DOUB).*")
-        ? ColumnType.of(Id.DOUBLE)
+        ? ColumnType.of(TypeId.DOUBLE)
         : ColumnType.parse(declared);
   }
 
@@ -156,23 +156,25 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
 
   /** Whether it is meant for a result's column, which a new table would declare as given. */
   boolean suits(ColumnType source, String declaration) {
-    Id from = SqlTypes.family(source.id());
-    Id to = SqlTypes.family(type.id());
-    return from == Id.ANY
+    TypeId from = SqlTypes.family(source.id());
+    TypeId to = SqlTypes.family(type.id());
+    return from == TypeId.ANY
         || switch (to) {
           case ANY, OTHER -> true;
           case VARCHAR ->
-              declaration.matches("(LONG)?TEXT.*|(VAR)?CHAR.*|JSON") || from == Id.VARCHAR;
+              declaration.matches("(LONG)?TEXT.*|(VAR)?CHAR.*|JSON") || from == TypeId.VARCHAR;
           case DECIMAL ->
-              from == Id.BIGINT
-                  || from == Id.DOUBLE
+              from == TypeId.BIGINT
+                  || from == TypeId.DOUBLE
                   || (from == to && (type.precision() == 0 || source.scale() <= type.scale()));
-          case DOUBLE -> from == to || from == Id.BIGINT || from == Id.DECIMAL;
+          case DOUBLE -> from == to || from == TypeId.BIGINT || from == TypeId.DECIMAL;
           case BIGINT ->
-              from == to || from == Id.BOOLEAN || (from == Id.DECIMAL && source.scale() == 0);
-          case TIMESTAMP, TIMESTAMPTZ -> from == Id.TIMESTAMP || from == Id.TIMESTAMPTZ;
+              from == to
+                  || from == TypeId.BOOLEAN
+                  || (from == TypeId.DECIMAL && source.scale() == 0);
+          case TIMESTAMP, TIMESTAMPTZ -> from == TypeId.TIMESTAMP || from == TypeId.TIMESTAMPTZ;
           case UUID, JSON, INTERVAL ->
-              from == to || from == Id.VARCHAR || declaration.equals(to.name());
+              from == to || from == TypeId.VARCHAR || declaration.equals(to.name());
           case LIST ->
               from == to
                   && new TargetColumn(name, typeName, type.element(), limit)
@@ -189,9 +191,9 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
         "Column "
             + Quoting.quote(name)
             + " ("
-            + (source.id() == Id.OTHER ? column.type() : source.toString())
+            + (source.id() == TypeId.OTHER ? column.type() : source.toString())
             + ") is stored ";
-    if (source.id() == Id.TIMESTAMPTZ && type.id() == Id.TIMESTAMP) {
+    if (source.id() == TypeId.TIMESTAMPTZ && type.id() == TypeId.TIMESTAMP) {
       return Optional.of(subject + "in UTC, without a time zone.");
     }
     return becomesText(source, type) ? Optional.of(subject + "as text.") : Optional.empty();
@@ -202,8 +204,8 @@ record TargetColumn(String name, String typeName, ColumnType type, int limit) {
       return IntStream.range(0, to.fields().size())
           .anyMatch(i -> becomesText(from.fields().get(i).type(), to.fields().get(i).type()));
     }
-    return (to.id() == Id.VARCHAR || to.id() == Id.JSON)
-        && from.id() != Id.VARCHAR
-        && from.id() != Id.ANY;
+    return (to.id() == TypeId.VARCHAR || to.id() == TypeId.JSON)
+        && from.id() != TypeId.VARCHAR
+        && from.id() != TypeId.ANY;
   }
 }

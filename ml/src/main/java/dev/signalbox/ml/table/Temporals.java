@@ -1,6 +1,6 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.ml.table.Session.Product;
 import java.math.BigDecimal;
 import java.util.List;
@@ -35,11 +35,10 @@ final class Temporals {
     return TIME.matcher(text).matches();
   }
 
-  static String time(String text, ColumnType.Id id, int digits, Product product) {
+  static String time(String text, TypeId id, int digits, Product product) {
     Matcher time = TIME.matcher(text);
     if (time.matches()) {
-      Conversion.require(
-          id == ColumnType.Id.TIMETZ || time.group(1) == null, "would lose its offset");
+      Conversion.require(id == TypeId.TIMETZ || time.group(1) == null, "would lose its offset");
     } else {
       Conversion.require(
           product == Product.MYSQL && text.matches("-?\\d+:\\d\\d:[\\d.]+"),
@@ -50,7 +49,7 @@ final class Temporals {
   }
 
   /** Also for a date. */
-  static String timestamp(String text, ColumnType.Id id, int digits, Product product) {
+  static String timestamp(String text, TypeId id, int digits, Product product) {
     if (text.equals("infinity") || text.equals("-infinity")) {
       return text;
     }
@@ -60,14 +59,14 @@ final class Temporals {
     requireDigits(text, digits);
     String time = Objects.requireNonNullElse(parts.group(3), "00:00:00");
     String offset = Objects.requireNonNullElse(parts.group(4), "").replace("Z", "+00:00");
-    if (id != ColumnType.Id.TIMESTAMPTZ && !offset.isEmpty()) {
+    if (id != TypeId.TIMESTAMPTZ && !offset.isEmpty()) {
       Conversion.require(offset.matches("[-+0:]+"), "would lose its offset");
       offset = "";
     }
     Conversion.require(
-        id != ColumnType.Id.DATE || time.equals("00:00:00") || time.matches("[0:.]+"),
+        id != TypeId.DATE || time.equals("00:00:00") || time.matches("[0:.]+"),
         "would lose its time");
-    String rest = parts.group(2) + (id == ColumnType.Id.DATE ? "" : " " + time + offset);
+    String rest = parts.group(2) + (id == TypeId.DATE ? "" : " " + time + offset);
     int year = Integer.parseInt(parts.group(1));
     Conversion.require(
         (product != Product.MYSQL && product != Product.OTHER) || parts.group(1).length() == 4,

@@ -1,6 +1,7 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import java.math.BigDecimal;
 import java.util.EnumSet;
@@ -10,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds a type that holds all values of a column. It is the declared one, if that does. */
 final class TypeProfile {
   private static final int DECIMAL_DIGITS = 38;
-  private static final Set<ColumnType.Id> NUMBERS =
-      EnumSet.of(
-          ColumnType.Id.BOOLEAN, ColumnType.Id.BIGINT, ColumnType.Id.DOUBLE, ColumnType.Id.DECIMAL);
+  private static final Set<TypeId> NUMBERS =
+      EnumSet.of(TypeId.BOOLEAN, TypeId.BIGINT, TypeId.DOUBLE, TypeId.DECIMAL);
 
   private final ColumnType declared;
-  private final Set<ColumnType.Id> seen = EnumSet.noneOf(ColumnType.Id.class);
+  private final Set<TypeId> seen = EnumSet.noneOf(TypeId.class);
   private @Nullable TypeProfile elements;
   private int wholeDigits;
   private int scale;
@@ -29,38 +29,36 @@ final class TypeProfile {
   void add(Value value) {
     switch (value) {
       case Value.Null _ -> {}
-      case Value.Bool _ -> seen.add(ColumnType.Id.BOOLEAN);
-      case Value.Bytes _ -> seen.add(ColumnType.Id.BLOB);
+      case Value.Bool _ -> seen.add(TypeId.BOOLEAN);
+      case Value.Bytes _ -> seen.add(TypeId.BLOB);
       case Value.Int(long number) -> {
-        seen.add(ColumnType.Id.BIGINT);
+        seen.add(TypeId.BIGINT);
         fitsDouble &= number >= -(1L << 53) && number <= 1L << 53;
       }
-      case Value.Real _ -> seen.add(ColumnType.Id.DOUBLE);
+      case Value.Real _ -> seen.add(TypeId.DOUBLE);
       case Value.Text text -> seen.add(typeOf(text));
       case Value.Array array -> {
-        seen.add(ColumnType.Id.LIST);
+        seen.add(TypeId.LIST);
         if (elements == null) {
           elements =
               new TypeProfile(
-                  declared.id() == ColumnType.Id.LIST
-                      ? declared.element()
-                      : ColumnType.of(ColumnType.Id.ANY));
+                  declared.id() == TypeId.LIST ? declared.element() : ColumnType.of(TypeId.ANY));
         }
         array.values().forEach(elements::add);
       }
     }
   }
 
-  private ColumnType.Id typeOf(Value.Text text) {
+  private TypeId typeOf(Value.Text text) {
     return switch (text.kind()) {
-      case STRING -> ColumnType.Id.VARCHAR;
+      case STRING -> TypeId.VARCHAR;
       case DECIMAL -> {
         measure(text.value());
-        yield ColumnType.Id.DECIMAL;
+        yield TypeId.DECIMAL;
       }
-      case TIME -> Temporals.isTime(text.value()) ? ColumnType.Id.TIME : ColumnType.Id.VARCHAR;
-      case TIMESTAMP_TZ -> ColumnType.Id.TIMESTAMPTZ;
-      case DATE, TIMESTAMP, INTERVAL, UUID, JSON -> ColumnType.Id.valueOf(text.kind().name());
+      case TIME -> Temporals.isTime(text.value()) ? TypeId.TIME : TypeId.VARCHAR;
+      case TIMESTAMP_TZ -> TypeId.TIMESTAMPTZ;
+      case DATE, TIMESTAMP, INTERVAL, UUID, JSON -> TypeId.valueOf(text.kind().name());
     };
   }
 
@@ -73,32 +71,29 @@ final class TypeProfile {
     wholeDigits =
         Math.max(wholeDigits, number.signum() == 0 ? 0 : number.precision() - number.scale());
     scale = Math.max(scale, number.scale());
-    fitsDouble = fitsDouble && declared.id() == ColumnType.Id.ANY && Conversion.fitsDouble(number);
+    fitsDouble = fitsDouble && declared.id() == TypeId.ANY && Conversion.fitsDouble(number);
   }
 
   /** Whether values that are not text become text. */
   boolean isDegraded() {
-    return type().id() == ColumnType.Id.VARCHAR
-        && (seen.size() > 1
-            || (declared.id() != ColumnType.Id.VARCHAR && declared.id() != ColumnType.Id.ANY));
+    return type().id() == TypeId.VARCHAR
+        && (seen.size() > 1 || (declared.id() != TypeId.VARCHAR && declared.id() != TypeId.ANY));
   }
 
   /** It stays ANY only if all values are NULL. */
   ColumnType type() {
     if (seen.isEmpty()) {
-      return declared.equals(ColumnType.of(ColumnType.Id.DECIMAL))
+      return declared.equals(ColumnType.of(TypeId.DECIMAL))
           ? ColumnType.decimal(DECIMAL_DIGITS, 9)
           : declared;
     }
     if (elements != null) {
-      return seen.size() == 1
-          ? ColumnType.list(elements.type())
-          : ColumnType.of(ColumnType.Id.JSON);
+      return seen.size() == 1 ? ColumnType.list(elements.type()) : ColumnType.of(TypeId.JSON);
     }
     if (holdsAll()) {
       return declared;
     }
-    if (seen.contains(ColumnType.Id.DECIMAL) || seen.size() > 1) {
+    if (seen.contains(TypeId.DECIMAL) || seen.size() > 1) {
       return common();
     }
     return ColumnType.of(seen.iterator().next());
@@ -112,30 +107,28 @@ final class TypeProfile {
               && scale <= declared.scale()
               && wholeDigits <= declared.precision() - declared.scale();
       case UBIGINT, STRUCT, MAP -> true;
-      case OTHER -> seen.equals(Set.of(ColumnType.Id.VARCHAR));
-      case TIMETZ -> seen.equals(Set.of(ColumnType.Id.TIME));
+      case OTHER -> seen.equals(Set.of(TypeId.VARCHAR));
+      case TIMETZ -> seen.equals(Set.of(TypeId.TIME));
       default -> seen.equals(Set.of(SqlTypes.family(declared.id())));
     };
   }
 
   private ColumnType common() {
     if (!NUMBERS.containsAll(seen)
-        || (seen.contains(ColumnType.Id.BOOLEAN) && declared.id() != ColumnType.Id.BOOLEAN)) {
+        || (seen.contains(TypeId.BOOLEAN) && declared.id() != TypeId.BOOLEAN)) {
       return ColumnType.of(
-          seen.equals(Set.of(ColumnType.Id.DATE, ColumnType.Id.TIMESTAMP))
-              ? ColumnType.Id.TIMESTAMP
-              : ColumnType.Id.VARCHAR);
+          seen.equals(Set.of(TypeId.DATE, TypeId.TIMESTAMP)) ? TypeId.TIMESTAMP : TypeId.VARCHAR);
     }
-    if (seen.contains(ColumnType.Id.BOOLEAN)) {
-      return ColumnType.of(ColumnType.Id.BIGINT);
+    if (seen.contains(TypeId.BOOLEAN)) {
+      return ColumnType.of(TypeId.BIGINT);
     }
     if (!finite) {
-      return ColumnType.of(ColumnType.Id.DECIMAL);
+      return ColumnType.of(TypeId.DECIMAL);
     }
-    if (fitsDouble || seen.contains(ColumnType.Id.DOUBLE)) {
-      return ColumnType.of(fitsDouble ? ColumnType.Id.DOUBLE : ColumnType.Id.VARCHAR);
+    if (fitsDouble || seen.contains(TypeId.DOUBLE)) {
+      return ColumnType.of(fitsDouble ? TypeId.DOUBLE : TypeId.VARCHAR);
     }
-    int whole = Math.max(wholeDigits, seen.contains(ColumnType.Id.BIGINT) ? 19 : 0);
+    int whole = Math.max(wholeDigits, seen.contains(TypeId.BIGINT) ? 19 : 0);
     return ColumnType.decimal(Math.max(DECIMAL_DIGITS, whole + scale), scale);
   }
 }

@@ -72,13 +72,6 @@ public sealed interface Database extends AutoCloseable permits DuckDb, JdbcDatab
   }
 
   /**
-   * There are no more rows.
-   *
-   * @throws SQLException if that is because of an error which the driver has not told
-   */
-  default void ended(ResultSet rows) throws SQLException {}
-
-  /**
    * What to put before a query that has failed, on a line of its own, to learn why from the error
    * of the whole, which changes nothing; empty if the error tells.
    */

@@ -2,8 +2,8 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.ColumnType.Field;
-import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the objects of a drop-in driver to values of their column's logical type. */
 record DropInValues(Dialect engine) {
-  private static final ColumnType ANY = ColumnType.of(Id.ANY);
+  private static final ColumnType ANY = ColumnType.of(TypeId.ANY);
   private static final LocalDate GREGORIAN = LocalDate.of(1582, 11, 1);
   private static final Pattern INTERVAL =
       Pattern.compile("(?:INTERVAL ')?(-?)(\\d+)(?:-(\\d+)| ([\\d:.]+))(?:'.*)?");
@@ -57,7 +57,7 @@ record DropInValues(Dialect engine) {
               };
           // Without a class, the driver converts to those of java.sql, which have no zone.
           case CLICKHOUSE ->
-              type.id() == Id.LIST
+              type.id() == TypeId.LIST
                   ? rows.getObject(column, List.class)
                   : rows.getObject(column, Object.class);
           default -> exact(rows, column, type);
@@ -75,8 +75,8 @@ record DropInValues(Dialect engine) {
     Class<?> exact =
         switch (value) {
           case null -> null;
-          case Object _ when type.id() == Id.TIMESTAMPTZ -> OffsetDateTime.class;
-          case Time _ -> type.id() == Id.TIMETZ ? OffsetTime.class : LocalTime.class;
+          case Object _ when type.id() == TypeId.TIMESTAMPTZ -> OffsetDateTime.class;
+          case Time _ -> type.id() == TypeId.TIMETZ ? OffsetTime.class : LocalTime.class;
           case Date date when date.toLocalDate().isBefore(GREGORIAN) -> LocalDate.class;
           case Timestamp time when time.toLocalDateTime().toLocalDate().isBefore(GREGORIAN) ->
               LocalDateTime.class;
@@ -115,25 +115,26 @@ record DropInValues(Dialect engine) {
   }
 
   Value of(@Nullable Object value, ColumnType type) throws SQLException {
-    Id id = type.id();
+    TypeId id = type.id();
     return switch (value) {
       case null -> Value.Null.NULL;
-      case Map<?, ?> paths when id == Id.JSON && engine == Dialect.CLICKHOUSE -> document(paths);
+      case Map<?, ?> paths when id == TypeId.JSON && engine == Dialect.CLICKHOUSE ->
+          document(paths);
       case Map<?, ?> map -> map(map, type);
       case List<?> list -> parts(list, type);
       case Array array -> array(array, type);
       case Struct struct -> of(struct.getAttributes(), type);
-      case ResultSet row when id == Id.STRUCT && row.next() -> {
+      case ResultSet row when id == TypeId.STRUCT && row.next() -> {
         List<@Nullable Object> fields = new ArrayList<>();
         for (Field field : type.fields()) {
           fields.add(exact(row, fields.size() + 1, field.type()));
         }
         yield parts(fields, type);
       }
-      case byte[] json when id == Id.JSON ->
+      case byte[] json when id == TypeId.JSON ->
           new Value.Text(Kind.JSON, new String(json, StandardCharsets.UTF_8));
       case Object array
-          when array.getClass().isArray() && (id == Id.LIST || !(array instanceof byte[])) -> {
+          when array.getClass().isArray() && (id == TypeId.LIST || !(array instanceof byte[])) -> {
         List<@Nullable Object> elements = new ArrayList<>();
         for (int i = 0; i < java.lang.reflect.Array.getLength(array); i++) {
           elements.add(java.lang.reflect.Array.get(array, i));
@@ -155,19 +156,19 @@ record DropInValues(Dialect engine) {
 
   // Time.toLocalTime drops the milliseconds.
   @SuppressWarnings("JavaUtilDate")
-  private static Value scalar(Object value, Id id) throws SQLException {
+  private static Value scalar(Object value, TypeId id) throws SQLException {
     Object exact =
         switch (value) {
-          case BigInteger number when id == Id.UBIGINT && number.bitLength() < Long.SIZE ->
+          case BigInteger number when id == TypeId.UBIGINT && number.bitLength() < Long.SIZE ->
               number.longValue();
-          case Timestamp time when id == Id.TIMESTAMPTZ -> time.toInstant();
+          case Timestamp time when id == TypeId.TIMESTAMPTZ -> time.toInstant();
           case Time time ->
               LocalTime.ofInstant(Instant.ofEpochMilli(time.getTime()), ZoneOffset.UTC);
-          case ZonedDateTime time when id == Id.DATE -> time.toLocalDate();
-          case ZonedDateTime time when id == Id.TIMESTAMP || id == Id.TIMESTAMP_NS ->
+          case ZonedDateTime time when id == TypeId.DATE -> time.toLocalDate();
+          case ZonedDateTime time when id == TypeId.TIMESTAMP || id == TypeId.TIMESTAMP_NS ->
               time.toLocalDateTime();
           // ClickHouse counts a time from the epoch, and it may be outside of a day.
-          case LocalDateTime time when id == Id.TIME || id == Id.TIME_NS ->
+          case LocalDateTime time when id == TypeId.TIME || id == TypeId.TIME_NS ->
               time.toLocalDate().equals(LocalDate.EPOCH)
                   ? time.toLocalTime()
                   : Duration.between(LocalDate.EPOCH.atStartOfDay(), time);
@@ -198,7 +199,7 @@ record DropInValues(Dialect engine) {
   }
 
   private Value array(Array array, ColumnType type) throws SQLException {
-    if (engine != Dialect.GENERIC || type.id() != Id.LIST) {
+    if (engine != Dialect.GENERIC || type.id() != TypeId.LIST) {
       return of(array.getArray(), type);
     }
     // Only a result set can be asked for the exact classes.
@@ -216,8 +217,8 @@ record DropInValues(Dialect engine) {
   /** The elements of a list, or the fields of a struct. */
   private Value parts(List<? extends @Nullable Object> parts, ColumnType type) throws SQLException {
     List<Field> fields = type.fields();
-    boolean struct = type.id() == Id.STRUCT && fields.size() == parts.size();
-    ColumnType element = type.id() == Id.LIST ? type.element() : ANY;
+    boolean struct = type.id() == TypeId.STRUCT && fields.size() == parts.size();
+    ColumnType element = type.id() == TypeId.LIST ? type.element() : ANY;
     List<Value> values = new ArrayList<>();
     for (Object part : parts) {
       values.add(of(part, struct ? fields.get(values.size()).type() : element));
@@ -232,7 +233,7 @@ record DropInValues(Dialect engine) {
   }
 
   private Value map(Map<?, ?> map, ColumnType type) throws SQLException {
-    boolean typed = type.id() == Id.MAP;
+    boolean typed = type.id() == TypeId.MAP;
     List<String> names = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     for (Map.Entry<?, ?> entry : map.entrySet()) {

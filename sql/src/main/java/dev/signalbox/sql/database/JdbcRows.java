@@ -42,11 +42,7 @@ final class JdbcRows implements Rows {
 
   @Override
   public boolean next() throws SQLException {
-    if (rows.next()) {
-      return true;
-    }
-    database.ended(rows);
-    return false;
+    return rows.next();
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.ColumnType.Field;
-import dev.signalbox.core.output.ColumnType.Id;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.ResultSetMetaData;
@@ -36,8 +36,8 @@ final class JdbcTypes {
     // These drivers have complete type names, and inexact JDBC types.
     if (engine == Dialect.TRINO
         || engine == Dialect.CLICKHOUSE
-        || named.id() == Id.UUID
-        || named.id() == Id.JSON) {
+        || named.id() == TypeId.UUID
+        || named.id() == TypeId.JSON) {
       return named;
     }
     int type = columns.getColumnType(column);
@@ -49,22 +49,22 @@ final class JdbcTypes {
         (type == Types.TIME || type == Types.TIMESTAMP)
             && engine != Dialect.SPARK
             && columns.getScale(column) > 6;
-    Id id =
+    TypeId id =
         switch (type) {
-          case Types.BOOLEAN, Types.BIT -> Id.BOOLEAN;
-          case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> Id.BIGINT;
-          case Types.REAL, Types.FLOAT, Types.DOUBLE -> Id.DOUBLE;
-          case Types.CHAR, Types.VARCHAR, Types.LONGVARCHAR, Types.CLOB -> Id.VARCHAR;
-          case Types.NCHAR, Types.NVARCHAR, Types.LONGNVARCHAR, Types.NCLOB -> Id.VARCHAR;
-          case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> Id.BLOB;
-          case Types.DATE -> Id.DATE;
-          case Types.TIME -> nanos ? Id.TIME_NS : Id.TIME;
-          case Types.TIME_WITH_TIMEZONE -> Id.TIMETZ;
-          case Types.TIMESTAMP -> nanos ? Id.TIMESTAMP_NS : Id.TIMESTAMP;
-          case Types.TIMESTAMP_WITH_TIMEZONE -> Id.TIMESTAMPTZ;
-          default -> Id.OTHER;
+          case Types.BOOLEAN, Types.BIT -> TypeId.BOOLEAN;
+          case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> TypeId.BIGINT;
+          case Types.REAL, Types.FLOAT, Types.DOUBLE -> TypeId.DOUBLE;
+          case Types.CHAR, Types.VARCHAR, Types.LONGVARCHAR, Types.CLOB -> TypeId.VARCHAR;
+          case Types.NCHAR, Types.NVARCHAR, Types.LONGNVARCHAR, Types.NCLOB -> TypeId.VARCHAR;
+          case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> TypeId.BLOB;
+          case Types.DATE -> TypeId.DATE;
+          case Types.TIME -> nanos ? TypeId.TIME_NS : TypeId.TIME;
+          case Types.TIME_WITH_TIMEZONE -> TypeId.TIMETZ;
+          case Types.TIMESTAMP -> nanos ? TypeId.TIMESTAMP_NS : TypeId.TIMESTAMP;
+          case Types.TIMESTAMP_WITH_TIMEZONE -> TypeId.TIMESTAMPTZ;
+          default -> TypeId.OTHER;
         };
-    return (id == Id.OTHER || named.id() == Id.TIMESTAMPTZ) ? named : ColumnType.of(id);
+    return (id == TypeId.OTHER || named.id() == TypeId.TIMESTAMPTZ) ? named : ColumnType.of(id);
   }
 
   /** What the name of a type says. JDBC describes the parts of nested types in no other way. */
@@ -74,13 +74,13 @@ final class JdbcTypes {
     return (name == null
             || (engine == Dialect.TRINO
                 && name.matches(".*[(, ](time\\(([4-9]|\\d\\) with)|time(stamp)?\\(1\\d).*")))
-        ? ColumnType.of(Id.OTHER)
+        ? ColumnType.of(TypeId.OTHER)
         : parse(name, 0);
   }
 
   private static ColumnType parse(String name, int depth) {
     if (depth > DEPTH_MAX) {
-      return ColumnType.of(Id.ANY);
+      return ColumnType.of(TypeId.ANY);
     }
     Matcher suffix = ARRAY_SUFFIX.matcher(name);
     if (suffix.matches()) {
@@ -92,7 +92,7 @@ final class JdbcTypes {
     }
     List<String> parts = TypeNames.arguments(nested.group(2));
     if (parts.isEmpty()) {
-      return ColumnType.of(Id.OTHER);
+      return ColumnType.of(TypeId.OTHER);
     }
     return switch (nested.group(1).toLowerCase(Locale.ROOT)) {
       case "array" -> ColumnType.list(parse(parts.getLast(), depth + 1));
@@ -115,10 +115,10 @@ final class JdbcTypes {
       return new Field(quoted.group(2), parse(quoted.group(3), depth));
     }
     Field field = new Field("", parse(text, depth));
-    for (int at = 0; at < text.length() && field.type().id() == Id.OTHER; at++) {
+    for (int at = 0; at < text.length() && field.type().id() == TypeId.OTHER; at++) {
       if (text.charAt(at) == ' ' || text.charAt(at) == ':') {
         ColumnType type = parse(text.substring(at + 1), depth);
-        if (type.id() != Id.OTHER || field.name().isEmpty()) {
+        if (type.id() != TypeId.OTHER || field.name().isEmpty()) {
           field = new Field(text.substring(0, at), type);
         }
       }
@@ -139,41 +139,41 @@ final class JdbcTypes {
     }
     return ColumnType.of(
         switch (base) {
-          case "BOOLEAN", "BOOL" -> Id.BOOLEAN;
-          case "TINYINT", "SMALLINT", "INTEGER", "INT", "BIGINT" -> Id.BIGINT;
-          case "INT8", "INT16", "INT32", "INT64", "UINT8", "UINT16", "UINT32" -> Id.BIGINT;
-          case "UINT64" -> Id.UBIGINT;
-          case "INT128", "INT256", "UINT128", "UINT256", "DECFLOAT" -> Id.DECIMAL;
-          case "REAL", "FLOAT", "DOUBLE", "DOUBLE PRECISION", "FLOAT32", "FLOAT64" -> Id.DOUBLE;
-          case "VARCHAR", "CHAR", "CHARACTER", "CHARACTER VARYING", "STRING" -> Id.VARCHAR;
-          case "FIXEDSTRING", "ENUM", "ENUM8", "ENUM16" -> Id.VARCHAR;
-          case "BINARY", "VARBINARY", "BINARY VARYING" -> Id.BLOB;
-          case "DATE", "DATE32" -> Id.DATE;
-          case "TIMESTAMPTZ", "DATETIMEOFFSET" -> Id.TIMESTAMPTZ;
+          case "BOOLEAN", "BOOL" -> TypeId.BOOLEAN;
+          case "TINYINT", "SMALLINT", "INTEGER", "INT", "BIGINT" -> TypeId.BIGINT;
+          case "INT8", "INT16", "INT32", "INT64", "UINT8", "UINT16", "UINT32" -> TypeId.BIGINT;
+          case "UINT64" -> TypeId.UBIGINT;
+          case "INT128", "INT256", "UINT128", "UINT256", "DECFLOAT" -> TypeId.DECIMAL;
+          case "REAL", "FLOAT", "DOUBLE", "DOUBLE PRECISION", "FLOAT32", "FLOAT64" -> TypeId.DOUBLE;
+          case "VARCHAR", "CHAR", "CHARACTER", "CHARACTER VARYING", "STRING" -> TypeId.VARCHAR;
+          case "FIXEDSTRING", "ENUM", "ENUM8", "ENUM16" -> TypeId.VARCHAR;
+          case "BINARY", "VARBINARY", "BINARY VARYING" -> TypeId.BLOB;
+          case "DATE", "DATE32" -> TypeId.DATE;
+          case "TIMESTAMPTZ", "DATETIMEOFFSET" -> TypeId.TIMESTAMPTZ;
           case "INTERVAL DAY TO SECOND",
               "INTERVAL YEAR TO MONTH",
               "INTERVAL_DAY_TIME",
               "INTERVAL_YEAR_MONTH" ->
-              Id.INTERVAL;
-          case "UUID" -> Id.UUID;
-          case "JSON" -> Id.JSON;
-          case "NULL", "UNKNOWN", "VOID", "NOTHING", "DYNAMIC" -> Id.ANY;
-          default -> base.matches("INTERVAL[A-Z]+") ? Id.INTERVAL : Id.OTHER;
+              TypeId.INTERVAL;
+          case "UUID" -> TypeId.UUID;
+          case "JSON" -> TypeId.JSON;
+          case "NULL", "UNKNOWN", "VOID", "NOTHING", "DYNAMIC" -> TypeId.ANY;
+          default -> base.matches("INTERVAL[A-Z]+") ? TypeId.INTERVAL : TypeId.OTHER;
         });
   }
 
-  private static Id temporal(Matcher name) {
+  private static TypeId temporal(Matcher name) {
     int digits = name.group(2) == null ? 0 : Integer.parseInt(name.group(2));
     boolean time = name.group(1).equalsIgnoreCase("time");
     if (digits > 9) {
-      return Id.OTHER;
+      return TypeId.OTHER;
     }
     if (name.group(3) != null || name.group(4) != null) {
-      return time ? Id.TIMETZ : Id.TIMESTAMPTZ;
+      return time ? TypeId.TIMETZ : TypeId.TIMESTAMPTZ;
     }
     if (digits > 6) {
-      return time ? Id.TIME_NS : Id.TIMESTAMP_NS;
+      return time ? TypeId.TIME_NS : TypeId.TIMESTAMP_NS;
     }
-    return time ? Id.TIME : Id.TIMESTAMP;
+    return time ? TypeId.TIME : TypeId.TIMESTAMP;
   }
 }

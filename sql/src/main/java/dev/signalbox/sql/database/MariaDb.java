@@ -1,7 +1,7 @@
 package dev.signalbox.sql.database;
-import dev.signalbox.core.output.ColumnType;
-import java.util.Set;
 
+import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
@@ -17,6 +17,7 @@ import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,16 @@ import org.mariadb.jdbc.util.constants.ServerStatus;
 final class MariaDb extends JdbcDatabase {
   private static final Pattern ROW_COUNT = Pattern.compile("(?i)row_count");
   private static final String DECIMAL = "DECIMAL";
-  private static final Set<String> GEOMETRIES = Set.of("GEOMETRY","POINT","LINESTRING","POLYGON","MULTIPOINT","MULTILINESTRING","MULTIPOLYGON","GEOMETRYCOLLECTION");
+  private static final Set<String> GEOMETRIES =
+      Set.of(
+          "GEOMETRY",
+          "POINT",
+          "LINESTRING",
+          "POLYGON",
+          "MULTIPOINT",
+          "MULTILINESTRING",
+          "MULTIPOLYGON",
+          "GEOMETRYCOLLECTION");
   private static final Pattern CONNECTION_NUMBER = Pattern.compile("^\\(conn=-?\\d+\\) ");
   private static final Pattern PLACE =
       Pattern.compile("near '(.*)' at line (\\d+)\\s*$", Pattern.DOTALL);
@@ -134,16 +144,16 @@ final class MariaDb extends JdbcDatabase {
   public ColumnType logicalType(ResultSetMetaData columns, int column) throws SQLException {
     String type = typeName(columns, column);
     if (type.equals("BIT") && columns.getPrecision(column) == 1) {
-      return ColumnType.of(ColumnType.Id.BOOLEAN);
+      return ColumnType.of(TypeId.BOOLEAN);
     }
-    return GEOMETRIES.contains(type) ? ColumnType.of(ColumnType.Id.BLOB) : ColumnType.parse(type);
+    return GEOMETRIES.contains(type) ? ColumnType.of(TypeId.BLOB) : ColumnType.parse(type);
   }
 
   @Override
   public Value value(ResultSet rows, int column, String type) throws SQLException {
     if (GEOMETRIES.contains(type)) {
- return bytes(rows, column);
-}
+      return bytes(rows, column);
+    }
     String base = type.endsWith(" UNSIGNED") ? type.substring(0, type.length() - 9) : type;
     return switch (base) {
       case "BLOB", "TINYBLOB", "MEDIUMBLOB", "LONGBLOB", "BINARY", "VARBINARY" ->

@@ -1,8 +1,8 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnType.Id;
 import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
@@ -77,7 +77,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
                 .replaceAll("\\binterval [a-z ]+(?=[,>]|$)", "interval_day_time"),
             Dialect.SPARK);
     // Spark abbreviates the type of a wide struct, and does not quote the names of fields.
-    return (name.contains("<") && !isKnown(type)) ? ColumnType.of(Id.JSON) : type;
+    return (name.contains("<") && !isKnown(type)) ? ColumnType.of(TypeId.JSON) : type;
   }
 
   private static boolean isKnown(ColumnType type) {
@@ -87,14 +87,14 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
             .filter(name -> !name.isEmpty())
             .distinct()
             .count();
-    return type.id() != Id.OTHER
-        && (type.id() != Id.STRUCT || names == type.fields().size())
+    return type.id() != TypeId.OTHER
+        && (type.id() != TypeId.STRUCT || names == type.fields().size())
         && type.fields().stream().allMatch(field -> isKnown(field.type()));
   }
 
   private static boolean isEncoded(ColumnType type) {
     return !type.fields().isEmpty()
-        || List.of(Id.TIMESTAMPTZ, Id.JSON, Id.INTERVAL).contains(type.id());
+        || List.of(TypeId.TIMESTAMPTZ, TypeId.JSON, TypeId.INTERVAL).contains(type.id());
   }
 
   /** A projection keeps the order of the query's rows. */
@@ -189,7 +189,7 @@ record SparkQuery(String query, List<Column> columns, List<ColumnType> types) {
       parts.add(decode(words, type.fields().get(parts.size() % type.fields().size()).type()));
     }
     words.removeFirst();
-    if (type.id() != Id.MAP) {
+    if (type.id() != TypeId.MAP) {
       return parts;
     }
     Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
