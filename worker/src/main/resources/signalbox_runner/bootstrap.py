@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import os
 import sys
-from importlib.machinery import ModuleSpec
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from importlib.machinery import ModuleSpec
     from types import ModuleType
+else:
+    ModuleSpec = type(os.__spec__)  # Saves the imports of importlib.
 
 
 class SourceImporter:

@@ -8,12 +8,16 @@ from __future__ import annotations
 
 import codecs
 import fcntl
-import hashlib
 import os
 import pwd
 import sys
 
 from . import Options, one_line
+
+try:
+    from _blake2 import blake2b  # The same function, without the time to load OpenSSL.
+except ImportError:
+    from hashlib import blake2b
 
 LOCK_FILES = ("uv.lock", "pylock.toml", "poetry.lock", "pdm.lock")
 
@@ -128,10 +132,10 @@ def _key(source: str) -> str:
     )
     namespace = os.environ.get("SIGNALBOX_JOB", "").rpartition("/")[0]
     parts = (sys.version, os.path.realpath(sys.executable), namespace, settings, listed)
-    digest = hashlib.sha256(ascii(parts).encode())
+    digest = blake2b(ascii(parts).encode())
     for path in sorted({file for each in local for file in _files(each)}):
         with open(path, "rb") as file:
-            digest.update(os.fsencode(path) + hashlib.sha256(file.read()).digest())
+            digest.update(os.fsencode(path) + blake2b(file.read()).digest())
     return digest.hexdigest()[:24]
 
 
