@@ -2,15 +2,40 @@
 
 from __future__ import annotations
 
+import marshal
 import os
 import sys
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from importlib.machinery import ModuleSpec
-    from types import ModuleType
+    from types import CodeType, ModuleType
 else:
     ModuleSpec = type(os.__spec__)  # Saves the imports of importlib.
+
+
+def compiled(name: str, source: str) -> CodeType:
+    """Uses the cache of environments for bytecode too, if that exists."""
+    cache = os.environ.get("SIGNALBOX_PYTHON_CACHE") or "~/.cache/signalbox/python"
+    path = os.path.expanduser(f"{cache}/.{name}.{sys.implementation.cache_tag}")
+    code: CodeType
+    try:
+        with open(path, "rb") as file:
+            if os.fstat(file.fileno()).st_uid == os.getuid():
+                cached, code = marshal.loads(file.read())
+                if cached == source:
+                    return code
+    except (OSError, EOFError, ValueError, TypeError):
+        pass
+    code = compile(source, f"<{name}>", "exec")
+    partial = f"{path}.{os.urandom(8).hex()}"
+    try:
+        with open(os.open(partial, os.O_CREAT | os.O_EXCL | os.O_WRONLY, 0o600), "wb") as new:
+            marshal.dump((source, code), new)
+        os.replace(partial, path)
+    except OSError:
+        pass
+    return code
 
 
 class SourceImporter:
@@ -29,7 +54,7 @@ class SourceImporter:
 
     def exec_module(self, module: ModuleType) -> None:
         name = module.__name__
-        exec(compile(self.sources[name], f"<{name}>", "exec"), vars(module))  # noqa: S102
+        exec(compiled(name, self.sources[name]), vars(module))  # noqa: S102
 
 
 def start(sources: dict[str, str], arguments: list[object]) -> None:

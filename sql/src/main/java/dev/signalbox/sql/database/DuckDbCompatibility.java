@@ -2,7 +2,6 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
-import dev.signalbox.sql.split.SqlToken.Type;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,12 +127,13 @@ final class DuckDbCompatibility {
       SqlToken before = tokens.get(at - 1);
       depth += nesting(token);
       boolean named =
-          before.type() == Type.NAME
-              || (before.type() == Type.WORD && !KEYWORD.matcher(before.upper()).matches());
+          before.type() == SqlToken.Type.NAME
+              || (before.type() == SqlToken.Type.WORD
+                  && !KEYWORD.matcher(before.upper()).matches());
       if (depth < 0
           || (nesting(token) > 0 && named)
           || (token.text().equals("[") && nesting(before) < 0)
-          || (token.type() == Type.STRING && before.upper().equals("JSON"))
+          || (token.type() == SqlToken.Type.STRING && before.upper().equals("JSON"))
           || follows(tokens, at, "$")) {
         continue;
       }
@@ -163,7 +163,7 @@ final class DuckDbCompatibility {
   }
 
   private static boolean isLiteral(SqlToken token) {
-    return token.type() == Type.STRING || token.type() == Type.NUMBER;
+    return token.type() == SqlToken.Type.STRING || token.type() == SqlToken.Type.NUMBER;
   }
 
   private static int nesting(SqlToken token) {

@@ -47,20 +47,15 @@ final class PostgresBinary {
    */
   static boolean append(byte[] value, int type, Vector to) {
     long bits = bits(value);
-    switch (type) {
-      case Oid.DATE -> {
-        to.appendBits(bits + EPOCH_DAY);
-        return bits > Integer.MIN_VALUE && bits < Integer.MAX_VALUE - EPOCH_DAY;
-      }
-      case Oid.TIMESTAMP, Oid.TIMESTAMPTZ -> {
-        to.appendBits(bits + EPOCH_MICROS);
-        return bits > Long.MIN_VALUE && bits < Long.MAX_VALUE - EPOCH_MICROS;
-      }
-      default -> {
-        to.appendBits(bits);
-        return true;
-      }
-    }
+    long shift =
+        switch (type) {
+          case Oid.DATE -> EPOCH_DAY;
+          case Oid.TIMESTAMP, Oid.TIMESTAMPTZ -> EPOCH_MICROS;
+          default -> 0;
+        };
+    long infinity = type == Oid.DATE ? Integer.MAX_VALUE : Long.MAX_VALUE;
+    to.appendBits(bits + shift);
+    return shift == 0 || (bits > -infinity && bits < infinity - shift);
   }
 
   static Value value(byte[] value, int type) {
