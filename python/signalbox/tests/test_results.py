@@ -256,3 +256,18 @@ def test_watch_streams_arrow_too(client):
     streams = [each.arrow_rows.data for page in pages for each in page.responses]
     table = pa.concat_tables(pa.ipc.open_stream(data).read_all() for data in streams if data)
     assert table["i"].to_pylist() == list(range(50_000))
+
+
+@pytest.mark.parametrize(
+    ("kind", "usual", "odd"),
+    [
+        ("timestamp", "2020-01-01T01:02:00", "infinity"),
+        ("timestamptz", "2020-01-01T01:02:03.100Z", "infinity"),
+        ("time", "01:02:03.000010", "24:00:00"),
+    ],
+)
+def test_equal_values_have_one_text_beside_an_odd_one(client, kind, usual, odd):
+    run = client.submit_sql(f"SELECT if(i = 7000, '{odd}', '{usual}')::{kind} FROM range(9000) r(i)")
+
+    with pytest.warns(UserWarning, match="is text"):
+        assert set(run.to_arrow()[0].to_pylist()) == {usual, odd}

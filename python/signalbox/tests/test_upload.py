@@ -101,3 +101,10 @@ def test_runner_uploads_a_large_frame_once(cluster):
             return await (await c.submit_sql("FROM large")).to_pandas()
 
     assert asyncio.run(upload_twice()).equals(frame)
+
+
+def test_first_upload_leaves_room_for_later_values(client):
+    client.upload(pd.DataFrame({"price": [Decimal("9.5")], "note": [None]}), "growing")
+    client.upload(pd.DataFrame({"price": [Decimal("19.5")], "note": ["hi"]}), "growing")
+
+    assert rows(client, "growing") == [(Decimal("9.5"), None), (Decimal("19.5"), "hi")]

@@ -1,5 +1,6 @@
 """Builds Arrow arrays from values, exactly or not at all. Importing it needs pyarrow."""
 
+import importlib
 import json
 from collections.abc import Sequence
 from decimal import Decimal
@@ -168,7 +169,13 @@ def _flat(target: Any, values: Sequence[Any]) -> Any:
 def texts(values: Any) -> Any:
     """Takes a chunked array, or a sequence of values."""
     if isinstance(values, pa.ChunkedArray):
-        if not (pa.types.is_list(values.type) or pa.types.is_binary(values.type)):
+        kind = values.type
+        if pa.types.is_timestamp(kind) or pa.types.is_time(kind):
+            # The server's spelling, which the plain rows of the same column have.
+            compute = importlib.import_module("pyarrow.compute")
+            iso = compute.replace_substring(values.cast(pa.string()), " ", "T")
+            return compute.replace_substring_regex(iso, r"\.?(?:000)+(Z?)$", r"\1")
+        if not (pa.types.is_list(kind) or pa.types.is_binary(kind) or pa.types.is_floating(kind)):
             return values.cast(pa.string())
         values = values.to_pylist()
     return pa.array([_text(each) for each in values], pa.string())

@@ -102,7 +102,7 @@ def to_polars(columns: Sequence[Column], responses: Sequence[Any], native: bool)
 def write_parquet(frame: Any, file: Path) -> None:
     pa = require("pyarrow")
     try:
-        table = _as_table(pa, frame)
+        table = _widened(pa, _as_table(pa, frame), hasattr(type(frame), "itertuples"))
         names = [name.lower() for name in table.column_names]
         if not names or "" in names or len(set(names)) < len(names):
             raise ValueError("it needs columns with names that differ in more than case")
@@ -115,6 +115,17 @@ def write_parquet(frame: Any, file: Path) -> None:
         raise InvalidRequest("SB-REQUEST-400", f"cannot upload the frame: {error}") from None
 
 
+def _widened(pa: Any, table: Any, inferred: bool) -> Any:
+    """A type that only fits this frame's values would make the next upload fail."""
+    for at, field in enumerate(table.schema):
+        if pa.types.is_null(field.type):
+            table = table.set_column(at, field.name, table[at].cast(pa.string()))
+        elif inferred and pa.types.is_decimal128(field.type):
+            wide = pa.decimal128(38, field.type.scale)
+            table = table.set_column(at, field.name, table[at].cast(wide))
+    return table
+
+
 def _as_table(pa: Any, frame: Any) -> Any:
     if hasattr(type(frame), "itertuples"):  # pandas, whose named index holds data.
         named = [name for name in frame.index.names if name is not None]
@@ -123,6 +134,8 @@ def _as_table(pa: Any, frame: Any) -> Any:
         for name, dtype in zip(getattr(frame, "columns", ()), getattr(frame, "dtypes", ())):
             if str(dtype) == "Object":  # Polars would export the objects' addresses.
                 raise TypeError(f"column {name!r} has Python objects; convert them to text")
+            if "Int128" in str(dtype):
+                raise TypeError(f"column {name!r} has 128-bit integers; cast them to Decimal")
         frame = frame.to_arrow()
     if not hasattr(frame, "__arrow_c_stream__"):
         raise TypeError(f"{type(frame).__name__} is not a pandas, Polars or Arrow table")

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -100,11 +101,27 @@ public final class TableLoad implements AutoCloseable {
       return outputs;
     }
     try (TableLoad load = new TableLoad(session, order)) {
-      load.begin(rows.columns(), Map.of());
+      boolean grows = order.spec().mode() != Mode.REPLACE;
+      if (grows && rows.count() == 0) {
+        load.requireKnownTypes(rows.columns());
+      }
+      load.begin(rows.columns(), rows.declarations(session.product(), grows));
       if (!load.isRepeat()) {
         insert(session, load.destination, load.columns, rows);
       }
       return load.commit(outputs);
+    }
+  }
+
+  /** A guess would decide the type of all later rows. */
+  private void requireKnownTypes(List<Column> result) throws SQLException {
+    for (Column column : result) {
+      if (column.logicalType().id() == TypeId.ANY && catalog.columns(target).isEmpty()) {
+        throw invalid(
+            "there are no rows to show the type of column "
+                + Quoting.quote(column.name())
+                + "; create the table first");
+      }
     }
   }
 
@@ -208,6 +225,8 @@ public final class TableLoad implements AutoCloseable {
       return session.product() == Product.MYSQL ? Route.RECREATE : Route.DIRECT;
     }
     List<TargetColumn> old = TargetColumn.of(session, target);
+    // A CSV file has no types of its own.
+    boolean csv = spec.load().toLowerCase(Locale.ROOT).endsWith(".csv");
     boolean same =
         old.size() == result.size()
             && result.stream()
@@ -216,9 +235,10 @@ public final class TableLoad implements AutoCloseable {
                         TargetColumn.find(old, column.name())
                             .filter(
                                 each ->
-                                    each.suits(
-                                        column.logicalType(),
-                                        SqlTypes.of(column.logicalType(), session, false)))
+                                    csv
+                                        || each.suits(
+                                            column.logicalType(),
+                                            SqlTypes.of(column.logicalType(), session, false)))
                             .isPresent());
     if (!same && !catalog.isCustomized(target)) {
       notes.add(

@@ -3,8 +3,10 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.TypeId;
 import dev.signalbox.core.output.Value;
+import dev.signalbox.ml.table.Session.Product;
 import java.math.BigDecimal;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,9 @@ final class TypeProfile {
   private static final int DECIMAL_DIGITS = 38;
   private static final Set<TypeId> NUMBERS =
       EnumSet.of(TypeId.BOOLEAN, TypeId.BIGINT, TypeId.DOUBLE, TypeId.DECIMAL);
+
+  /** What PostgreSQL gives most quotients and averages. */
+  private static final int QUOTIENT_SCALE = 20;
 
   private final ColumnType declared;
   private final Set<TypeId> seen = EnumSet.noneOf(TypeId.class);
@@ -97,6 +102,40 @@ final class TypeProfile {
       return common();
     }
     return ColumnType.of(seen.iterator().next());
+  }
+
+  /** SQLite's name of a type, which it does not enforce, fills in what the values leave open. */
+  ColumnType type(String name) {
+    ColumnType found = type();
+    if (declared.id() != TypeId.ANY) {
+      return found;
+    }
+    if (name.startsWith("DECIMAL") && fitsDouble && Set.of(TypeId.BIGINT).containsAll(seen)) {
+      return ColumnType.of(TypeId.DOUBLE);
+    }
+    // The driver calls a computed column NUMERIC.
+    ColumnType named = ColumnType.parse(name);
+    return (seen.isEmpty() && named.id() != TypeId.DECIMAL && named.id() != TypeId.OTHER)
+        ? named
+        : found;
+  }
+
+  /**
+   * The declaration of a new decimal column, where the values suggest a better one than its type.
+   *
+   * @param grows whether later copies add their values to it
+   */
+  Optional<String> declaration(Product product, boolean grows) {
+    if (declared.id() != TypeId.DECIMAL || type().id() != TypeId.DECIMAL || !finite) {
+      return Optional.empty();
+    }
+    if (product == Product.SQLITE) {
+      // It has 64-bit integers and doubles.
+      return Optional.of("NUMERIC").filter(_ -> wholeDigits + scale <= (scale == 0 ? 18 : 15));
+    }
+    boolean hasRoom = scale <= QUOTIENT_SCALE && wholeDigits <= DECIMAL_DIGITS - QUOTIENT_SCALE;
+    return Optional.of(ColumnType.decimal(DECIMAL_DIGITS, QUOTIENT_SCALE).toString())
+        .filter(_ -> grows && declared.precision() == 0 && hasRoom);
   }
 
   private boolean holdsAll() {

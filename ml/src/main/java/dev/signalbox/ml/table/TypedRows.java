@@ -5,14 +5,17 @@ import dev.signalbox.core.output.Frame.Column;
 import dev.signalbox.core.output.FrameCodec;
 import dev.signalbox.core.output.Value;
 import dev.signalbox.core.text.Quoting;
+import dev.signalbox.ml.table.Session.Product;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
@@ -105,8 +108,18 @@ public final class TypedRows implements AutoCloseable {
                 new Column(
                     declared.get(i).name(),
                     declared.get(i).type(),
-                    profiles.get(i).type().toString()))
+                    profiles.get(i).type(declared.get(i).type()).toString()))
         .toList();
+  }
+
+  /** By column; see {@link TypeProfile#declaration}. */
+  Map<String, String> declarations(Product product, boolean grows) {
+    Map<String, String> all = new HashMap<>();
+    for (int i = 0; i < declared.size(); i++) {
+      String name = declared.get(i).name();
+      profiles.get(i).declaration(product, grows).ifPresent(type -> all.put(name, type));
+    }
+    return all;
   }
 
   /** The columns whose values fit no type but text. */

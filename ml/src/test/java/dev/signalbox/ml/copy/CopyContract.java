@@ -10,6 +10,7 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.core.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -178,5 +179,53 @@ abstract class CopyContract {
       copies.copy(url, "select * from fresh", spec, order.id(), Map.of());
       assertThat(sql(count)).containsExactly(whole);
     }
+  }
+
+  @Test
+  void csvKeepsTheTypesOfTheTableThatItReplaces() throws Exception {
+    sql("create table t (zip text, price decimal(10,2))");
+    Files.writeString(dir.resolve("a.csv"), "zip,price\n12345,1.25\n");
+    Files.writeString(dir.resolve("b.csv"), "zip,price\nx,N/A\n");
+
+    copies.load("a.csv", url, "t", Mode.REPLACE);
+
+    assertThatThrownBy(() -> copies.load("b.csv", url, "t", Mode.REPLACE))
+        .hasMessageContaining("is not a number");
+    assertThat(sql("select * from t")).containsExactly("[\"12345\",1.25]");
+  }
+
+  @Test
+  void emptyFirstDayDoesNotMakeNumbersText() throws Exception {
+    String source = TestDatabase.SQLITE.createUrl(dir);
+    CopySpec spec = into(url, "t", Mode.APPEND);
+    copies.sql(source, "create table s (price decimal(10,2), born date, note text)");
+
+    assertThatThrownBy(() -> copies.copy(source, "select price * 2 twice from s", spec))
+        .hasMessageContainingAll("SB-COPY-400", "\"twice\"");
+    copies.copy(source, "select * from s", spec);
+    copies.sql(source, "insert into s values (9.5, '2026-01-01', 'a'), (100.5, null, null)");
+    copies.copy(source, "select * from s", spec);
+
+    assertThat(copies.log()).doesNotContain("as text");
+    assertThat(sql("select max(price) from t")).containsExactly("[100.5]");
+  }
+
+  @Test
+  void sumsAndMoneyAreNumbers() throws Exception {
+    copy(
+        "select sum(x) s, (x + 0.25)::decimal(18,2) m from (values (9), (100)) v(x) group by x",
+        Mode.REPLACE);
+
+    assertThat(sql("select max(s), max(m) from t")).containsExactly("[100,100.25]");
+  }
+
+  @Test
+  void laterAverageMayHaveMoreDigits() throws Exception {
+    String source = TestDatabase.POSTGRES.createUrl(dir);
+
+    copies.copy(source, "select 30.0 / 2 a", into(url, "t", Mode.APPEND));
+    copies.copy(source, "select 1.0 / 3 a", into(url, "t", Mode.APPEND));
+
+    assertThat(sql("select min(a) from t").getFirst()).contains("0.33333333333333333333");
   }
 }
