@@ -18,13 +18,12 @@ def compiled(name: str, source: str) -> CodeType:
     """Uses the cache of environments for bytecode too, if that exists."""
     cache = os.environ.get("SIGNALBOX_PYTHON_CACHE") or "~/.cache/signalbox/python"
     path = os.path.expanduser(f"{cache}/.{name}.{sys.implementation.cache_tag}")
-    code: CodeType
     try:
         with open(path, "rb") as file:
             if os.fstat(file.fileno()).st_uid == os.getuid():
-                cached, code = marshal.loads(file.read())
-                if cached == source:
-                    return code
+                cached: tuple[str, CodeType] = marshal.loads(file.read())
+                if cached[0] == source:
+                    return cached[1]
     except (OSError, EOFError, ValueError, TypeError):
         pass
     code = compile(source, f"<{name}>", "exec")

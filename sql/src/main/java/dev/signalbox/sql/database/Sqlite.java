@@ -1,6 +1,6 @@
 package dev.signalbox.sql.database;
-import dev.signalbox.core.expression.ValueType;
 
+import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.output.ColumnType;
 import dev.signalbox.core.output.TypeNames;
 import dev.signalbox.core.output.Value;

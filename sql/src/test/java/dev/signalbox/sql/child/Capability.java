@@ -1,6 +1,5 @@
 package dev.signalbox.sql.child;
 
-
 /** What {@link DatabaseContract} checks, unless a database declares that it lacks it. */
 enum Capability {
   VALUES("typed values"),

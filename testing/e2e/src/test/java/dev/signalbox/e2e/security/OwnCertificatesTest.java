@@ -112,7 +112,18 @@ class OwnCertificatesTest {
     sh(
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=jobs -CA root.pem -CAkey root.key -keyout ca.key -out ca.pem -addext keyUsage=critical,keyCertSign; cat first.pem first.key >jobs.pem; cat ca.pem root.pem >chain.pem");
     Path dataDir = temp.resolve("a");
-    Launcher.Result init = Launcher.run("auth", "init", "--data-dir", dataDir.toString(), "--ca-cert", path("ca.pem"), "--ca-key", path("ca.key")); assertThat(init.exitCode()).as(init.err()).isZero(); String admin = init.out().strip();
+    Launcher.Result init =
+        Launcher.run(
+            "auth",
+            "init",
+            "--data-dir",
+            dataDir.toString(),
+            "--ca-cert",
+            path("ca.pem"),
+            "--ca-key",
+            path("ca.key"));
+    assertThat(init.exitCode()).as(init.err()).isZero();
+    String admin = init.out().strip();
     int grpc = Ports.reserve();
     int http = Ports.reserve();
     try (ServerProcess server = ServerProcess.start(dataDir)) {
