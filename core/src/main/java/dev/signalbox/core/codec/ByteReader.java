@@ -112,6 +112,11 @@ public final class ByteReader {
     return value;
   }
 
+  /** The bytes that are left, without reading or copying them. */
+  public ByteBuffer peek() {
+    return ByteBuffer.wrap(bytes, position(), remaining()).slice();
+  }
+
   /** As {@link #bytes}, without a copy. */
   public ByteBuffer buffer() {
     int count = count(remaining());

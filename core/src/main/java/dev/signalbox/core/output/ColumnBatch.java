@@ -6,6 +6,7 @@ import dev.signalbox.core.codec.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * Rows as the buffers of an Arrow record batch: the second layout of a rows frame, which
@@ -27,14 +28,31 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return read(new ByteReader(body, 1, body.length - 1));
   }
 
-  /** Reads what follows the first byte. */
-  static ColumnBatch read(ByteReader in) {
+  /**
+   * Verifies what follows the first byte. Any bytes are valid numbers, so only a checksum shows
+   * damage.
+   */
+  static void check(ByteReader in) {
+    ByteBuffer all = in.peek();
+    read(in);
+    if (in.i32() != checksum(all.limit(all.limit() - Integer.BYTES))) {
+      throw new MalformedException("a batch with a wrong checksum");
+    }
+  }
+
+  private static int checksum(ByteBuffer bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+
+  private static ColumnBatch read(ByteReader in) {
     int rows = in.count(FrameCodec.FRAME_BYTES_MAX);
     List<ColumnView> columns = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
       columns.add(readColumn(in, rows, 0));
     }
-    if (columns.isEmpty() || in.remaining() > 0) {
+    if (columns.isEmpty() || in.remaining() != Integer.BYTES) {
       throw new MalformedException("a batch with a wrong number of columns");
     }
     return new ColumnBatch(rows, columns);
@@ -76,6 +94,8 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
         out.varint(column.elements().length());
       }
     }
+    int from = start + FrameCodec.HEADER_BYTES + 1;
+    out.i32(checksum(ByteBuffer.wrap(out.array(), from, out.size() - from)));
     out.putI32(start, out.size() - start - 4);
   }
 

@@ -61,7 +61,7 @@ public final class FrameCheck {
   static void checkRows(ByteReader in) {
     int count = in.count(in.remaining());
     if (count == 0 && in.remaining() > 0) {
-      ColumnBatch.read(in);
+      ColumnBatch.check(in);
     }
     for (; count > 0; count--) {
       checkValues(in, 0);

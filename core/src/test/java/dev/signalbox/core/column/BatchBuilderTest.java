@@ -1,6 +1,7 @@
 package dev.signalbox.core.column;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
@@ -78,17 +79,11 @@ class BatchBuilderTest {
   }
 
   @Test
-  void aDamagedBatchIsRejectedOrReadable() {
-    int rejected = 0;
-    for (int round = 0; round < 3000; round++) {
+  void aDamagedBatchIsRejected() {
+    for (int round = 0; round < 1000; round++) {
       byte[] body = batch(new ArrayList<>());
-      body[random.nextInt(1, body.length)] = (byte) random.nextInt();
-      try {
-        assertThat(FrameCodec.rows(body).rows()).hasSize(21);
-      } catch (MalformedException e) {
-        rejected++;
-      }
+      body[random.nextInt(1, body.length)] ^= (byte) random.nextInt(1, 256);
+      assertThatThrownBy(() -> FrameCodec.rows(body)).isInstanceOf(MalformedException.class);
     }
-    assertThat(rejected).isBetween(500, 2500);
   }
 }
