@@ -150,17 +150,20 @@ final class BrowserLoginTest {
     String[] headers = {
       "Authorization", "Bearer x", "Origin", ORIGIN, "X-Forwarded-For", "192.0.2.7"
     };
-    Await.until(
-        "the address is limited",
-        () -> {
-          for (int i = 0; i < 20; i++) {
-            if (send("POST", "/v1/auth:login", headers).body().contains("SB-LOGIN-429")) {
-              return true;
-            }
-          }
-          return false;
-        });
-    assertThat(login(server.admin, ORIGIN).statusCode()).isEqualTo(200);
+    // The default limit refills faster than a busy machine can exhaust it.
+    assertThat(
+            server
+                .cli(server.admin, "auth", "rate-limit", "set", "*", "--auth-failures", "2/h")
+                .exitCode())
+        .isZero();
+    try {
+      for (String code : List.of("SB-AUTH-401", "SB-AUTH-401", "SB-LOGIN-429")) {
+        assertThat(send("POST", "/v1/auth:login", headers).body()).contains(code);
+      }
+      assertThat(login(server.admin, ORIGIN).statusCode()).isEqualTo(200);
+    } finally {
+      server.cli(server.admin, "auth", "rate-limit", "reset", "*");
+    }
   }
 
   @Test
