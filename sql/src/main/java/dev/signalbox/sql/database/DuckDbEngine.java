@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -37,9 +38,11 @@ public final class DuckDbEngine implements AutoCloseable {
       """;
 
   private final DuckDBConnection root;
+  private final Path spill;
   private final String newState;
 
-  private DuckDbEngine(DuckDBConnection root) throws SQLException {
+  private DuckDbEngine(DuckDBConnection root, Path spill) throws SQLException {
+    this.spill = spill;
     this.root = root;
     swap("memory", ":memory:", NOTHING, "");
     this.newState = state();
@@ -51,9 +54,10 @@ public final class DuckDbEngine implements AutoCloseable {
    * @param beside what does not fit in memory spills beside this file
    */
   static DuckDbEngine start(Path beside) throws SQLException, IOException {
+    Path spill = SpillDirectory.beside(beside);
     DuckDBConnection root = connect(":memory:", beside);
     try {
-      return new DuckDbEngine(root);
+      return new DuckDbEngine(root, spill);
     } catch (SQLException e) {
       root.close();
       throw e;
@@ -113,7 +117,8 @@ public final class DuckDbEngine implements AutoCloseable {
 
   /** Whether it is as it was when it was new, as far as it can be asked. */
   boolean asNew() throws SQLException {
-    return state().equals(newState);
+    // Only closing the engine removes its spill directory.
+    return !Files.exists(spill) && state().equals(newState);
   }
 
   @Override
