@@ -113,7 +113,7 @@ def check_types():
     for i, (sql, arrow, value) in enumerate(VALUES):
         check("type of " + sql, table.schema.field(i).type, arrow)
         check("value of " + sql, table.column(i).to_pylist(), [value, None])
-    check("database's own type", table.schema.field("c13").metadata, {b"signalbox.type": b"DECIMAL(4,1)"})
+    check("database's own type", table.schema.field("c13").metadata, {b"signalbox.type": b"DECIMAL(4,1)", b"signalbox.logical_type": b"DECIMAL(4,1)"})
     empty = tables["t", "1", "2"]
     check("empty result", (empty.num_rows, empty.schema.names, empty.schema.types), (0, ["x"], [pa.int32()]))
 
