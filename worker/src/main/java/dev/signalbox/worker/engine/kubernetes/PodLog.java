@@ -120,7 +120,7 @@ final class PodLog {
             left = begin(before, known);
             before.setLength(0);
             inLine = true;
-          } else if (before.length() > TIME_CHARS_MAX) {
+          } else if (before.length() > TIME_CHARS_MAX || !Character.isDigit(before.charAt(0))) {
             throw new IOException((before + text(bytes, at, count)).strip());
           }
         } else {

@@ -33,13 +33,7 @@ final class PodOutput implements AutoCloseable {
   /** So often a log that should be there is asked for. */
   private static final int LOG_TRIES = 5;
 
-  /** After so long a silent stream is opened again, in case its connection was dropped. */
-  private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
-
-  /** The same for a stream that was followed, and should have ended with its pod. */
-  private static final Duration SILENCE_AFTER_END_MAX = Duration.ofSeconds(2);
-
-  /** The same for a log that is complete. */
+  /** A silent read of a complete log is repeated after this time. */
   private static final Duration COMPLETE_SILENCE_MAX = Duration.ofSeconds(20);
 
   private final PodAttempt.Tools tools;
@@ -152,10 +146,9 @@ final class PodOutput implements AutoCloseable {
   }
 
   private static Predicate<Duration> giveUp(WatchedPod pod, boolean follow) {
-    return silence -> {
-      Duration followed = pod.state().isOver() ? SILENCE_AFTER_END_MAX : SILENCE_MAX;
-      return silence.compareTo(follow ? followed : COMPLETE_SILENCE_MAX) > 0;
-    };
+    return follow
+        ? new FollowTimeout(() -> pod.state().isOver())
+        : silence -> silence.compareTo(COMPLETE_SILENCE_MAX) > 0;
   }
 
   private InputStream openLog(WatchedPod pod, String since, boolean follow) throws IOException {

@@ -1,6 +1,7 @@
 package dev.signalbox.worker.engine.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.output.StreamKind;
 import dev.signalbox.worker.engine.tck.Recorder;
@@ -34,6 +35,12 @@ class PodLogTest {
       }
     }
     return log.hasGap();
+  }
+
+  @Test
+  void anErrorOfTheKubeletIsReportedWhole() {
+    assertThatThrownBy(() -> hasGap("unable to retrieve container logs"))
+        .hasMessage("unable to retrieve container logs");
   }
 
   /** Lines are stamped before they are written, so a time may be earlier than the one before. */
