@@ -58,8 +58,13 @@ public final class ListQueries {
   }
 
   public static int pageSize(int requested, int ifUnset) {
-    if (requested < 0 || requested > PAGE_MAX) {
-      throw ApiErrors.badRequest("page_size " + requested + " must be from 1 to " + PAGE_MAX);
+    return count("page_size", requested, ifUnset, PAGE_MAX);
+  }
+
+  /** Validates a request field in which 0 selects the default. */
+  public static int count(String field, int requested, int ifUnset, int max) {
+    if (requested < 0 || requested > max) {
+      throw ApiErrors.badRequest(field + " " + requested + " must be from 1 to " + max);
     }
     return requested == 0 ? ifUnset : requested;
   }

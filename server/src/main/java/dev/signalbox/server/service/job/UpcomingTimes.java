@@ -11,7 +11,6 @@ import dev.signalbox.core.state.State;
 import dev.signalbox.jobfile.schedule.ScheduleTimes;
 import dev.signalbox.jobfile.schedule.ScheduleWords;
 import dev.signalbox.server.raft.replica.ReplicatedState;
-import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.service.common.ListQueries;
 import dev.signalbox.server.service.common.Roles;
@@ -38,12 +37,12 @@ record UpcomingTimes(ReplicatedState replica, long nowMs) {
   private record Next(long timeMs, Plan plan) {}
 
   ListUpcomingResponse list(Caller caller, ListUpcomingRequest request) {
-    int hours = within("hours", request.getHours(), HOURS_DEFAULT, HOURS_MAX);
+    int hours = ListQueries.count("hours", request.getHours(), HOURS_DEFAULT, HOURS_MAX);
     long endMs = nowMs + TimeUnit.HOURS.toMillis(hours);
     SmallestItems<Next> soonest =
         new SmallestItems<>(
             Comparator.comparingLong(Next::timeMs).thenComparing(next -> next.plan().job()),
-            within("limit", request.getLimit(), JOBS_DEFAULT, ListQueries.PAGE_MAX));
+            ListQueries.count("limit", request.getLimit(), JOBS_DEFAULT, ListQueries.PAGE_MAX));
     forEachPlan(
         Roles.listed(caller, ListQueries.namespace(request.getNamespace())),
         plan -> {
@@ -125,12 +124,5 @@ record UpcomingTimes(ReplicatedState replica, long nowMs) {
       job.setLastTime(RunMessages.time(times.latest(endMs).timeMs()));
     }
     return job.build();
-  }
-
-  private static int within(String field, int value, int ifUnset, int max) {
-    if (value < 0 || value > max) {
-      throw ApiErrors.badRequest(field + " " + value + " must be from 1 to " + max);
-    }
-    return value == 0 ? ifUnset : value;
   }
 }

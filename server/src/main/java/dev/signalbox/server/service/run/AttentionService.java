@@ -13,7 +13,6 @@ import dev.signalbox.core.run.RunState;
 import dev.signalbox.server.raft.replica.RunHistory;
 import dev.signalbox.server.raft.search.RunFilter;
 import dev.signalbox.server.raft.search.RunRow;
-import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.Sizing;
@@ -110,9 +109,6 @@ public record AttentionService(RunService reads) {
   }
 
   private static int limit(String field, int value) {
-    if (value < 0 || value > LIMIT_MAX) {
-      throw ApiErrors.badRequest(field + " " + value + " must be from 1 to " + LIMIT_MAX);
-    }
-    return value == 0 ? LIMIT_DEFAULT : value;
+    return ListQueries.count(field, value, LIMIT_DEFAULT, LIMIT_MAX);
   }
 }
