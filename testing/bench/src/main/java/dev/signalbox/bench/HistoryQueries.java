@@ -85,13 +85,24 @@ final class HistoryQueries {
       Thread.sleep(1_000);
       figures.add(figure("first", onceMs(overview(big)), onceMs(overview(small))));
       figures.add(figure("first_lists", onceMs(runList(big)), onceMs(runList(small))));
+      small.afterWarmUp();
+      big.afterWarmUp();
       figures.addAll(medians(overview(big), overview(small)));
       figures.addAll(medians(runList(big), runList(small)));
+      figures.add(errorSearch(big, small));
       return figures;
     } finally {
       small.stop();
       big.stop();
     }
+  }
+
+  /** A text that no run has, so that the page searches as many runs as it may. */
+  private static Figure errorSearch(BenchServer big, BenchServer small) {
+    ListRequest search = request().setError("no such error").build();
+    double ms = ms(() -> big.blocking().list(search));
+    double tinyMs = ms(() -> small.blocking().list(search));
+    return new Figure("history_error", ms, "ms", tinyMs, "with 1,000 runs", "none", true);
   }
 
   /** The mean time of the calls. */

@@ -52,7 +52,7 @@ final class WebUi {
   }
 
   private Figure graph() throws Exception {
-    try (BenchServer server = BenchServer.start(BenchServer.newDataDir())) {
+    try (BenchServer server = BenchServer.start(BenchServer.newDataDir()).afterWarmUp()) {
       WebPage page = WebPage.graph(finish(server, layeredJob()), GRAPH_TASKS);
       try (Tab tab = browser.newTab(page.probe())) {
         double ms = medians(ROUNDS, () -> loadMs(tab, page, server))[0];
@@ -130,6 +130,9 @@ final class WebUi {
         started.add(server);
         tab.clearCache();
         firstMs[started.size() - 1] = loadMs(tab, page, server);
+      }
+      for (BenchServer server : started) {
+        server.afterWarmUp();
       }
       Timed large = () -> loadMs(tab, page, started.get(0));
       Timed tiny = () -> loadMs(tab, page, started.get(1));
