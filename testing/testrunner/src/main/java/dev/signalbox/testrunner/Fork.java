@@ -11,10 +11,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts and supervises one test JVM. */
 record Fork(TestModule module, BatchQueue queue, Options options, boolean strict) {
-  /** JUnit's timeout cannot end a test that ignores interrupts. */
-  private static final int STALL_MINUTES = 15;
-
   private static final int SHUTDOWN_SECONDS = 60;
+
+  /**
+   * JUnit's timeout cannot end a test that ignores interrupts. One Airflow test may take an hour.
+   */
+  private int stallMinutes() {
+    return options.suites().contains(Suite.AIRFLOW) ? 65 : 15;
+  }
 
   /** Writes NUMBER.log and NUMBER.results into the directory of the queue. */
   void run(int number) throws IOException, InterruptedException {
@@ -38,7 +42,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
       String problem =
           exited
               ? "exited with code " + process.exitValue()
-              : "finished no test in " + STALL_MINUTES + " minutes";
+              : "finished no test in " + stallMinutes() + " minutes";
       new Result(
               Result.Kind.FAILED,
               Suite.DEFAULT,
@@ -58,7 +62,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     while (!process.waitFor(1, TimeUnit.MINUTES)) {
       long idleMs = System.currentTimeMillis() - Files.getLastModifiedTime(results).toMillis();
       // A test that is run by name may be a long experiment.
-      if (options.patterns().isEmpty() && idleMs > TimeUnit.MINUTES.toMillis(STALL_MINUTES)) {
+      if (options.patterns().isEmpty() && idleMs > TimeUnit.MINUTES.toMillis(stallMinutes())) {
         List<ProcessHandle> children = process.descendants().toList();
         process.destroy();
         process.waitFor(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
