@@ -65,13 +65,16 @@ final class LastError {
         ErrorCode.isCoded(new String(head, 0, headSize, StandardCharsets.UTF_8)) ? 0 : headSize;
     String text = new String(bytes, from, bytes.length - from, StandardCharsets.UTF_8);
     String last = "";
+    String headline = "";
     String coded = "";
     for (String line : text.split("[\\r\\n]+", -1)) {
       String said = line.replaceAll("\\p{Cntrl}(\\[[0-9;]*m)?", " ").strip();
-      last =
-          said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")
-              ? said
-              : last;
+      if (said.codePoints().anyMatch(Character::isLetterOrDigit) && !said.matches("LINE \\d+:.*")) {
+        // A tab starts the hints of PostgreSQL's clients, and the frames of a Java stack trace.
+        boolean continues = line.startsWith("\t");
+        headline = continues ? headline : said;
+        last = continues ? (headline + " " + said).strip() : said;
+      }
       coded = ErrorCode.isCoded(said) ? said : coded;
     }
     if (coded.isEmpty()) {

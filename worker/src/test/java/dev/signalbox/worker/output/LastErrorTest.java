@@ -26,6 +26,14 @@ class LastErrorTest {
   }
 
   @Test
+  void aLineThatStartsWithATabKeepsTheLineThatItContinues() {
+    assertThat(after("starting\npsql: Connection refused\n\tIs it running?\n"))
+        .isEqualTo("psql: Connection refused Is it running?");
+    assertThat(after("IOException: full\n\tat a\n\tat b\n")).isEqualTo("IOException: full at b");
+    assertThat(after("\talone\n")).isEqualTo("alone");
+  }
+
+  @Test
   void aLineWithACodeTellsMoreThanWhatFollowsIt() {
     assertThat(after("SB-SQL-422: no column x\n  1 | select x\n    |        ^\n"))
         .isEqualTo("SB-SQL-422: no column x");
