@@ -15,6 +15,7 @@ public final class Screen {
   private final boolean live;
   private List<String> frame = List.of();
   private int drawnLines;
+  private boolean lastWasOut;
 
   /** True when the last byte that a person saw was not the end of a line. */
   private boolean midLine;
@@ -96,6 +97,11 @@ public final class Screen {
       return;
     }
     erase();
+    if (toOut != lastWasOut) {
+      // Both streams may lead to one pipe or file.
+      terminal.flush();
+      lastWasOut = toOut;
+    }
     Terminal.write(toOut ? terminal.out() : terminal.err(), bytes);
     if (toOut ? terminal.outIsTerminal() : terminal.errIsTerminal()) {
       midLine = bytes[bytes.length - 1] != '\n';
