@@ -8,6 +8,7 @@ import dev.signalbox.api.v1.Note;
 import dev.signalbox.api.v1.NoteServiceGrpc;
 import dev.signalbox.cli.session.ProcessContext;
 import dev.signalbox.cli.session.Session;
+import dev.signalbox.cli.source.InputFile;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.terminal.ExitCode;
@@ -42,7 +43,7 @@ public final class NoteCommand extends SingleRunCommand {
       index = "1",
       arity = "0..1",
       paramLabel = "TEXT",
-      description = "The note to add, at most 4 KiB.")
+      description = "The note to add, at most 4 KiB. - reads standard input.")
   private @Nullable String text;
 
   @Option(names = "--delete", paramLabel = "ID", description = "Delete the note with this id.")
@@ -57,6 +58,9 @@ public final class NoteCommand extends SingleRunCommand {
     if (text != null && delete != null) {
       throw CliException.usage(
           ErrorCode.CLI_OPTION_CONFLICT, "TEXT cannot be combined with --delete");
+    }
+    if ("-".equals(text)) {
+      text = InputFile.read(context, "-").text().stripTrailing();
     }
     try (Session session = open()) {
       // With a job's name, a repeated call could reach a newer run.

@@ -10,6 +10,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +35,13 @@ class NotesTest {
     """);
       cli.succeeds("job", "apply", "kept.yaml");
       fail(server);
-      assertThat(cli.succeeds("note", "kept", "asked for more\nsecond line")).endsWith(" to r1\n");
+      assertThat(
+              Shell.run(
+                      "printf 'asked for more\\nsecond line\\n' | \"$0\" note kept - --server \"$1\"",
+                      Launcher.path().toString(),
+                      server.address())
+                  .output())
+          .endsWith(" to r1\n");
       assertThat(cli.succeeds("list", "--error", "quota")).contains("r1", "Quota exceeded");
       assertThat(cli.succeeds("list", "--error", "timeout")).isEqualTo("no runs\n");
       assertThat(cli.succeeds("why", "kept")).startsWith("kept r1 FAILED");
