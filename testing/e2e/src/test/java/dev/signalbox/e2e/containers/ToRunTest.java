@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
@@ -243,15 +244,19 @@ class ToRunTest {
 
   @Test
   void theSqlPageShowsTheResultsOfAllStages() throws Exception {
-    Job run = submit("select 'early'; select 1 TO RUN IMAGE CMD 'true'; select 'late'", "");
-    String url = "http://" + server.httpAddress() + "/ui/sql?run=" + run.getId();
-    Page page = CHROMIUM.open(url, Chromium.Options.DESKTOP);
-    fetch(run);
+    Page page = CHROMIUM.open("http://" + server.httpAddress() + "/ui/sql");
+    page.getByLabel("SQL program").focus();
+    page.keyboard()
+        .insertText(filled("select 'early'; select 1 TO RUN IMAGE CMD 'true'; select 'late'"));
+    page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Run").setExact(true))
+        .click();
+    page.setDefaultTimeout(180_000);
 
     page.locator("td:text-is('late')").waitFor();
     page.locator("td:text-is('early')").waitFor();
     assertThat(page.getByText("Container log").getAttribute("href")).contains("main.3-run");
-    assertThat(CHROMIUM.problems()).isEmpty();
+    // The container's network interface makes Chromium abort its requests, which the page repeats.
+    assertThat(CHROMIUM.problems()).allMatch(problem -> problem.contains("ERR_NETWORK_CHANGED"));
   }
 
   @Test
