@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { completions, linesOfTask } from '../src/job/outline.js';
+import { assetsKey, completions, linesOfTask } from '../src/job/outline.js';
 
 const SCHEMA = {
   properties: { paused: { type: 'boolean' }, tasks: { additionalProperties: { $ref: '#/$defs/task' } } },
@@ -37,4 +37,9 @@ test("a task's lines are not confused with another key of its name", () => {
     ['load', 'load.3', 'other', 'script'].map((task) => linesOfTask(text, task)),
     [[3, 4], [3, 4], [6, 6], undefined],
   );
+});
+
+test('the assets key ends at the next top-level key, and ignores comments and line endings', () => {
+  assert.equal(assetsKey('name: a\r\nassets: # big\r\n- a\r\n\r\n# more\r\n- b\r\nscript: x'), 'assets:-a-b');
+  assert.equal(assetsKey('tasks:\n  assets: {script: x}'), undefined);
 });

@@ -30,3 +30,10 @@ test('the header decides the delimiter', () => {
   assert.equal(csvDialect('"a;\nb;c",d\n', '').delimiter, ',');
   assert.deepEqual(csvDialect('sep=|\r\na,b|c', ''), { delimiter: '|', body: 'a,b|c' });
 });
+
+test('a summary begins with the last version of a file that several tasks wrote', () => {
+  const files = filesOf('a/summary.md', 'b/summary.md');
+  files[0].createTime = '2026-01-01T00:00:00Z';
+  files[1].createTime = '2026-01-01T00:00:00.500Z';
+  assert.deepEqual(forSummary(files).map(idOf), ['b/summary.md', 'a/summary.md']);
+});

@@ -95,3 +95,18 @@ test('the text in a list differs from separators and NULL', () => {
   const values = ['a, b', "it's", null, 'NULL', ''].map(cell);
   assert.equal(textOf({ array: { values } }), "['a, b', 'it''s', NULL, 'NULL', '']");
 });
+
+test('the axis is the shortest period, or else an id, and ids are not drawn', () => {
+  const axis = (...names) => {
+    const rows = [1, 2].map((value) => ({ values: names.map(() => cell(value)) }));
+    return names[
+      defaultAxis(
+        names.map((name) => ({ name })),
+        rows,
+      )
+    ];
+  };
+  assert.equal(axis('year', 'month', 'revenue'), 'month');
+  assert.equal(axis('revenue', 'store_id'), 'store_id');
+  assert.deepEqual(chart(['customer', 'customerId', 'paid'], [['a', 1, 2]]).series, [['paid', '2']]);
+});

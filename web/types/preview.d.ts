@@ -18,6 +18,6 @@ interface Window {
     parse(
       text: string,
       options: { delimiter: string; newline: string },
-    ): { data: string[][]; errors: { type: string; row?: number }[] };
+    ): { data: string[][]; errors: { type: string; code: string; row?: number }[] };
   };
 }

@@ -12,6 +12,9 @@ const BROWSER_KEY = 'signalbox-browser-zone';
 /** The browser's zone is looked up after the page has appeared, because the first use of Intl is slow. */
 const LOOKUP_DELAY_MS = 1000;
 
+/** Chromium lists only the former names of these. */
+const RENAMED = ['America/Nuuk', 'Asia/Ho_Chi_Minh', 'Asia/Kathmandu', 'Asia/Kolkata', 'Asia/Yangon', 'Europe/Kyiv'];
+
 /** Empty for the browser's zone. */
 export const zone = new Store(localStorage.getItem(KEY) ?? '');
 setDisplayZone(zone.value);
@@ -20,7 +23,8 @@ addEventListener('storage', ({ key, newValue }) => key === KEY && zone.set(newVa
 
 function ZoneForm() {
   const [name, setName] = useState(zone.value);
-  const options = [['', `The browser's (${zoneName('')})`], ...new Set(['UTC', ...Intl.supportedValuesOf('timeZone')])];
+  const zones = [...Intl.supportedValuesOf('timeZone'), ...RENAMED].sort();
+  const options = [['', `The browser's (${zoneName('')})`], ...new Set(['UTC', ...zones])];
   async function save() {
     localStorage.setItem(KEY, name);
     zone.set(name);

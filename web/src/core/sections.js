@@ -7,13 +7,19 @@ const KEY = 'signalbox-filters';
 /** @type {{ namespace?: string | null, jobs?: string }} */
 const remembered = JSON.parse(sessionStorage.getItem(KEY) ?? '{}');
 
+/** @type {string | undefined} the current page, if it has a namespace filter */
+let filteredPath;
+
 /**
  * The run list's other filters are not remembered, because most come from links, such as those to a backfill's runs.
  * @param {{ path: string, query: URLSearchParams }} place
  */
 export function rememberFilters({ path, query }) {
+  const cleared = filteredPath === path;
+  filteredPath = query.has('namespace') ? path : undefined;
   if (!LISTS.includes(path)) return;
-  remembered.namespace = query.get('namespace');
+  // A link to a list without the filter, such as to a job's runs, does not clear it.
+  if (cleared || query.has('namespace')) remembered.namespace = query.get('namespace');
   if (path === 'jobs') remembered.jobs = String(query);
   sessionStorage.setItem(KEY, JSON.stringify(remembered));
 }

@@ -44,6 +44,7 @@ function detailOf(node) {
   const failed = failuresOf(node).length;
   if (size > 1 && failed) return `${count(failed)} of ${count(size)} failed`;
   if (size > 1) return `${count(size)} tasks ▸`;
+  if (task.reused) return 'reused';
   const last = task.attempts?.at(-1);
   if (!last?.endTime || !last.startTime) return task.state ? labelOf(stateOf(task)).toLowerCase() : task.kind;
   return `${duration(elapsedMs(last, 0) ?? 0)}${(last.number ?? 0) > 1 ? ` · ${last.number} tries` : ''}`;

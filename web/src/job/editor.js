@@ -8,9 +8,9 @@ import { html } from '../core/html.js';
 import { asApiError, send, sendWithRetries } from '../core/http.js';
 import { refreshAll, useQuery } from '../core/query.js';
 import { href, hrefWith, navigate, useLocation } from '../core/router.js';
-import { can, canOn, namePrefix } from '../core/session.js';
+import { can, canOn, namePrefix, namespaceOf } from '../core/session.js';
 import { Editor } from '../sql/editor.js';
-import { completions } from './outline.js';
+import { assetsKey, completions } from './outline.js';
 
 const TYPING_PAUSE_MS = 600;
 const OPTIONS = { minLines: 22, maxLines: 32, wrap: true, placeholder: '' };
@@ -41,6 +41,8 @@ const template = (prefix) =>
 async function check(name, { text, version }) {
   // The stored document has the job's assets, directory and worker.
   const stored = name ? (await sendWithRetries(api.getJob(name, version))).document : {};
+  if (stored?.assetArchive && assetsKey(text) !== assetsKey(stored.text ?? ''))
+    return { error: { message: 'This job has an archive of assets. To change "assets", use signalbox job apply.' } };
   const documents = [{ ...stored, text }];
   const plan = await sendWithRetries(api.changeJobs('plan', { documents }));
   const { job = '', action } = plan.changes?.[0] ?? {};
@@ -48,6 +50,7 @@ async function check(name, { text, version }) {
   if (!action) return { plan };
   if (name && job !== name)
     return { error: { message: `This file defines ${job}. To rename ${name}, create a new job.` } };
+  if (!canOn('editor', job)) return { error: { message: `This needs the role editor in ${namespaceOf(job)}.` } };
   return { plan, request: { documents, expectedVersions: { [job]: version } } };
 }
 

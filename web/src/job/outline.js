@@ -74,3 +74,10 @@ export function completions(root, before) {
     ...values.map((value) => ({ caption: value, value })),
   ];
 }
+
+/**
+ * The top-level key `assets` with its value, without comments and layout.
+ * @param {string} text
+ */
+export const assetsKey = (text) =>
+  /^assets:.*(\n+[ \-\]}].*)*/m.exec(text.replace(/\r|(^| )#.*/gm, ''))?.[0].replace(/\s/g, '');

@@ -37,7 +37,7 @@ function RollbackForm({ job: { name = '', version = 0, syncedBy }, to }) {
   if (warnings)
     return html`<${DialogForm} title="Rolled back ${name}">${warnings.map((text) => html`<${Notice}>${text}<//>`)}<//>`;
   return html`<${DialogForm} title="Roll back ${name}" action="Roll back" disabled=${!diff.data} onSubmit=${submit}>
-    <p>The file and assets of version ${to} become version ${version + 1}. Existing runs keep their version.</p>
+    <p>The file and assets of version ${to} become version ${version + 1}, unless nothing differs. Existing runs keep their version.</p>
     ${syncedBy && html`<${Notice}>The next commit of <a href=${href(`jobs/${syncedBy}`)}>${syncedBy}</a> replaces it.<//>`}
     ${loaded(diff, ({ lines }) => html`<${Diff} lines=${lines} />`)}
   <//>`;

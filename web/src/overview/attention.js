@@ -1,12 +1,12 @@
 // The overview's cards of runs that need a person.
 import { useEffect, useState } from 'preact/hooks';
-import { Card, Empty, FullName, loaded } from '../components/layout.js';
+import { Card, Empty, FullName, loaded, Tag } from '../components/layout.js';
 import { runHref } from '../components/runs.js';
 import { StateIcon } from '../components/state.js';
 import { useSteadyRuns } from '../components/steady.js';
 import { Time } from '../components/time.js';
 import { api } from '../core/api.js';
-import { count } from '../core/format.js';
+import { count, plural } from '../core/format.js';
 import { html } from '../core/html.js';
 import { onRuns, useQuery } from '../core/query.js';
 import { href } from '../core/router.js';
@@ -21,7 +21,7 @@ const COUNT_DELAY_MS = 500;
 function FailureList({ jobs, range }) {
   const [runs, steady] = useSteadyRuns(jobs.map(({ latest = {} }) => latest));
   /** @param {Api.Run} run */
-  function row({ id, name, message, endTime }) {
+  function row({ id, name, message, endTime, noteCount }) {
     const { count: failures = 0, more } = jobs.find(({ latest }) => latest?.name === name) ?? {};
     const all = href('runs', { name, unresolved: true, ended: range });
     return html`<li key=${name}>
@@ -32,6 +32,7 @@ function FailureList({ jobs, range }) {
           <span class="note">${message}</span>
         </span>
       </a>
+      ${noteCount && html`<${Tag} tone="busy">${plural(noteCount, 'note')}<//>`}
       ${failures > 1 && html`<a class="tag tone-bad" href=${all}>${failures}${more && '+'} runs</a>`}
       <span class="muted when"><${Time} time=${endTime} /></span>
     </li>`;

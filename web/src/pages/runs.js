@@ -209,7 +209,7 @@ function MatchingRuns({ query }) {
   const total = sum(counts, states);
   if (list.error?.status === 400) return html`<${BadFilter} message=${list.error.message} />`;
   const empty = query.size
-    ? html`<${Empty} title="No run matches">${CLEAR}<//>`
+    ? html`<${Empty} title="No run matches">${filter.error && 'This searches error messages, not logs. '}${CLEAR}<//>`
     : html`<${Empty} title="There are no runs yet" command="signalbox run examples/weather.sql">
         Write some <a href=${href('sql')}>SQL</a>, or run a file:
       <//>`;

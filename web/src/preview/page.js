@@ -2,7 +2,7 @@
 // that page's Content-Security-Policy, which allows inline styles, unlike ours, but no scripts and no requests.
 import { html } from '../core/html.js';
 import { assets } from '../core/router.js';
-import { isWebLink } from './kinds.js';
+import { isWebLink, resolve } from './kinds.js';
 import { MIB } from './source.js';
 
 /** @typedef {import('./source.js').Source} Source */
@@ -36,6 +36,7 @@ async function selfContained(page, source) {
     const url = link.getAttribute('href') ?? '';
     link.setAttribute('target', isWebLink(url) ? '_blank' : '_self');
     link.setAttribute('rel', 'noopener noreferrer');
+    if (resolve(url, source.file, source.files)) source.notes.add('Open linked artifacts from the Files tab.');
     if (url.startsWith('#')) link.setAttribute('href', `about:srcdoc${url}`);
     else if (!isWebLink(url)) link.removeAttribute('href');
   }

@@ -47,7 +47,13 @@ export async function csv(source) {
   const [{ text, partial }] = await Promise.all([source.text(MIB), loadLibrary('papaparse.min.js')]);
   const { delimiter, body } = csvDialect(text, extensionOf(file) === 'tsv' ? '\t' : '');
   // Files that several programs have appended to mix their line endings.
-  const { data, errors } = window.Papa.parse(body.replace(/\r\n?/g, '\n'), { delimiter, newline: '\n' });
+  const lines = body.replace(/\r\n?/g, '\n');
+  const quoted = window.Papa.parse(lines, { delimiter, newline: '\n' });
+  // Many programs write tab-separated files without quoting.
+  const { data, errors } =
+    delimiter === '\t' && quoted.errors.some(({ code }) => code === 'InvalidQuotes')
+      ? { data: lines.split('\n').map((line) => line.split('\t')), errors: [] }
+      : quoted;
   // The last record is either cut by the limit, or follows the final line feed.
   if (partial || data.at(-1)?.join() === '') data.pop();
   if (!data.length && partial) throw new Error('The first row is too long for a preview.');

@@ -82,6 +82,7 @@ function outcome(run, task, baseMs) {
     Math.abs(changeMs) >= CHANGE_SHOWN_MS_MIN && ` (${changeMs > 0 ? '+' : '−'}${duration(Math.abs(changeMs))})`;
   return html`<a class="task-outcome" href=${runHref(run.id, { task: task.name })}>
     <${State} state=${stateOf(task)} />${ms !== undefined && html`<span class="muted">${duration(ms)}${change}</span>`}
+    ${task.reused && html`<span class="muted">reused</span>`}
   </a>`;
 }
 

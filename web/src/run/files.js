@@ -68,12 +68,16 @@ const Assets = ({ id }) =>
     ),
   );
 
+/** @param {Api.RunSummary} summary */
+export const hasArtifacts = (summary) => summary.hasArtifacts || summary.hasReusedArtifacts;
+
 /** @param {import('./summary.js').RunProps} props */
-export function Files({ run, summary: { hasArtifacts, hasAssets } }) {
+export function Files({ run, summary }) {
+  const { hasAssets } = summary;
   const assets = html`Assets <span class="count">as compiled for this run</span>`;
-  return html`${hasArtifacts && html`<${Artifacts} id=${run.id} />`}
+  return html`${hasArtifacts(summary) && html`<${Artifacts} id=${run.id} />`}
     ${hasAssets && html`<${Card} title=${assets}><${Assets} id=${run.id} /><//>`}
-    ${!hasArtifacts && !hasAssets && html`<${Card}><${Empty} title="This run has no artifacts or assets" /><//>`}`;
+    ${!hasArtifacts(summary) && !hasAssets && html`<${Card}><${Empty} title="This run has no artifacts or assets" /><//>`}`;
 }
 
 /** @param {{ run: Api.Run }} props */

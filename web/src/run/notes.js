@@ -9,6 +9,7 @@ import { html } from '../core/html.js';
 import { requestIds, send, sendWithRetries } from '../core/http.js';
 import { onTopic, useQuery } from '../core/query.js';
 import { canOn, session } from '../core/session.js';
+import { withLinks } from '../log/lines.js';
 
 const AUTHOR_KEY = 'signalbox-author';
 const LATEST_SHOWN = 2;
@@ -43,7 +44,7 @@ function RunNote({ run, note: { id = '', author, text, createTime } }) {
   return html`<li>
     <div>
       <strong>${author ?? 'Anonymous'}</strong> <time datetime=${createTime}>${dateTime(createTime)}</time>
-      <p class="note-text">${text}</p>
+      <p class="note-text">${withLinks(text ?? '')}</p>
     </div>
     ${deletable && html`<${Button} kind="link" aria-label="Delete the note…" onClick=${remove}>Delete…<//>`}
   </li>`;

@@ -12,7 +12,7 @@ import { sendWithRetries } from '../core/http.js';
 import { onRun, onRuns, useQuery } from '../core/query.js';
 import { href, navigate, useLocation } from '../core/router.js';
 import { canOn } from '../core/session.js';
-import { Definition, Files } from './files.js';
+import { Definition, Files, hasArtifacts } from './files.js';
 import { useFresh } from './fresh.js';
 import { NoteForm, Notes } from './notes.js';
 import { openRetryForm, retriesSince } from './retry.js';
@@ -130,7 +130,7 @@ export function RunPage({ id }) {
   return loaded(summary, (data) => {
     const { run = {} } = data;
     const tabs = Object.entries(TABS)
-      .filter(([name]) => name !== 'files' || data.hasArtifacts || data.hasAssets)
+      .filter(([name]) => name !== 'files' || hasArtifacts(data) || data.hasAssets)
       .map(([name, label]) => [label, runHref(run.id, { tab: name === 'summary' ? '' : name }), name === tab]);
     const view = {
       summary: Summary,

@@ -18,6 +18,7 @@ import { Graph } from '../graph/view.js';
 import { LogTail } from '../log/view.js';
 import { Results } from '../sql/results.js';
 import { ApprovalCard } from './approval.js';
+import { hasArtifacts } from './files.js';
 import { MarkButtons } from './mark.js';
 import { openRetryForm } from './retry.js';
 
@@ -121,7 +122,7 @@ export function Changes({ run, quiet, chosen }) {
       ...variables.map((change) => ({ ...change, kind: 'Variable' })),
     ];
     const unset = html`<i class="muted">not set</i>`;
-    const link = html`<a href=${runHref(base.id)}>${base.id}, <${Time} time=${base.endTime} /></a>`;
+    const link = html`<a href=${runHref(base.id)}>${base.id}, <${Time} time=${base.endTime ?? base.createTime} /></a>`;
     const same = html`<p class="padded muted">The job's definition is the same.</p>`;
     return html`<${Card} title=${chosen ? 'Parameters and definition' : 'Changes since the last success'} actions=${link}>
       ${
@@ -155,7 +156,8 @@ function useDatasetCards(run) {
 }
 
 /** @param {RunProps} props */
-export function Summary({ run, summary: { failures = [], results = [], approvals = [], hasArtifacts } }) {
+export function Summary({ run, summary }) {
+  const { failures = [], results = [], approvals = [] } = summary;
   const id = run.id ?? '';
   const graph = useQuery(api.runGraph(id), onRun(id));
   const datasets = useDatasetCards(run);
@@ -164,9 +166,9 @@ export function Summary({ run, summary: { failures = [], results = [], approvals
   const live = isLive(run.state);
   const outputs = (failures.length ? [] : results.slice(0, live ? 1 : TASKS_SHOWN_MAX)).map(
     (task) => html`<${Output} key="${task.name} ${task.attempts?.at(-1)?.number}" run=${run} task=${task}
-      quiet=${hasArtifacts && !live} />`,
+      quiet=${hasArtifacts(summary) && !live} />`,
   );
-  const report = hasArtifacts && html`<${Report} key=${id} run=${id} />`;
+  const report = hasArtifacts(summary) && html`<${Report} key=${id} run=${id} />`;
   const reportFirst = run.state === 'SUCCEEDED' || approvals.length > 0;
   const allFailures = html`<a href=${runHref(id, { tab: 'tasks', state: 'FAILED' })}>
     Show all failed tasks

@@ -14,7 +14,7 @@ import { LogViewer } from '../log/view.js';
 import { Results } from '../sql/results.js';
 import { AnswerButtons, Question } from './approval.js';
 import { useFresh } from './fresh.js';
-import { MarkButtons } from './mark.js';
+import { isExpanded, MarkButtons } from './mark.js';
 import { RetryFromTask, Waiting } from './summary.js';
 import { TaskList } from './task-list.js';
 
@@ -77,6 +77,10 @@ function TaskDetail({ run, task, definition, opened }) {
     if (view === 'definition') return html`<${Code} text=${definition} />`;
     if (view === 'outputs') return html`<${Facts} stacked items=${values} />`;
     if (attempt) return html`<${view === 'log' ? LogViewer : Results} ...${source} />`;
+    if (isExpanded(task)) {
+      return html`<${Empty} title="This is a group of tasks">
+        <a href=${hrefWith({ find: `${name}.`, state: null })}>Show its tasks</a><//>`;
+    }
     return html`<${Empty} title=${isLive(task.state) ? 'This task has not started yet' : 'This task did not run'} />`;
   }
   const newer =

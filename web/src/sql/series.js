@@ -9,12 +9,13 @@ import { kindsOf, numberOf, textOf } from './values.js';
  * @property {string[]} notes what the chart leaves out or cannot show
  */
 
-const PERIOD_NAME = /(^|_)(year|quarter|month|week|day|hour)$/i;
+const PERIODS = ['year', 'quarter', 'month', 'week', 'day', 'hour'];
+const PERIOD_NAME = new RegExp(`(^|_)(${PERIODS.join('|')})$`, 'i');
 const AMOUNT_NAME = /(^|_)(per|last|this|next)_/i;
-const ID_NAME = /(^|_)id$/i;
+const ID_NAME = /(^|_)[iI][dD]$|[a-z]I[dD]$/;
 
 /**
- * The horizontal axis to start with: a time, a number that names a period, text, or else the first column.
+ * The horizontal axis to start with: a time, the shortest period, text, an id, or else the first column.
  * A column with only one value is a last resort.
  * @param {Api.Column[]} columns
  * @param {Api.Row[]} rows
@@ -24,7 +25,9 @@ export function defaultAxis(columns, rows) {
   const ranks = columns.map(({ name = '' }, at) => {
     const varies = new Set(rows.map(({ values = [] }) => JSON.stringify(values[at]))).size > 1;
     const isPeriod = namesPeriod(name) && kinds.some((kind, other) => kind === 'number' && other !== at);
-    const rank = kinds[at] === 'time' ? 4 : isPeriod ? 3 : kinds[at] === 'text' ? 2 : 0;
+    const shortness = PERIODS.findIndex((period) => name.toLowerCase().endsWith(period)) / PERIODS.length;
+    const labelRank = kinds[at] === 'text' ? 2 : ID_NAME.test(name) ? 1.5 : 0;
+    const rank = kinds[at] === 'time' ? 4 : isPeriod ? 3 + shortness : labelRank;
     return varies ? rank : rank / 4;
   });
   return ranks.indexOf(Math.max(...ranks));

@@ -18,6 +18,7 @@ import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.text.Nearest;
@@ -31,6 +32,7 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.RunFinder;
+import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.wire.BlobMessages;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -122,12 +124,13 @@ public record FileService(
     int bytes = 0;
     int archives = 0;
     for (Map.Entry<String, Blob> of :
-        archives(run, request.getTask()).tailMap(from[0]).entrySet()) {
+        archives(run, request.getTask(), request.getIncludeReused()).tailMap(from[0]).entrySet()) {
       if (++archives > PAGE_ARCHIVES_MAX) {
         return page.setNextPageToken(of.getKey()).build();
       }
       SortedMap<String, Long> files = index(of.getValue());
       var archive = permits.issue(caller, of.getValue());
+      var ended = RunMessages.time(endedMs(run, run.spec().indexOf(of.getKey())));
       for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
         if (bytes > PAGE_BYTES_MAX) {
           return page.setNextPageToken(of.getKey() + "/" + file.getKey()).build();
@@ -138,6 +141,7 @@ public record FileService(
                 .setPath(file.getKey())
                 .setSize(file.getValue())
                 .setArchive(archive)
+                .setCreateTime(ended)
                 .build();
         bytes += artifact.getSerializedSize();
         page.addArtifacts(artifact);
@@ -146,7 +150,15 @@ public record FileService(
     return page.build();
   }
 
-  private static SortedMap<String, Blob> archives(Run run, String only) {
+  private static long endedMs(Run run, int task) {
+    return run.task(task)
+        .last()
+        .map(Attempt::endedMs)
+        .or(() -> Reuse.successOf(run, task).map(Reuse.Result::endedMs))
+        .orElseThrow();
+  }
+
+  private static SortedMap<String, Blob> archives(Run run, String only, boolean withReused) {
     SortedMap<String, Blob> archives = new TreeMap<>();
     boolean known = only.isEmpty();
     TaskGroups groups = new TaskGroups(run.spec());
@@ -154,6 +166,9 @@ public record FileService(
       String name = run.taskSpec(task).name();
       if (only.isEmpty() || groups.isPartOf(run.taskSpec(task), List.of(only))) {
         known = true;
+        if (withReused) {
+          run.artifacts(task).ifPresent(blob -> archives.put(name, blob));
+        }
         run.task(task).last().map(Attempt::artifacts).ifPresent(blob -> archives.put(name, blob));
       }
     }
@@ -183,7 +198,7 @@ public record FileService(
     if (task.isEmpty() || path.isEmpty()) {
       throw ApiErrors.badRequest("name the artifact with task and path");
     }
-    return Optional.ofNullable(archives(run, task).get(task))
+    return Optional.ofNullable(archives(run, task, true).get(task))
         .filter(blob -> refusing(() -> Archives.list(permits.blobs(), blob)).containsKey(path))
         .orElseThrow(() -> notFound(task + " has no artifact " + Quoting.quote(path)));
   }

@@ -6,6 +6,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.server.service.common.ChildMessages;
@@ -37,6 +38,7 @@ public final class TaskGraphs {
           node(run.spec(), groups, run.taskSpec(task))
               .setState(run.task(task).state().name())
               .setOptionalFailure(RunMessages.isOptionalFailure(run, task))
+              .setReused(Reuse.successOf(run, task).map(Reuse.Result::run).isPresent())
               .setUpstreamFailed(upstreamFailed.get(task));
       List<Attempt> attempts = run.task(task).attempts();
       attempts

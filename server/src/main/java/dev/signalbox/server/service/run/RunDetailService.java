@@ -18,6 +18,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.ChildTasks;
+import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskOutcomes;
 import dev.signalbox.core.run.TaskState;
@@ -72,6 +73,9 @@ public record RunDetailService(RunFinder runs, RunService service) {
         summary.setHasArtifacts(true);
       }
     }
+    summary.setHasReusedArtifacts(
+        IntStream.range(0, run.tasks().size())
+            .anyMatch(task -> Reuse.successOf(run, task).map(Reuse.Result::artifacts).isPresent()));
     TaskOutcomes.failures(run, SUMMARY_TASKS_MAX).forEach(i -> summary.addFailures(brief(run, i)));
     for (ChildTasks.Found found : ChildTasks.all(run)) {
       String state = found.child().state().name();

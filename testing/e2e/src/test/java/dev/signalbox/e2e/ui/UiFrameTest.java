@@ -94,6 +94,13 @@ final class UiFrameTest {
     link(page, "Cluster").click();
     link(page, "Jobs").click();
     expect(page).hasURL(ui.url("jobs?search=lo&namespace=team"));
+
+    page.navigate(ui.url("runs?name=team/load"));
+    link(page, "Jobs").click();
+    expect(page).hasURL(ui.url("jobs?search=lo&namespace=team"));
+    page.getByLabel("Namespace").selectOption("");
+    link(page, "Runs").click();
+    expect(page).hasURL(ui.url("runs"));
   }
 
   @Test

@@ -94,6 +94,30 @@ class UiPreviewTest {
   }
 
   @Test
+  void aRetryShowsTheLastReportOfItsReusedTasks() throws Exception {
+    String job =
+        """
+        tasks:
+          draft: {artifacts: summary.md, script: echo draft >summary.md}
+          final: {needs: draft, artifacts: summary.md, script: echo final >summary.md}
+          send: {needs: final, script: exit 1}
+        """;
+    Page page = ui.open("runs/" + ui.awaitEnd(ui.submit("reused", job)));
+    Ui.button(page, "Retry…").click();
+    expect(page.locator("dialog")).containsText("This runs 1 task");
+    Ui.button(page, "Retry").click();
+    expect(page.locator(".graph")).containsText("reused");
+    expect(page.locator(".markdown")).hasText("final");
+  }
+
+  @Test
+  void aQuoteInATabSeparatedFileIsText() throws Exception {
+    Page page =
+        ui.open("runs/" + run("tabs", "rm dot.svg; printf 'a\\n\"Big\" pipe\\nnext\\n' >a.tsv"));
+    expect(page.locator(".preview .data td")).hasText(new String[] {"\"Big\" pipe", "next"});
+  }
+
+  @Test
   void aPageKeepsItsStylesAndImagesAndSaysWhatItLacks() throws Exception {
     String run =
         run(

@@ -136,6 +136,7 @@ class UiRunActionsTest {
     Await.until("the run starts", () -> ui.get(run).hasStartTime());
     Page page = ui.open("runs/" + run + "?task=load");
     button(page, "Mark as succeeded…").click();
+    expect(dialog(page)).containsText("will not wait for hold");
     dialog(page).getByLabel("Reason").fill(MARKUP);
     button(page, "Mark as succeeded").click();
     expect(page.locator(".message")).containsText(MARKUP);
@@ -148,6 +149,26 @@ class UiRunActionsTest {
     assertThat(ui.get(ui.awaitEnd(run)).getTasksList())
         .extracting(Task::getState)
         .containsExactly("SUCCEEDED", "SUCCEEDED", "SKIPPED");
+  }
+
+  @Test
+  void aStartedLoopIsMarkedOnlyThroughItsItems() throws Exception {
+    String run =
+        ui.submit(
+            "loop",
+            """
+        tasks:
+          load: {for-each: [a, b], at-most: 1, script: '%s'}
+        """
+                .formatted(ui.waitFor("loop")));
+    Await.until("the run starts", () -> ui.get(run).hasStartTime());
+    Page page = ui.open("runs/" + run + "?task=load");
+    link(page, "Show its tasks").click();
+    expect(page.getByLabel("Find a task")).hasValue("load.");
+    expect(button(page, "Skip…")).hasCount(0);
+    role(page, AriaRole.LINK, "load.b").first().click();
+    expect(button(page, "Skip…")).isVisible();
+    ui.release("loop");
   }
 
   @Test
