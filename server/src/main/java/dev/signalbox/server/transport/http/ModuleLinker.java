@@ -98,7 +98,9 @@ final class ModuleLinker {
   private String dynamicImport(String importer, String specifier) {
     String path = URI.create(importer).resolve(specifier).getPath();
     onDemand.add(path);
-    return "(await import('./" + fileName(path) + "')).default";
+    // A browser remembers a failed import until the page is reloaded, so a retry needs another URL.
+    return "(await import('./%1$s').catch(() => import('./%1$s?' + Date.now()))).default"
+        .formatted(fileName(path));
   }
 
   private String body(String path) {

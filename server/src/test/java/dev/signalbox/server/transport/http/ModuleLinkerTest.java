@@ -117,7 +117,9 @@ final class ModuleLinkerTest {
 
     assertThat(scripts.get("main.js"))
         .doesNotContain("two")
-        .endsWith("const late = (await import('./a-late.js')).default;\nexport { $one_js };\n");
+        .endsWith(
+            "const late = (await import('./a-late.js')"
+                + ".catch(() => import('./a-late.js?' + Date.now()))).default;\nexport { $one_js };\n");
     assertThat(scripts.get("a-late.js"))
         .isEqualTo(
             """
