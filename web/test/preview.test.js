@@ -33,7 +33,7 @@ test('the header decides the delimiter', () => {
 
 test('a summary begins with the last version of a file that several tasks wrote', () => {
   const files = filesOf('a/summary.md', 'b/summary.md');
-  files[0].createTime = '2026-01-01T00:00:00Z';
-  files[1].createTime = '2026-01-01T00:00:00.500Z';
+  files[0].depth = 1;
+  files[1].depth = 2;
   assert.deepEqual(forSummary(files).map(idOf), ['b/summary.md', 'a/summary.md']);
 });

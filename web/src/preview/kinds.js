@@ -40,11 +40,10 @@ export const idOf = ({ task, path }) => `${task}/${path}`;
 export function forSummary(files) {
   /** @param {Api.Artifact} file */
   const order = (file) => 2 * rankOf(file) + (/(^|\/)(summary|index)\.\w+$/i.test(file.path ?? '') ? 0 : 1);
+  const byDepth = files.toSorted((a, b) => (a.depth ?? 0) - (b.depth ?? 0));
+  const deepest = new Map(byDepth.map(({ path, depth }) => [path, depth]));
   /** @param {Api.Artifact} file */
-  const timeMs = ({ createTime }) => (createTime ? Date.parse(createTime) : 0);
-  const lastMs = new Map(files.toSorted((a, b) => timeMs(a) - timeMs(b)).map((file) => [file.path, timeMs(file)]));
-  /** @param {Api.Artifact} file */
-  const replaced = (file) => Number(timeMs(file) !== lastMs.get(file.path));
+  const replaced = (file) => Number(file.depth !== deepest.get(file.path));
   return files
     .filter((file) => (kindOf(file) ?? 'text') !== 'text')
     .sort((a, b) => order(a) - order(b) || replaced(a) - replaced(b));

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Decides which tasks of a run receive whose files. */
 public final class Artifacts {
@@ -42,9 +43,16 @@ public final class Artifacts {
   static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
     if (run.spec().tasks().hasArtifacts() || walk.readsNameOfFile(run.taskSpec(task))) {
-      walk.visitUpstream(task);
+      walk.visitUpstream(List.of(task), false);
     }
     return walk.found.values().stream().sorted(Comparator.comparingInt(Artifact::depth)).toList();
+  }
+
+  /** By task index: the greatest depth of an artifact at or upstream of it. */
+  public static Map<Integer, Integer> depths(Run run) {
+    Artifacts walk = new Artifacts(run);
+    walk.visitUpstream(IntStream.range(0, run.tasks().size()).boxed().toList(), true);
+    return walk.depths;
   }
 
   /** Those of the upstream artifacts that the task's {@code artifacts-from} selects. */
@@ -68,15 +76,15 @@ public final class Artifacts {
   }
 
   /** Without recursion: a chain may be 10,000 tasks long. */
-  private void visitUpstream(int start) {
+  private void visitUpstream(List<Integer> starts, boolean inclusive) {
     Set<Integer> opened = new TreeSet<>();
-    Deque<Integer> stack = new ArrayDeque<>(List.of(start));
+    Deque<Integer> stack = new ArrayDeque<>(starts);
     while (!stack.isEmpty()) {
       int task = stack.element();
       if (opened.add(task)) {
         needs(task).stream().filter(need -> !opened.contains(need)).forEach(stack::push);
       } else if (!depths.containsKey(stack.pop())) {
-        depths.put(task, visit(task, task != start));
+        depths.put(task, visit(task, inclusive || !starts.contains(task)));
       }
     }
   }

@@ -17,8 +17,8 @@ import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Attempt;
-import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.text.Nearest;
@@ -32,7 +32,6 @@ import dev.signalbox.server.rpc.Caller;
 import dev.signalbox.server.rpc.OperationTable;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.common.RunFinder;
-import dev.signalbox.server.service.common.RunMessages;
 import dev.signalbox.wire.BlobMessages;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -123,6 +122,7 @@ public record FileService(
     var page = ListArtifactsResponse.newBuilder().setRun(run.id().toString());
     int bytes = 0;
     int archives = 0;
+    Map<Integer, Integer> depths = Artifacts.depths(run);
     for (Map.Entry<String, Blob> of :
         archives(run, request.getTask(), request.getIncludeReused()).tailMap(from[0]).entrySet()) {
       if (++archives > PAGE_ARCHIVES_MAX) {
@@ -130,7 +130,7 @@ public record FileService(
       }
       SortedMap<String, Long> files = index(of.getValue());
       var archive = permits.issue(caller, of.getValue());
-      var ended = RunMessages.time(endedMs(run, run.spec().indexOf(of.getKey())));
+      int depth = depths.getOrDefault(run.spec().indexOf(of.getKey()), 0);
       for (var file : files.tailMap(of.getKey().equals(from[0]) ? fromPath : "").entrySet()) {
         if (bytes > PAGE_BYTES_MAX) {
           return page.setNextPageToken(of.getKey() + "/" + file.getKey()).build();
@@ -141,21 +141,13 @@ public record FileService(
                 .setPath(file.getKey())
                 .setSize(file.getValue())
                 .setArchive(archive)
-                .setCreateTime(ended)
+                .setDepth(depth)
                 .build();
         bytes += artifact.getSerializedSize();
         page.addArtifacts(artifact);
       }
     }
     return page.build();
-  }
-
-  private static long endedMs(Run run, int task) {
-    return run.task(task)
-        .last()
-        .map(Attempt::endedMs)
-        .or(() -> Reuse.successOf(run, task).map(Reuse.Result::endedMs))
-        .orElseThrow();
   }
 
   private static SortedMap<String, Blob> archives(Run run, String only, boolean withReused) {
