@@ -57,6 +57,7 @@ public final class ManualScreenshots {
     page.setDefaultTimeout(TIMEOUT_MS);
     page.navigate(url.toString());
     page.locator("main", new Page.LocatorOptions().setHasText(text)).waitFor();
+    page.getByLabel("Time zone: UTC").waitFor();
     page.waitForCondition(
         () ->
             page.locator(".loading").count() == 0
