@@ -14,10 +14,13 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
   private static final int SHUTDOWN_SECONDS = 60;
 
   /**
-   * JUnit's timeout cannot end a test that ignores interrupts. One Airflow test may take an hour.
+   * JUnit's timeout cannot end a test that ignores interrupts. Two suites have tests whose own
+   * timeouts are up to an hour.
    */
   private int stallMinutes() {
-    return options.suites().contains(Suite.AIRFLOW) ? 65 : 15;
+    return options.suites().contains(Suite.AIRFLOW) || options.suites().contains(Suite.S3)
+        ? 65
+        : 15;
   }
 
   /** Writes NUMBER.log and NUMBER.results into the directory of the queue. */
