@@ -254,7 +254,7 @@ class ToRunTest {
 
     page.locator("td:text-is('late')").waitFor();
     page.locator("td:text-is('early')").waitFor();
-    assertThat(page.getByText("Container log").getAttribute("href")).contains("main.3-run");
+    assertThat(page.getByText("Container log").getAttribute("href")).contains("sql.3-run");
     // The container's network interface makes Chromium abort its requests, which the page repeats.
     assertThat(CHROMIUM.problems()).allMatch(problem -> problem.contains("ERR_NETWORK_CHANGED"));
   }
