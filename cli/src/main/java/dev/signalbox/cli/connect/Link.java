@@ -237,12 +237,14 @@ public final class Link implements AutoCloseable {
   /** Returns whether the server's answers are stale. */
   private boolean check(ManagedChannel fresh) {
     StaleNotice header = new StaleNotice(notice -> {});
+    // The short timeout is for failover. A lone server on a busy machine is worth waiting for.
+    Duration timeout = endpoint.servers() > 1 ? CHECK_TIME : CALL_TIME;
     String dataDir = "";
     try {
       dataDir =
           SignalboxGrpc.newBlockingStub(fresh)
               .withInterceptors(header)
-              .withDeadlineAfter(CHECK_TIME.toMillis(), TimeUnit.MILLISECONDS)
+              .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
               .getServerInfo(GetServerInfoRequest.getDefaultInstance())
               .getDataDir();
     } catch (StatusRuntimeException e) {

@@ -3,8 +3,15 @@ package dev.signalbox.cli.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.signalbox.api.v1.GetServerInfoRequest;
+import dev.signalbox.api.v1.ServerInfo;
+import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.Pause;
+import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -19,12 +26,15 @@ class LinkTest {
   private static final RetryPeriod MINUTE =
       new RetryPeriod(Duration.ofMinutes(1), Duration.ofMinutes(1));
 
+  /** For calls that never connect. */
+  private static final Endpoint NOWHERE = new Loopback(1, false);
+
   private final AtomicLong nanos = new AtomicLong();
 
   /** Calls a server that fails so, each time after so long, and then answers. */
   private String call(Duration each, Status... failures) {
     Queue<Status> left = new ArrayDeque<>(List.of(failures));
-    try (Link link = new Link(new Nowhere(), notice -> {}, nanos::get)) {
+    try (Link link = new Link(NOWHERE, notice -> {}, nanos::get)) {
       return link.call(
           MINUTE,
           stub -> {
@@ -66,7 +76,7 @@ class LinkTest {
   @Test
   void aStreamThatMakesProgressIsResumedHoweverLongItHasRun() {
     AtomicLong resets = new AtomicLong();
-    try (Link link = new Link(new Nowhere(), notice -> {}, nanos::get)) {
+    try (Link link = new Link(NOWHERE, notice -> {}, nanos::get)) {
       link.call(
           MINUTE,
           Duration.ofDays(7),
@@ -84,21 +94,39 @@ class LinkTest {
     assertThat(resets).hasValue(3);
   }
 
-  /** The calls of these tests never connect. */
-  private static final class Nowhere implements Endpoint {
+  @Test
+  void theOnlyServerMayRespondLaterThanTheFailoverTimeout() throws Exception {
+    Server server =
+        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .addService(new SlowService())
+            .build()
+            .start();
+    try (Link link = new Link(new Loopback(server.getPort(), true), notice -> {})) {
+      String answer = link.call(RetryPeriod.NONE, stub -> "connected");
+      assertThat(answer).isEqualTo("connected");
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  private static final class SlowService extends SignalboxGrpc.SignalboxImplBase {
+    @Override
+    public void getServerInfo(GetServerInfoRequest request, StreamObserver<ServerInfo> observer) {
+      Pause.millis(4_500);
+      observer.onNext(ServerInfo.getDefaultInstance());
+      observer.onCompleted();
+    }
+  }
+
+  private record Loopback(int port, boolean mustBeChecked) implements Endpoint {
     @Override
     public InetSocketAddress address() {
-      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     @Override
     public boolean accepts(String dataDir) {
       return true;
-    }
-
-    @Override
-    public boolean mustBeChecked() {
-      return false;
     }
 
     @Override
@@ -108,7 +136,7 @@ class LinkTest {
 
     @Override
     public String describe() {
-      return "nowhere";
+      return "port " + port;
     }
   }
 }

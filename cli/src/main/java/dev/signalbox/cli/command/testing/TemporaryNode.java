@@ -8,7 +8,6 @@ import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
 import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.GetRequest;
-import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.LimitServiceGrpc;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.Run;
@@ -39,7 +38,6 @@ import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
-import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
@@ -71,7 +69,6 @@ import java.util.regex.Pattern;
 /** Runs one test on a {@link TemporaryServer}, through the public commands and API. */
 final class TemporaryNode implements TestNode {
   private static final long POLL_MS = 100;
-  private static final int CONNECTS_MAX = 5;
   private static final Pattern RELATIVE_FILE =
       Pattern.compile("(?i)^(?:jdbc:)?(?:duckdb|sqlite):(?:file:)?+(?![/~]|\\w*:)");
 
@@ -127,20 +124,6 @@ final class TemporaryNode implements TestNode {
     return SetValueRequest.newBuilder().setName(name).setValue(value).build();
   }
 
-  /** On a busy CI machine, two cold JVMs can miss the short deadline of the first call. */
-  private static void connect(Session session) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        session.call(stub -> stub.getServerInfo(GetServerInfoRequest.getDefaultInstance()));
-        return;
-      } catch (CliException e) {
-        if (attempt == CONNECTS_MAX || !e.is(ErrorCode.CLI_TIMEOUT)) {
-          throw e;
-        }
-      }
-    }
-  }
-
   private void set(Session session, TestEnvironment values) {
     values
         .variables()
@@ -168,7 +151,6 @@ final class TemporaryNode implements TestNode {
   public void prepare(List<JobDefinition> jobs, TestEnvironment environment) {
     ApplyJobsRequest.Builder apply = ApplyJobsRequest.newBuilder().setAuthor("test");
     try (Session session = Session.openQuietly(context, target)) {
-      connect(session);
       set(session, environment);
       for (JobDefinition job : jobs) {
         for (String pool : TestNode.pools(job.spec())) {
