@@ -191,22 +191,29 @@ public final class TableLoad implements AutoCloseable {
     if (route == Route.REFILL || route == Route.MERGE) {
       destination =
           mysql ? target.sibling("_signalbox_rows") : temporary(session, "_signalbox_rows");
-      session.execute(
-          "create temporary table "
-              + session.quote(destination)
-              + (session.product() == Product.POSTGRES ? " on commit drop" : "")
-              + " as select "
-              + columnList()
-              + " from "
-              + session.quote(target)
-              + " where 1 = 0");
+      createTemporaryDestination();
     }
     if (mysql) {
+      if (route == Route.MERGE) {
+        MySqlMergeIndex.create(session, target, destination, spec.keys());
+      }
       session.control("begin");
     }
     if (exists && route == Route.DIRECT && spec.mode() == Mode.REPLACE) {
       session.execute("delete from " + session.quote(target));
     }
+  }
+
+  private void createTemporaryDestination() throws SQLException {
+    session.execute(
+        "create temporary table "
+            + session.quote(destination)
+            + (session.product() == Product.POSTGRES ? " on commit drop" : "")
+            + " as select "
+            + columnList()
+            + " from "
+            + session.quote(target)
+            + " where 1 = 0");
   }
 
   private void configureMySql(List<Column> result) throws SQLException {

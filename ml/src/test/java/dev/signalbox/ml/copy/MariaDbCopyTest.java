@@ -8,7 +8,10 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MariaDbCopyTest extends CopyContract {
   @Override
@@ -24,6 +27,49 @@ class MariaDbCopyTest extends CopyContract {
     copies.copy(
         MEMORY, "select 1 n", new CopySpec("", url, "t", Mode.APPEND, List.of(), "", false));
     assertThat(sql("select * from t")).containsExactly("[1]");
+  }
+
+  /** The server counts the rows that it scans, so a nested loop shows at any speed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"bigint", "varchar(10)", "varchar(2000)", "text", "tinytext"})
+  void mergeDoesNotScanOneTableForEachRowOfTheOther(String keyType) throws Exception {
+    sql("create table t (id " + keyType + ", n int)");
+    copy("select range id, 0 n from range(2000)", Mode.APPEND);
+    long before = scannedRows();
+
+    copy("select range id, 1 n from range(1000, 3000)", Mode.MERGE, "id");
+
+    assertThat(scannedRows() - before).isLessThan(100_000);
+    assertThat(sql("select count(*), count(nullif(n, 0)) from t")).containsExactly("[3000,2000]");
+  }
+
+  @Test
+  void mergeAcceptsMoreKeysThanAnIndexCanHave() throws Exception {
+    String[] keys = IntStream.range(0, 33).mapToObj(i -> "k" + i).toArray(String[]::new);
+    String row = "select 1 " + String.join(", 1 ", keys);
+    copy(row + ", 1 n", Mode.REPLACE);
+
+    copy(row + ", 2 n", Mode.MERGE, keys);
+
+    assertThat(copies.log()).contains("The merge may be slow");
+    assertThat(sql("select n from t")).containsExactly("[2]");
+  }
+
+  @Test
+  void mergeDistinguishesKeysThatDifferAfterTheIndexedPrefix() throws Exception {
+    sql("create table t (id text, b blob, e enum('a'), n int)");
+    String rows = "select repeat('x', 900) || range id, 'b'::blob b, 'a' e, ";
+    copy(rows + "0 n from range(2)", Mode.APPEND);
+
+    copy(rows + "range n from range(1, 3)", Mode.MERGE, "ID", "b", "e");
+
+    assertThat(copies.log()).doesNotContain("may be slow");
+    assertThat(sql("select n from t order by id")).containsExactly("[0]", "[1]", "[2]");
+  }
+
+  private long scannedRows() throws Exception {
+    return Long.parseLong(
+        sql("show global status like 'Handler_read_rnd_next'").getFirst().replaceAll("\\D", ""));
   }
 
   @Test
