@@ -164,6 +164,11 @@ final class Ui implements AutoCloseable {
     return exact(page, AriaRole.LINK, name);
   }
 
+  /** A link of the main navigation. The page may have others with the same name. */
+  static Locator menuLink(Page page, String name) {
+    return exact(page, AriaRole.NAVIGATION, "Main").locator(link(page, name));
+  }
+
   static Locator dialog(Page page) {
     return page.getByRole(AriaRole.DIALOG);
   }

@@ -5,6 +5,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -112,7 +113,7 @@ final class UiAccessTest {
   private Page open(String path, String token, Chromium.Options options) {
     Page page = loginPage(path, options);
     logIn(page, token);
-    expect(link(page, "Overview")).isVisible();
+    expect(menuLink(page, "Overview")).isVisible();
     return page;
   }
 

@@ -3,6 +3,7 @@ package dev.signalbox.e2e.ui;
 import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,19 +79,19 @@ final class UiConnectionTest {
     ui.server().kill();
     try {
       expect(banner(page)).containsText(Pattern.compile("Stale data.*not responding"));
-      link(page, "Jobs").click();
+      menuLink(page, "Jobs").click();
       expect(page.getByRole(AriaRole.ALERT)).containsText("not responding");
-      link(page, "Runs").click();
+      menuLink(page, "Runs").click();
       expect(role(page, AriaRole.LINK, "first")).isVisible();
       Ui.assertSound(CHROMIUM, page);
-      link(page, "SQL").click();
+      menuLink(page, "SQL").click();
       expect(page.getByText("could not be loaded")).isVisible();
     } finally {
       ui.server().restart();
     }
     expect(banner(page)).isEmpty();
     expect(button(page, "Run")).isEnabled();
-    link(page, "Runs").click();
+    menuLink(page, "Runs").click();
     ui.submit("second.yaml", "name: second\nscript: exit");
     expect(role(page, AriaRole.LINK, "second")).isVisible();
     ui.assertSound(page);

@@ -5,6 +5,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +53,7 @@ class UiDailyJobsTest {
 
   private DailyTask openJob(String name) throws Exception {
     DailyTask task = DailyTask.start(ui);
-    task.click(link(task.page(), "Jobs"));
+    task.click(menuLink(task.page(), "Jobs"));
     task.click(link(task.page(), name));
     return task;
   }
@@ -147,7 +148,7 @@ class UiDailyJobsTest {
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
     Locator names = page.locator("tbody .name");
-    task.click(link(page, "Jobs"));
+    task.click(menuLink(page, "Jobs"));
     task.click(link(page, MARKUP).first());
     expect(names).hasCount(3);
     task.click(link(page, "money").first());
@@ -220,7 +221,7 @@ class UiDailyJobsTest {
     CHROMIUM.expectFailedRequests("jobs:plan");
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
-    task.click(link(page, "Jobs"));
+    task.click(menuLink(page, "Jobs"));
     task.click(link(page, "New job"));
     replaceText(page, "name: taken\nscript: y\n");
     expect(page.getByText("A job with this name exists")).isVisible();

@@ -1,7 +1,7 @@
 package dev.signalbox.e2e.ui;
 
 import static dev.signalbox.e2e.ui.Ui.expect;
-import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -121,7 +121,7 @@ final class UiFailoverTest {
   }
 
   private static void showsTheLostServer(Page page) {
-    link(page, "Overview").click();
+    menuLink(page, "Overview").click();
     role(page, AriaRole.LINK, "Degraded").click();
     expect(role(page, AriaRole.ROW, "Unreachable").first()).containsText("Voter");
     Ui.assertSound(CHROMIUM, page);

@@ -2,7 +2,7 @@ package dev.signalbox.e2e.ui;
 
 import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.expect;
-import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,7 +48,7 @@ final class UiFrameTest {
     String run = ui.awaitEnd(ui.submit("zoned", "script: 'true'"));
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
-    task.click(link(page, "Runs"));
+    task.click(menuLink(page, "Runs"));
     task.click(role(page, AriaRole.BUTTON, "Time zone"));
     task.select(page.getByLabel("Show times in"), "Australia/Eucla");
     ui.assertSound(page);
@@ -89,17 +89,17 @@ final class UiFrameTest {
   void filtersStayBetweenPages() throws Exception {
     ui.apply("load", "{namespace: team, script: 'true'}");
     Page page = ui.open("jobs?search=lo&namespace=team");
-    link(page, "Runs").click();
+    menuLink(page, "Runs").click();
     expect(page).hasURL(ui.url("runs?namespace=team"));
-    link(page, "Cluster").click();
-    link(page, "Jobs").click();
+    menuLink(page, "Cluster").click();
+    menuLink(page, "Jobs").click();
     expect(page).hasURL(ui.url("jobs?search=lo&namespace=team"));
 
     page.navigate(ui.url("runs?name=team/load"));
-    link(page, "Jobs").click();
+    menuLink(page, "Jobs").click();
     expect(page).hasURL(ui.url("jobs?search=lo&namespace=team"));
     page.getByLabel("Namespace").selectOption("");
-    link(page, "Runs").click();
+    menuLink(page, "Runs").click();
     expect(page).hasURL(ui.url("runs"));
   }
 

@@ -4,6 +4,7 @@ import static dev.signalbox.e2e.ui.Ui.MARKUP;
 import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.FrameLocator;
@@ -74,7 +75,7 @@ class UiPreviewTest {
                 .formatted(MARKUP, ui.url("chart.png")));
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
-    task.click(link(page, "Runs"));
+    task.click(menuLink(page, "Runs"));
     task.click(page.locator("a[href$='/runs/" + run + "']").first());
 
     Locator report = page.locator(".markdown");

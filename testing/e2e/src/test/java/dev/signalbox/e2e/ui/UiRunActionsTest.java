@@ -5,6 +5,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -106,7 +107,7 @@ class UiRunActionsTest {
     String succeeded = ui.awaitEnd(ui.startJob("compared"));
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
-    task.click(link(page, "Runs"));
+    task.click(menuLink(page, "Runs"));
     task.click(Ui.exact(page, AriaRole.CHECKBOX, "Select " + succeeded));
     task.click(Ui.exact(page, AriaRole.CHECKBOX, "Select " + failed));
     task.click(link(page, "Compare"));

@@ -5,6 +5,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -107,9 +108,9 @@ class UiRunListTest {
     expectFigure(page, "Failed", 0);
     expect(page.getByText("Nothing is running")).isVisible();
     ui.assertSound(page);
-    link(page, "Jobs").click();
+    menuLink(page, "Jobs").click();
     expect(page.getByText("signalbox job apply")).isVisible();
-    link(page, "Runs").click();
+    menuLink(page, "Runs").click();
     expect(page.getByText("There are no runs yet")).isVisible();
     ui.assertSound(page);
   }

@@ -5,6 +5,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static dev.signalbox.e2e.ui.Ui.dialog;
 import static dev.signalbox.e2e.ui.Ui.expect;
 import static dev.signalbox.e2e.ui.Ui.link;
+import static dev.signalbox.e2e.ui.Ui.menuLink;
 import static dev.signalbox.e2e.ui.Ui.role;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -88,7 +89,7 @@ final class UiSqlTest {
             + "', 1), (2013, 'sun', 2)) t(year, weather, days)";
     DailyTask task = DailyTask.start(ui);
     Page page = task.page();
-    task.click(link(page, "SQL"));
+    task.click(menuLink(page, "SQL"));
     expect(button(page, "Run")).isEnabled();
     run(page, sql);
     task.click(button(page, "Chart"));
@@ -243,7 +244,7 @@ final class UiSqlTest {
     page.goBack();
     expect(page.getByRole(AriaRole.CELL)).hasText("111");
     expect(page.locator(".editor")).containsText("select 111");
-    link(page, "SQL").click();
+    menuLink(page, "SQL").click();
     expect(page.locator(".editor")).containsText("select 333");
   }
 
@@ -285,7 +286,7 @@ final class UiSqlTest {
 
       page.waitForRequest("**/v1/fetch", () -> button(page, "Reload the tables").click());
       page.waitForResponse(
-          response -> response.url().endsWith(":cancel"), () -> link(page, "Jobs").click());
+          response -> response.url().endsWith(":cancel"), () -> menuLink(page, "Jobs").click());
       assertThat(ui.rest("GET", queued, "")).doesNotContain("catalog");
       assertThat(CHROMIUM.problems()).isEmpty();
     } finally {
