@@ -116,8 +116,10 @@ func readHistory(path string) (map[string][]porcupine.Operation, error) {
 		if op.end() < op.Call || (op.isOpen() && op.Name == "read") {
 			return nil, fmt.Errorf("%s: invalid operation: %s", path, op)
 		}
-		byKey[op.Key] = append(byKey[op.Key],
-			porcupine.Operation{ClientId: op.Client, Input: op, Call: op.Call, Return: op.end()})
+		for _, step := range atomicSteps(op) {
+			byKey[op.Key] = append(byKey[op.Key],
+				porcupine.Operation{ClientId: op.Client, Input: step, Call: op.Call, Return: op.end()})
+		}
 	}
 	if len(byKey) == 0 {
 		return nil, errors.New("the history is empty")

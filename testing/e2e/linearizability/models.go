@@ -39,12 +39,23 @@ var progress = map[string]int{
 	"QUEUED": 1, "RUNNING": 2, "STOPPING": 3, "SUCCEEDED": 4, "FAILED": 4, "CANCELLED": 4,
 }
 
+// atomicSteps splits an acknowledged cancel into its write and its response, both within the call.
+// A server that resends the command to a new leader reads the run afterwards, when it may have ended.
+func atomicSteps(op operation) []operation {
+	if op.Name != "cancel" || op.isOpen() {
+		return []operation{op}
+	}
+	write := op
+	write.Name, write.Value = "cancel-write", ""
+	return []operation{write, op}
+}
+
 // An acknowledged cancel returns the run's state, so it is also a read.
 func stepRun(r run, op operation) (bool, run) {
 	switch {
 	case op.Name == "submit":
 		return r.state == absent, run{state: "QUEUED"}
-	case op.Name == "cancel" && op.isOpen():
+	case op.Name == "cancel-write", op.Name == "cancel" && op.isOpen():
 		return true, run{r.state, true}
 	case op.Name == "cancel" && progress[op.Value] < progress["STOPPING"]:
 		return false, r
