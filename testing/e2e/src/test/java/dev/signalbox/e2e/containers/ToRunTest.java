@@ -3,8 +3,6 @@ package dev.signalbox.e2e.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.microsoft.playwright.Page;
-import com.microsoft.playwright.options.AriaRole;
 import dev.signalbox.api.v1.CancelRequest;
 import dev.signalbox.api.v1.DataSourceServiceGrpc;
 import dev.signalbox.api.v1.GetRequest;
@@ -21,7 +19,6 @@ import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MariaDbServer;
 import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
-import dev.signalbox.e2e.ui.Chromium;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TO RUN with a real Docker daemon. */
@@ -44,8 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ToRunTest {
   private static final String COPY =
       "TO RUN IMAGE CMD 'sh', '-c', 'cp $SIGNALBOX_TO_RUN_INPUT $SIGNALBOX_TO_RUN_OUTPUT'";
-
-  @RegisterExtension static final Chromium CHROMIUM = new Chromium();
 
   private Path temp;
   private ServerProcess server;
@@ -240,23 +234,6 @@ class ToRunTest {
             new SqlFlowClients.Result(List.of("a"), List.of(List.of("int 1"))),
             new SqlFlowClients.Result(List.of("b"), List.of(List.of("int 2"))));
     assertThat(answers.getLast().details()).contains("program.2-run", "exit code 3");
-  }
-
-  @Test
-  void theSqlPageShowsTheResultsOfAllStages() throws Exception {
-    Page page = CHROMIUM.open("http://" + server.httpAddress() + "/ui/sql");
-    page.getByLabel("SQL program").focus();
-    page.keyboard()
-        .insertText(filled("select 'early'; select 1 TO RUN IMAGE CMD 'true'; select 'late'"));
-    page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Run").setExact(true))
-        .click();
-    page.setDefaultTimeout(180_000);
-
-    page.locator("td:text-is('late')").waitFor();
-    page.locator("td:text-is('early')").waitFor();
-    assertThat(page.getByText("Container log").getAttribute("href")).contains("sql.3-run");
-    // The container's network interface makes Chromium abort its requests, which the page repeats.
-    assertThat(CHROMIUM.problems()).allMatch(problem -> problem.contains("ERR_NETWORK_CHANGED"));
   }
 
   @Test

@@ -1,0 +1,44 @@
+package dev.signalbox.e2e.ui;
+
+import static dev.signalbox.e2e.ui.Ui.button;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Page;
+import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.worker.engine.docker.DockerDaemon;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * TO RUN on the SQL page. It is not in the docker suite, which runs beside pods whose network
+ * interfaces make Chromium abort its requests. The Docker daemon has its own network namespace.
+ */
+@Tag("slow")
+@Tag("browser")
+@Timeout(300)
+final class UiToRunTest {
+  @RegisterExtension static final Chromium CHROMIUM = new Chromium();
+
+  @Test
+  void theSqlPageShowsTheResultsOfAllStages(@TempDir Path temp) throws Exception {
+    String docker = DockerDaemon.shared().host();
+    String program =
+        "select 'early'; select 1 TO RUN " + DockerDaemon.IMAGE + " CMD 'true'; select 'late'";
+    try (var server = ServerProcess.start(temp.resolve("data"), "--docker.host", docker)) {
+      Page page = CHROMIUM.open("http://" + server.httpAddress() + "/ui/sql");
+      page.getByLabel("SQL program").focus();
+      page.keyboard().insertText(program);
+      button(page, "Run").click();
+      page.setDefaultTimeout(180_000);
+
+      page.locator("td:text-is('late')").waitFor();
+      page.locator("td:text-is('early')").waitFor();
+      assertThat(page.getByText("Container log").getAttribute("href")).contains("sql.3-run");
+      assertThat(CHROMIUM.problems()).isEmpty();
+    }
+  }
+}
