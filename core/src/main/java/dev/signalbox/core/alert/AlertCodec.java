@@ -15,10 +15,12 @@ import java.util.Optional;
 
 /** The bytes of channels, of what they are owed, and of jobs that fail. */
 public final class AlertCodec {
-  private static final Extensions.Field SERVER = new Extensions.Field(1, Feature.SERVER_ALERTS);
-  private static final Extensions.Field METADATA = new Extensions.Field(2, Feature.JOB_METADATA);
+  private static final Extensions.Schema ALERT_FIELDS = new Extensions.Schema();
+  private static final Extensions.Field SERVER = ALERT_FIELDS.field(1, Feature.SERVER_ALERTS);
+  private static final Extensions.Field METADATA = ALERT_FIELDS.field(2, Feature.JOB_METADATA);
 
-  private static final Extensions.Field GROUP = new Extensions.Field(1, Feature.KEYED_FAILURES);
+  private static final Extensions.Schema FAILURE_FIELDS = new Extensions.Schema();
+  private static final Extensions.Field GROUP = FAILURE_FIELDS.field(1, Feature.KEYED_FAILURES);
 
   private AlertCodec() {}
 
@@ -90,7 +92,7 @@ public final class AlertCodec {
     }
     List<Incident> incidents = new ArrayList<>();
     for (int count = in.count(in.remaining()); count > 0; count--) {
-      Extensions fields = Extensions.read(in, List.of(SERVER, METADATA));
+      Extensions fields = Extensions.read(in, ALERT_FIELDS);
       incidents.add(
           new Incident(
               in.oneOf(AlertEvent.values()),
@@ -126,7 +128,7 @@ public final class AlertCodec {
   }
 
   private static Failing readFailing(ByteReader in) {
-    Optional<ByteReader> more = Extensions.read(in, List.of(GROUP)).get(GROUP);
+    Optional<ByteReader> more = Extensions.read(in, FAILURE_FIELDS).get(GROUP);
     String group = more.map(ByteReader::string).orElse("");
     String tick = more.map(ByteReader::string).orElse("");
     return new Failing(

@@ -35,8 +35,9 @@ public record NamespacePolicy(
   public static final Kind<NamespacePolicy> KIND =
       new Kind<>(4, NamespacePolicy.class, NamespacePolicy::read);
 
-  private static final Extensions.Field QUOTA = new Extensions.Field(1, Feature.QUOTAS);
-  private static final Extensions.Field UMASK = new Extensions.Field(2, Feature.QUOTAS);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field QUOTA = FIELDS.field(1, Feature.QUOTAS);
+  private static final Extensions.Field UMASK = FIELDS.field(2, Feature.QUOTAS);
 
   /** Stands for the OS user of the server or worker. */
   public static final String SERVER = "server";
@@ -153,7 +154,7 @@ public record NamespacePolicy(
   }
 
   public static NamespacePolicy read(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(QUOTA, UMASK));
+    Extensions fields = Extensions.read(in, FIELDS);
     return new NamespacePolicy(
         in.string(),
         in.string(),

@@ -23,13 +23,42 @@ import java.util.function.Consumer;
 public final class Extensions {
   private static final int MARKER = 0x80;
 
-  /**
-   * A field of one kind of record.
-   *
-   * @param tag unique within that kind, and never reused
-   * @param feature a command that contains the field is rejected below this feature's level
-   */
-  public record Field(int tag, Feature feature) {}
+  /** A field of one kind of record. Only a {@link Schema} creates one. */
+  public static final class Field {
+    private final int tag;
+    private final Feature feature;
+
+    private Field(int tag, Feature feature) {
+      this.tag = tag;
+      this.feature = feature;
+    }
+
+    public int tag() {
+      return tag;
+    }
+  }
+
+  /** The fields of one kind of record. Its codec declares them all while its class is loaded. */
+  public static final class Schema {
+    private final SortedMap<Long, Field> byTag = new TreeMap<>();
+
+    /**
+     * Declares a field.
+     *
+     * @param tag never reused, not even after its field is removed
+     * @param feature a command that contains the field is rejected below this feature's level
+     * @throws IllegalArgumentException if another field has the tag
+     */
+    public Field field(int tag, Feature feature) {
+      Field field = new Field(tag, feature);
+      if (byTag.putIfAbsent((long) tag, field) != null) {
+        throw new IllegalArgumentException(
+            "two stored fields have the tag %d; the next unused tag is %d"
+                .formatted(tag, byTag.lastKey() + 1));
+      }
+      return field;
+    }
+  }
 
   private final SortedMap<Field, byte[]> values =
       new TreeMap<>(Comparator.comparingInt(Field::tag));
@@ -56,7 +85,7 @@ public final class Extensions {
     if (!values.isEmpty()) {
       nested.forEach(out::uses);
       out.u8(MARKER).u8(0).varint(values.size());
-      values.forEach((field, value) -> out.uses(field.feature()).varint(field.tag()).bytes(value));
+      values.forEach((field, value) -> out.uses(field.feature).varint(field.tag()).bytes(value));
     }
   }
 
@@ -65,16 +94,16 @@ public final class Extensions {
    *
    * @throws MalformedException for an unknown tag, because skipping it would lose data
    */
-  public static Extensions read(ByteReader in, List<Field> known) {
+  public static Extensions read(ByteReader in, Schema schema) {
     Extensions read = new Extensions();
     long previous = -1;
     for (int count = in.skipIf(MARKER, 0) ? in.count(in.remaining()) : 0; count > 0; count--) {
       long tag = in.varint();
-      Optional<Field> field = known.stream().filter(each -> each.tag() == tag).findFirst();
-      if (field.isEmpty() || tag <= previous) {
+      Field field = schema.byTag.get(tag);
+      if (field == null || tag <= previous) {
         throw new MalformedException("an unknown or misplaced field with tag " + tag);
       }
-      read.values.put(field.get(), in.bytes());
+      read.values.put(field, in.bytes());
       previous = tag;
     }
     return read;

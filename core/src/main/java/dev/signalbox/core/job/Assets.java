@@ -9,7 +9,6 @@ import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.level.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,7 +38,8 @@ public final class Assets {
 
   public static final Assets NONE = new Assets("", new byte[0], null);
 
-  private static final Extensions.Field ARCHIVE = new Extensions.Field(1, Feature.FILES);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field ARCHIVE = FIELDS.field(1, Feature.FILES);
 
   /** For their names, and what stands between them. */
   private static final int UNPACKED_BYTES_MAX =
@@ -212,7 +212,7 @@ public final class Assets {
   }
 
   public static Assets read(ByteReader in) {
-    Blob archive = Extensions.read(in, List.of(ARCHIVE)).get(ARCHIVE).map(Blob::read).orElse(null);
+    Blob archive = Extensions.read(in, FIELDS).get(ARCHIVE).map(Blob::read).orElse(null);
     String id = in.string();
     byte[] packed = in.bytes();
     if (id.isEmpty()) {

@@ -28,7 +28,8 @@ public record Parameter(
     String name, Type type, List<String> choices, String help, Constraints constraints) {
   public static final int CHOICES_MAX = 100;
   public static final int HELP_BYTES_MAX = 1_024;
-  private static final Extensions.Field CONSTRAINTS = new Extensions.Field(1, Feature.EXPRESSIONS);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field CONSTRAINTS = FIELDS.field(1, Feature.EXPRESSIONS);
 
   /** Values are texts all the same; their type says which texts are right. */
   public enum Type {
@@ -143,7 +144,7 @@ public record Parameter(
     List<Parameter> parameters = new ArrayList<>();
     while (parameters.size() < count) {
       Constraints constraints =
-          Extensions.read(in, List.of(CONSTRAINTS))
+          Extensions.read(in, FIELDS)
               .get(CONSTRAINTS)
               .map(Constraints::read)
               .orElse(Constraints.NONE);

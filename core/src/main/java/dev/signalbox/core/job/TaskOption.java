@@ -4,6 +4,7 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,13 +13,18 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * A typed task field that is stored under a tag. Declaring it here and in {@link #ALL} is enough
- * for it to be stored, copied with its task, counted toward the job's size and gated by level.
+ * A typed task field that is stored under a tag. Declaring it here is enough for it to be stored,
+ * copied with its task, counted toward the job's size and gated by level.
  */
 public final class TaskOption<T> implements Comparable<TaskOption<?>> {
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+
+  /** Each option adds itself while this class is loaded. */
+  private static final List<TaskOption<?>> ALL = new ArrayList<>();
+
   public static final TaskOption<FileSpec> FILES =
       new TaskOption<>(
-          new Extensions.Field(1, Feature.FILES),
+          FIELDS.field(1, Feature.FILES),
           FileSpec.NONE,
           FileSpec::read,
           FileSpec::write,
@@ -103,34 +109,6 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** It does not get its job's assets, so its image needs no tools to unpack them. */
   public static final TaskOption<Boolean> NO_ASSETS = flag(23, Feature.CONTROL_FLOW);
 
-  private static final List<TaskOption<?>> ALL =
-      List.of(
-          FILES,
-          EXPRESSIONS,
-          READS,
-          ITEM,
-          OPTIONAL,
-          EXIT_CODES,
-          ON_TIMEOUT,
-          REPEAT,
-          TEARS_DOWN,
-          DETACHED,
-          POOL,
-          PRIORITY,
-          JOB_AT_MOST,
-          APPROVAL,
-          STATE,
-          TYPED_ITEMS,
-          DATASOURCE,
-          PYTHON,
-          COPY,
-          DATASETS,
-          TABLES,
-          TABLE_SOURCE,
-          NO_ASSETS);
-  private static final List<Extensions.Field> FIELDS =
-      ALL.stream().map(option -> option.field).toList();
-
   private final Extensions.Field field;
   private final T fallback;
   private final Function<ByteReader, T> reader;
@@ -152,6 +130,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
     this.reader = reader;
     this.writer = writer;
     this.size = size;
+    ALL.add(this);
   }
 
   private static <T> TaskOption<T> of(
@@ -161,7 +140,7 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
       Function<ByteReader, T> reader,
       BiConsumer<T, ByteWriter> writer) {
     return new TaskOption<>(
-        new Extensions.Field(tag, feature),
+        FIELDS.field(tag, feature),
         fallback,
         reader,
         writer,

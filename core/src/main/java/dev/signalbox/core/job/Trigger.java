@@ -19,7 +19,8 @@ public record Trigger(List<TriggerRule> rules, String condition) {
   /** After the success of all that it needs. */
   public static final Trigger SUCCESS = new Trigger(TriggerRule.ALL_SUCCEEDED, "");
 
-  private static final Extensions.Field MORE_RULES = new Extensions.Field(1, Feature.CONTROL_FLOW);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field MORE_RULES = FIELDS.field(1, Feature.CONTROL_FLOW);
 
   public Trigger {
     rules = List.copyOf(rules);
@@ -84,7 +85,7 @@ public record Trigger(List<TriggerRule> rules, String condition) {
   }
 
   static List<TriggerRule> readRules(ByteReader in) {
-    Optional<ByteReader> more = Extensions.read(in, List.of(MORE_RULES)).get(MORE_RULES);
+    Optional<ByteReader> more = Extensions.read(in, FIELDS).get(MORE_RULES);
     List<TriggerRule> rules = new ArrayList<>(List.of(in.oneOf(TriggerRule.values())));
     while (more.isPresent() && more.get().remaining() > 0) {
       rules.add(more.get().oneOf(TriggerRule.values()));

@@ -38,17 +38,22 @@ public final class JobCodec {
   /** Where a version's number is to come: its assets come first. */
   private static final int ASSETS = 0;
 
+  private static final Extensions.Schema WORKER_FIELDS = new Extensions.Schema();
+
   /** Of a document, in a definition or a version. */
-  private static final Extensions.Field WORKER = new Extensions.Field(1, Feature.FILES);
+  private static final Extensions.Field WORKER = WORKER_FIELDS.field(1, Feature.FILES);
 
-  private static final Extensions.Field METADATA = new Extensions.Field(1, Feature.JOB_METADATA);
-  private static final Extensions.Field CALENDAR = new Extensions.Field(2, Feature.CALENDARS);
+  private static final Extensions.Schema DEFINITION_FIELDS = new Extensions.Schema();
+  private static final Extensions.Field METADATA = DEFINITION_FIELDS.field(1, Feature.JOB_METADATA);
+  private static final Extensions.Field CALENDAR = DEFINITION_FIELDS.field(2, Feature.CALENDARS);
 
-  private static final Extensions.Field DATASETS = new Extensions.Field(3, Feature.DATASETS);
-  private static final Extensions.Field WEBHOOK = new Extensions.Field(4, Feature.WEBHOOKS);
+  private static final Extensions.Field DATASETS = DEFINITION_FIELDS.field(3, Feature.DATASETS);
+  private static final Extensions.Field WEBHOOK = DEFINITION_FIELDS.field(4, Feature.WEBHOOKS);
+
+  private static final Extensions.Schema SOURCE_FIELDS = new Extensions.Schema();
 
   /** Of a version or a change. */
-  private static final Extensions.Field SOURCE = new Extensions.Field(1, Feature.GIT_SYNC);
+  private static final Extensions.Field SOURCE = SOURCE_FIELDS.field(1, Feature.GIT_SYNC);
 
   private JobCodec() {}
 
@@ -75,7 +80,7 @@ public final class JobCodec {
     }
 
     static Settings read(ByteReader in) {
-      Extensions fields = Extensions.read(in, List.of(METADATA, CALENDAR, DATASETS, WEBHOOK));
+      Extensions fields = Extensions.read(in, DEFINITION_FIELDS);
       int kind = in.u8();
       JobAlerts alerts = kind == ALERTS ? readAlerts(in) : JobAlerts.NONE;
       Schedule plain = readSchedule(in, kind == ALERTS ? in.u8() : kind);
@@ -153,7 +158,7 @@ public final class JobCodec {
   }
 
   private static GitSource readSource(ByteReader in) {
-    return Extensions.read(in, List.of(SOURCE))
+    return Extensions.read(in, SOURCE_FIELDS)
         .get(SOURCE)
         .map(GitSource::read)
         .orElse(GitSource.NONE);
@@ -166,7 +171,7 @@ public final class JobCodec {
   }
 
   private static String readWorker(ByteReader in) {
-    return Extensions.read(in, List.of(WORKER)).get(WORKER).map(ByteReader::word).orElse("");
+    return Extensions.read(in, WORKER_FIELDS).get(WORKER).map(ByteReader::word).orElse("");
   }
 
   /** Thousands of jobs are much alike, and go into the log as one. */

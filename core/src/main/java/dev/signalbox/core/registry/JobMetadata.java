@@ -19,8 +19,9 @@ public record JobMetadata(
     boolean startsPaused) {
   public static final JobMetadata NONE = new JobMetadata("", "", List.of());
 
-  private static final Extensions.Field RETENTION = new Extensions.Field(1, Feature.JOB_RETENTION);
-  private static final Extensions.Field PAUSED = new Extensions.Field(2, Feature.INITIALLY_PAUSED);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field RETENTION = FIELDS.field(1, Feature.JOB_RETENTION);
+  private static final Extensions.Field PAUSED = FIELDS.field(2, Feature.INITIALLY_PAUSED);
 
   public JobMetadata(String description, String owner, List<String> tags) {
     this(description, owner, tags, JobRetention.NONE, false);
@@ -49,7 +50,7 @@ public record JobMetadata(
   }
 
   public static JobMetadata read(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(RETENTION, PAUSED));
+    Extensions fields = Extensions.read(in, FIELDS);
     JobRetention retention =
         fields.get(RETENTION).map(JobRetention::read).orElse(JobRetention.NONE);
     return new JobMetadata(

@@ -45,32 +45,31 @@ public final class RunCodec {
   /** Beside the cause, too: after that come its scope and its note. */
   private static final int HAS_NOTE = 0x20;
 
-  private static final Extensions.Field ARTIFACTS = new Extensions.Field(1, Feature.FILES);
+  private static final Extensions.Schema ATTEMPT_FIELDS = new Extensions.Schema();
+  private static final Extensions.Field ARTIFACTS = ATTEMPT_FIELDS.field(1, Feature.FILES);
 
-  private static final Extensions.Field OUTPUT_BYTES = new Extensions.Field(2, Feature.QUOTAS);
+  private static final Extensions.Field OUTPUT_BYTES = ATTEMPT_FIELDS.field(2, Feature.QUOTAS);
 
   /** Of attempts and of outcomes. */
-  private static final List<Extensions.Field> ATTEMPT_FIELDS = List.of(ARTIFACTS, OUTPUT_BYTES);
+  private static final Extensions.Schema ORIGIN_FIELDS = new Extensions.Schema();
 
   /** Of origins. */
   private static final Extensions.Field IMPLIED_WINDOW =
-      new Extensions.Field(1, Feature.MANUAL_RUN_WINDOWS);
+      ORIGIN_FIELDS.field(1, Feature.MANUAL_RUN_WINDOWS);
 
-  private static final Extensions.Field STARTED_BY = new Extensions.Field(2, Feature.AUTH);
+  private static final Extensions.Field STARTED_BY = ORIGIN_FIELDS.field(2, Feature.AUTH);
 
-  private static final Extensions.Field REUSE = new Extensions.Field(3, Feature.REUSED_RESULTS);
-  private static final Extensions.Field OWN_ASSETS =
-      new Extensions.Field(4, Feature.REUSED_RESULTS);
-  private static final Extensions.Field FACTS = new Extensions.Field(5, Feature.EXPRESSIONS);
+  private static final Extensions.Field REUSE = ORIGIN_FIELDS.field(3, Feature.REUSED_RESULTS);
+  private static final Extensions.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
+  private static final Extensions.Field FACTS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
 
-  private static final List<Extensions.Field> ORIGIN_FIELDS =
-      List.of(IMPLIED_WINDOW, STARTED_BY, REUSE, OWN_ASSETS, FACTS);
+  private static final Extensions.Schema TASK_FIELDS = new Extensions.Schema();
 
   /** Of tasks. */
-  private static final Extensions.Field STORED = new Extensions.Field(1, Feature.TASK_STATE);
+  private static final Extensions.Field STORED = TASK_FIELDS.field(1, Feature.TASK_STATE);
 
-  private static final Extensions.Field ABSORBS = new Extensions.Field(2, Feature.CONTROL_FLOW);
-  private static final Extensions.Field CHILDREN = new Extensions.Field(3, Feature.PYTHON_TASKS);
+  private static final Extensions.Field ABSORBS = TASK_FIELDS.field(2, Feature.CONTROL_FLOW);
+  private static final Extensions.Field CHILDREN = TASK_FIELDS.field(3, Feature.PYTHON_TASKS);
 
   private RunCodec() {}
 
@@ -315,7 +314,7 @@ public final class RunCodec {
   }
 
   private static Task readTask(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(STORED, ABSORBS, CHILDREN));
+    Extensions fields = Extensions.read(in, TASK_FIELDS);
     Map<String, String> stored = fields.get(STORED).map(ByteReader::map).orElse(Map.of());
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();

@@ -12,11 +12,12 @@ import java.util.Map;
 
 /** The bytes of backfills, and of what is asked for. */
 public final class BackfillCodec {
-  private static final Extensions.Field STARTED_BY = new Extensions.Field(1, Feature.AUTH);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field STARTED_BY = FIELDS.field(1, Feature.AUTH);
 
-  private static final Extensions.Field PARAMS = new Extensions.Field(2, Feature.BACKFILL_PARAMS);
+  private static final Extensions.Field PARAMS = FIELDS.field(2, Feature.BACKFILL_PARAMS);
 
-  private static final Extensions.Field TRIGGERS = new Extensions.Field(3, Feature.DATASETS);
+  private static final Extensions.Field TRIGGERS = FIELDS.field(3, Feature.DATASETS);
 
   private BackfillCodec() {}
 
@@ -37,7 +38,7 @@ public final class BackfillCodec {
   }
 
   public static BackfillOrder readOrder(ByteReader in) {
-    Extensions fields = Extensions.read(in, List.of(STARTED_BY, PARAMS, TRIGGERS));
+    Extensions fields = Extensions.read(in, FIELDS);
     return new BackfillOrder(
         in.string(),
         in.string(),

@@ -17,11 +17,11 @@ public final class TickCodec {
   /** In place of whether a tick waits: it does, and a deadline follows. */
   private static final int WAITS_UNTIL = 2;
 
-  private static final Extensions.Field RESUMED = new Extensions.Field(1, Feature.RESUME_TIMES);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field RESUMED = FIELDS.field(1, Feature.RESUME_TIMES);
 
   /** The window of each tick whose run has not succeeded. */
-  private static final Extensions.Field WINDOWS =
-      new Extensions.Field(2, Feature.WINDOW_DEPENDENCIES);
+  private static final Extensions.Field WINDOWS = FIELDS.field(2, Feature.WINDOW_DEPENDENCIES);
 
   private TickCodec() {}
 
@@ -98,7 +98,7 @@ public final class TickCodec {
    * @param skips whether it knows of ticks that were left out
    */
   public static Plan read(ByteReader in, RegisteredJob job, boolean old, boolean skips) {
-    Extensions fields = Extensions.read(in, List.of(RESUMED, WINDOWS));
+    Extensions fields = Extensions.read(in, FIELDS);
     long resumedMs = fields.get(RESUMED).map(ByteReader::varint).orElse(0L);
     Optional<ByteReader> windows = fields.get(WINDOWS);
     long knownMs = in.varint();

@@ -23,43 +23,27 @@ import java.util.TreeSet;
 
 /** The first block of a snapshot: its tagged fields, counters, queues and workers. */
 final class SnapshotHead {
-  private static final Extensions.Field LEVELS = new Extensions.Field(1, Feature.RECORDED_LEVEL);
-  private static final Extensions.Field POLICY = new Extensions.Field(2, Feature.WORKER_POLICY);
-  private static final Extensions.Field SERVERS_DOWN =
-      new Extensions.Field(3, Feature.SERVER_ALERTS);
-  private static final Extensions.Field AUTH = new Extensions.Field(4, Feature.AUTH);
-  private static final Extensions.Field RESULTS = new Extensions.Field(5, Feature.JOB_RESULTS);
-  private static final Extensions.Field FORWARDED =
-      new Extensions.Field(6, Feature.FORWARDED_COMMANDS);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field LEVELS = FIELDS.field(1, Feature.RECORDED_LEVEL);
+  private static final Extensions.Field POLICY = FIELDS.field(2, Feature.WORKER_POLICY);
+  private static final Extensions.Field SERVERS_DOWN = FIELDS.field(3, Feature.SERVER_ALERTS);
+  private static final Extensions.Field AUTH = FIELDS.field(4, Feature.AUTH);
+  private static final Extensions.Field RESULTS = FIELDS.field(5, Feature.JOB_RESULTS);
+  private static final Extensions.Field FORWARDED = FIELDS.field(6, Feature.FORWARDED_COMMANDS);
 
-  private static final Extensions.Field POOLS = new Extensions.Field(7, Feature.POOLS);
-  private static final Extensions.Field TASK_STATES = new Extensions.Field(8, Feature.TASK_STATE);
-  private static final Extensions.Field LINEAGE = new Extensions.Field(9, Feature.OPEN_LINEAGE);
+  private static final Extensions.Field POOLS = FIELDS.field(7, Feature.POOLS);
+  private static final Extensions.Field TASK_STATES = FIELDS.field(8, Feature.TASK_STATE);
+  private static final Extensions.Field LINEAGE = FIELDS.field(9, Feature.OPEN_LINEAGE);
 
-  private static final Extensions.Field STORED_OUTPUT = new Extensions.Field(10, Feature.QUOTAS);
+  private static final Extensions.Field STORED_OUTPUT = FIELDS.field(10, Feature.QUOTAS);
   private static final Extensions.Field CAPABILITIES =
-      new Extensions.Field(11, Feature.WORKER_CAPABILITIES);
-  private static final Extensions.Field NOTES = new Extensions.Field(12, Feature.RUN_NOTES);
+      FIELDS.field(11, Feature.WORKER_CAPABILITIES);
+  private static final Extensions.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
 
   private SnapshotHead() {}
 
   static State readExtensions(ByteReader in, FeatureLevel implied) {
-    Extensions fields =
-        Extensions.read(
-            in,
-            List.of(
-                LEVELS,
-                POLICY,
-                SERVERS_DOWN,
-                AUTH,
-                RESULTS,
-                FORWARDED,
-                POOLS,
-                TASK_STATES,
-                STORED_OUTPUT,
-                CAPABILITIES,
-                NOTES,
-                LINEAGE));
+    Extensions fields = Extensions.read(in, FIELDS);
     State state =
         State.blank(
             fields.get(LEVELS).map(LevelHistory::read).orElse(LevelHistory.startingAt(implied)));

@@ -34,9 +34,10 @@ public final class TokenCodec {
   private static final String PREFIX = "sb1_";
   private static final int VERSION = 1;
   private static final int MAC_BYTES = 16;
-  private static final Extensions.Field CREATED = new Extensions.Field(1, Feature.DATED_TOKENS);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field CREATED = FIELDS.field(1, Feature.DATED_TOKENS);
 
-  private static final Extensions.Field DELIVERED = new Extensions.Field(2, Feature.DATED_TOKENS);
+  private static final Extensions.Field DELIVERED = FIELDS.field(2, Feature.DATED_TOKENS);
 
   private final byte[] key;
 
@@ -146,7 +147,7 @@ public final class TokenCodec {
 
   private static Optional<Token> read(ByteReader in) {
     try {
-      Extensions fields = Extensions.read(in, List.of(CREATED, DELIVERED));
+      Extensions fields = Extensions.read(in, FIELDS);
       long createdMs = fields.get(CREATED).map(ByteReader::varint).orElse(0L);
       List<Cursor.Delivered> delivered =
           fields.get(DELIVERED).map(TokenCodec::readDelivered).orElse(List.of());

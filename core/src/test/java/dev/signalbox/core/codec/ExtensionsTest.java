@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.level.Feature;
 import java.util.HexFormat;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExtensionsTest {
-  private static final Extensions.Field OLD = new Extensions.Field(1, Feature.REFERENCES);
-  private static final Extensions.Field NEW = new Extensions.Field(2, Feature.SQL_OPTIONS);
+  private static final Extensions.Schema FIELDS = new Extensions.Schema();
+  private static final Extensions.Field OLD = FIELDS.field(1, Feature.REFERENCES);
+  private static final Extensions.Field NEW = FIELDS.field(2, Feature.SQL_OPTIONS);
   private final ByteWriter out = new ByteWriter(16);
 
   @ParameterizedTest
@@ -21,7 +21,7 @@ class ExtensionsTest {
     new Extensions().write(out);
     assertThat(out.size()).isZero();
     ByteReader in = new ByteReader(out.varint(first).u8(0).toByteArray());
-    assertThat(Extensions.read(in, List.of(OLD)).get(OLD)).isEmpty();
+    assertThat(Extensions.read(in, FIELDS).get(OLD)).isEmpty();
     assertThat(in.varint()).isEqualTo(first);
   }
 
@@ -29,21 +29,29 @@ class ExtensionsTest {
   void fieldsAreWrittenInTagOrderAndNameTheirFeature() {
     new Extensions().put(NEW, value -> value.string("x")).put(OLD, value -> value.u8(7)).write(out);
     assertThat(HexFormat.of().formatHex(out.toByteArray())).isEqualTo("80000201010702020178");
-    assertThat(out.newestFeature()).contains(NEW.feature());
-    Extensions read = Extensions.read(new ByteReader(out.toByteArray()), List.of(OLD, NEW));
+    assertThat(out.newestFeature()).contains(Feature.SQL_OPTIONS);
+    Extensions read = Extensions.read(new ByteReader(out.toByteArray()), FIELDS);
     assertThat(read.get(NEW).map(ByteReader::string)).contains("x");
   }
 
   @Test
   void aNewFieldInsideAnOldOneNamesItsFeature() {
     new Extensions().put(OLD, new Extensions().put(NEW, value -> value.u8(1))::write).write(out);
-    assertThat(out.newestFeature()).contains(NEW.feature());
+    assertThat(out.newestFeature()).contains(Feature.SQL_OPTIONS);
   }
 
   @Test
   void anUnknownFieldIsNotSkipped() {
     new Extensions().put(NEW, value -> value.u8(1)).write(out);
-    assertThatThrownBy(() -> Extensions.read(new ByteReader(out.toByteArray()), List.of(OLD)))
+    Extensions.Schema older = new Extensions.Schema();
+    older.field(1, Feature.REFERENCES);
+    assertThatThrownBy(() -> Extensions.read(new ByteReader(out.toByteArray()), older))
         .hasMessageContaining("tag 2");
+  }
+
+  @Test
+  void twoFieldsCannotHaveOneTag() {
+    assertThatThrownBy(() -> FIELDS.field(1, Feature.REFERENCES))
+        .hasMessage("two stored fields have the tag 1; the next unused tag is 3");
   }
 }
