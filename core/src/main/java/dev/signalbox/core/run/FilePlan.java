@@ -5,8 +5,10 @@ import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.validation.Engines;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What a worker must know about the rest of the run to move the files of one task.
@@ -31,7 +33,13 @@ public record FilePlan(
     outputNames = List.copyOf(outputNames);
   }
 
-  public static FilePlan of(Run run, int task, JobRegistry jobs) {
+  /**
+   * The plan for the next attempt of a task.
+   *
+   * @param listsAssets whether a version's job file names its assets by path
+   */
+  public static FilePlan of(
+      Run run, int task, JobRegistry jobs, Predicate<JobVersion> listsAssets) {
     TaskSpec spec = run.taskSpec(task);
     if (!Engines.isProgram(spec)) {
       return NONE;
@@ -45,7 +53,7 @@ public record FilePlan(
         inPlace,
         all.stream().map(Artifact::task).toList(),
         Artifacts.outputNames(run, task),
-        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs)
+        SharedDirectory.of(run, task, inPlace ? inputs : List.of(), jobs, listsAssets)
             .withReused(ReusedFiles.of(run, task, inputs)));
   }
 

@@ -9,12 +9,15 @@ import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.registry.JobVersion;
 import dev.signalbox.core.validation.Engines;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -22,11 +25,17 @@ import java.util.stream.IntStream;
  * must get the files that it would get on a machine of its own.
  *
  * @param assetsIn the job's directory, if it has the originals of the task's assets; else empty
+ * @param assetsListed whether the job file names its assets by path, so that a missing original was
+ *     deleted. Inline assets never had one.
  * @param sequential whether the run is one chain of tasks, so that none runs beside another
  * @param rivals parallel tasks that declare an artifact which this task receives from another one
  */
 public record SharedDirectory(
-    String assetsIn, boolean sequential, List<Rival> rivals, List<ReusedFiles> reused) {
+    String assetsIn,
+    boolean assetsListed,
+    boolean sequential,
+    List<Rival> rivals,
+    List<ReusedFiles> reused) {
   public static final SharedDirectory NONE = new SharedDirectory("", false, List.of());
 
   /**
@@ -43,18 +52,25 @@ public record SharedDirectory(
   }
 
   public SharedDirectory(String assetsIn, boolean sequential, List<Rival> rivals) {
-    this(assetsIn, sequential, rivals, List.of());
+    this(assetsIn, false, sequential, rivals, List.of());
   }
 
   SharedDirectory withReused(List<ReusedFiles> files) {
-    return new SharedDirectory(assetsIn, sequential, rivals, files);
+    return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, files);
   }
 
   /** The inputs are empty unless the task uses them in place. */
-  static SharedDirectory of(Run run, int task, List<Artifact> inputs, JobRegistry jobs) {
-    String assetsIn = assetsIn(run, task, jobs);
+  static SharedDirectory of(
+      Run run,
+      int task,
+      List<Artifact> inputs,
+      JobRegistry jobs,
+      Predicate<JobVersion> listsAssets) {
+    Optional<JobVersion> version = versionWithOriginals(run, task, jobs);
+    String assetsIn = version.map(JobVersion::directory).orElse("");
+    boolean listed = version.filter(listsAssets).isPresent();
     if (inputs.isEmpty()) {
-      return new SharedDirectory(assetsIn, false, List.of());
+      return new SharedDirectory(assetsIn, listed, false, List.of(), List.of());
     }
     Map<String, TaskSpec> producers = new TreeMap<>();
     for (Artifact input : inputs) {
@@ -88,7 +104,8 @@ public record SharedDirectory(
     boolean sequential =
         ordered.cardinality() == run.tasks().size()
             && IntStream.range(0, run.tasks().size()).noneMatch(each -> branches(run, each));
-    return new SharedDirectory(assetsIn, sequential, List.copyOf(rivals.values()));
+    return new SharedDirectory(
+        assetsIn, listed, sequential, List.copyOf(rivals.values()), List.of());
   }
 
   private static boolean branches(Run run, int task) {
@@ -117,10 +134,10 @@ public record SharedDirectory(
   }
 
   /** An ad hoc run has no version, so it uses the files as they are. */
-  private static String assetsIn(Run run, int task, JobRegistry jobs) {
+  private static Optional<JobVersion> versionWithOriginals(Run run, int task, JobRegistry jobs) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.workdir().isEmpty() || run.assets(task).isNone() || Engines.isInContainer(spec)) {
-      return "";
+      return Optional.empty();
     }
     int parent = run.spec().indexOf(spec.parent());
     Action.SubJob job =
@@ -130,11 +147,9 @@ public record SharedDirectory(
                 run.spec().name(), Map.of(), run.submission().origin().version(), Assets.NONE);
     return jobs.get(job.name())
         .filter(_ -> job.begun())
-        .map(
-            registered -> registered.version(job.version()).orElse(registered.latest()).directory())
-        .filter(
-            directory -> !directory.isEmpty() && (spec.workdir() + "/").startsWith(directory + "/"))
-        .orElse("");
+        .map(registered -> registered.version(job.version()).orElse(registered.latest()))
+        .filter(version -> !version.directory().isEmpty())
+        .filter(version -> (spec.workdir() + "/").startsWith(version.directory() + "/"));
   }
 
   void write(ByteWriter out) {
@@ -147,6 +162,8 @@ public record SharedDirectory(
                 .bool(each.sameJob()));
     out.varint(reused.size());
     reused.forEach(each -> each.write(out));
+    // Workers of release 0.4.0 read no further, and its servers write no more.
+    out.bool(assetsListed);
   }
 
   static SharedDirectory read(ByteReader in) {
@@ -156,10 +173,9 @@ public record SharedDirectory(
     for (int count = in.count(in.remaining()); count > 0; count--) {
       rivals.add(new Rival(in.string(), in.string(), in.string(), in.bool()));
     }
-    return new SharedDirectory(
-        assetsIn,
-        sequential,
-        rivals,
-        IntStream.range(0, in.count(in.remaining())).mapToObj(_ -> ReusedFiles.read(in)).toList());
+    List<ReusedFiles> reused =
+        IntStream.range(0, in.count(in.remaining())).mapToObj(_ -> ReusedFiles.read(in)).toList();
+    boolean assetsListed = in.remaining() > 0 && in.bool();
+    return new SharedDirectory(assetsIn, assetsListed, sequential, rivals, reused);
   }
 }

@@ -53,7 +53,8 @@ class ArtifactsTest {
 
   private FilePlan plan(RunId run, String task) {
     FilePlan plan =
-        FilePlan.of(story.run(run), story.run(run).spec().indexOf(task), story.state.jobs());
+        FilePlan.of(
+            story.run(run), story.run(run).spec().indexOf(task), story.state.jobs(), _ -> true);
     return FilePlan.fromBytes(plan.toBytes());
   }
 

@@ -183,7 +183,7 @@ final class RandomPipeline {
               .orElseThrow();
       story.assign(id, task);
       List<Blob> files =
-          FilePlan.of(run, task, story.state.jobs()).inputs().stream()
+          FilePlan.of(run, task, story.state.jobs(), _ -> true).inputs().stream()
               .map(Artifact::archive)
               .toList();
       TaskSpec spec = run.taskSpec(task);

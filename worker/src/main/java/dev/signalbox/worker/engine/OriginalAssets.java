@@ -12,10 +12,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the assets of a job version with the files that they were read from. */
-record OriginalAssets(Path directory) {
+/**
+ * Compares the assets of a job version with the files that they were read from.
+ *
+ * @param listed false if the job file has their content, so that the directory need not have any
+ */
+record OriginalAssets(Path directory, boolean listed) {
   /**
-   * The first asset that has changed or is gone. If all are gone, the job file had their text.
+   * The first asset that has changed or is gone.
    *
    * @param large the directory with the unpacked large assets, which need not exist
    */
@@ -30,7 +34,7 @@ record OriginalAssets(Path directory) {
     }
     // A rendered template exists only among the assets.
     names.removeIf(name -> Files.exists(directory.resolve(name + Assets.TEMPLATE)));
-    if (names.stream().noneMatch(name -> Files.exists(directory.resolve(name)))) {
+    if (!listed && names.stream().noneMatch(name -> Files.exists(directory.resolve(name)))) {
       return Optional.empty();
     }
     for (String name : names) {

@@ -189,7 +189,8 @@ public final class Workspace {
       return;
     }
     Optional<String> changed =
-        new OriginalAssets(Path.of(directory)).firstChanged(order.assets(), home.resolve(ASSETS));
+        new OriginalAssets(Path.of(directory), transfer.plan().shared().assetsListed())
+            .firstChanged(order.assets(), home.resolve(ASSETS));
     if (changed.isPresent()) {
       Files.writeString(Files.createDirectories(home).resolve(CHANGED_ASSET), changed.get());
       leaveJobDirectory();

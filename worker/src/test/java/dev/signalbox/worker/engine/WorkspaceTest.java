@@ -263,6 +263,21 @@ class WorkspaceTest {
   }
 
   @Test
+  void aTaskWhoseOnlyListedAssetWasDeletedGetsTheStoredCopy() throws Exception {
+    Path job = temp.resolve("job");
+    write(job.resolve("local"), "here");
+    TaskSpec task = task("load").withWorkdir(job.toString());
+    Map<String, byte[]> assets = Map.of("load.sh", "old".getBytes(StandardCharsets.UTF_8));
+    var listed = new SharedDirectory(job.toString(), true, false, List.of(), List.of());
+    FilePlan sent = FilePlan.fromBytes(plan(Set.of(), false, listed).toBytes());
+    assertThat(run(task, sent, assets, _ -> {})).isEqualTo(Map.of("load.sh", "old +x"));
+
+    var inline = new SharedDirectory(job.toString(), false, false, List.of(), List.of());
+    assertThat(run(task, plan(Set.of(), false, inline), assets, _ -> {}))
+        .isEqualTo(Map.of("local", "here"));
+  }
+
+  @Test
   void aMatchBehindALinkedDirectoryIsAnErrorAndAnUnrelatedLinkIsNot() throws Exception {
     Work work =
         directory -> {

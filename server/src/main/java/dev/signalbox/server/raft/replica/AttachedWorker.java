@@ -15,6 +15,7 @@ import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Effect;
 import dev.signalbox.core.state.State;
+import dev.signalbox.jobfile.ListedAssets;
 import dev.signalbox.worker.session.WorkerPort;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ public final class AttachedWorker {
   private final WorkerPort port;
   private final LongSupplier nanos;
   private final Consumer<WorkerPort.Held> handedOver;
+  private final ListedAssets listedAssets = new ListedAssets();
   private boolean begun;
 
   /**
@@ -114,19 +116,24 @@ public final class AttachedWorker {
         .toList();
   }
 
-  static WorkerPort.Held held(TaskRef ref, State state) {
-    Run run = state.run(new RunId(ref.run())).orElseThrow();
-    return held(run.key(ref.task(), run.liveAttempt(ref.task())), run, ref.task(), state);
+  WorkerPort.Held held(TaskRef ref, State state) {
+    AttemptKey key = liveKey(ref, state);
+    return held(key, state.run(key.run()).orElseThrow(), ref.task(), state);
   }
 
-  private static WorkerPort.Held held(AttemptKey key, Run run, int task, State state) {
+  static AttemptKey liveKey(TaskRef ref, State state) {
+    Run run = state.run(new RunId(ref.run())).orElseThrow();
+    return run.key(ref.task(), run.liveAttempt(ref.task()));
+  }
+
+  private WorkerPort.Held held(AttemptKey key, Run run, int task, State state) {
     Run given =
         state.levels().of(run.id()).has(Feature.REFERENCES)
             ? run
             : FirstRelease.withLiteralReferences(run);
     FilePlan files =
         state.levels().of(run.id()).has(Feature.FILES)
-            ? FilePlan.of(run, task, state.jobs())
+            ? FilePlan.of(run, task, state.jobs(), listedAssets)
             : FilePlan.NONE;
     var policy = NamespacePolicy.effective(state.auth(), TaskSecrets.namespaceOf(run, task));
     return new WorkerPort.Held(
@@ -142,7 +149,7 @@ public final class AttachedWorker {
   /**
    * The attempt, if it is still to be started: a later command of the same entry may have ended it.
    */
-  private static Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
+  private Optional<WorkerPort.Held> assigned(AttemptKey key, int task, State state) {
     return state
         .run(key.run())
         .filter(

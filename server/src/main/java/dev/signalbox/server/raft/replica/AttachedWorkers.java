@@ -96,7 +96,7 @@ public final class AttachedWorkers {
         now.worker(worker.id()).stream()
             .flatMap(known -> known.held().stream())
             .filter(ref -> ref.run() == run.value())
-            .map(ref -> AttachedWorker.held(ref, now))
+            .map(ref -> worker.held(ref, now))
             .filter(held -> cause == StopCause.AT_ONCE || !isCleanup(held))
             .map(held -> stop(held, worker.id(), cause))
             .forEach(stop -> worker.tell(stop, now));

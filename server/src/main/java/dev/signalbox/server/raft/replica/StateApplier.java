@@ -297,7 +297,7 @@ public final class StateApplier implements Applier {
                     worker.held().size(),
                     worker.held().stream()
                         .limit(attemptsMax)
-                        .map(ref -> AttachedWorker.held(ref, state).key())
+                        .map(ref -> AttachedWorker.liveKey(ref, state))
                         .toList(),
                     now == null ? OptionalLong.empty() : now.silentNs(worker.id())))
         .toList();
