@@ -11,9 +11,9 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
+import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.util.Arrays;
 import java.util.Map;
@@ -27,6 +27,14 @@ import org.mariadb.jdbc.util.constants.ServerStatus;
 /** MariaDB and MySQL. */
 final class MariaDb extends JdbcDatabase {
   private static final Pattern ROW_COUNT = Pattern.compile("(?i)row_count");
+
+  /** Dumps also have it in a versioned comment. */
+  private static final Pattern SETS_CHARSET =
+      Pattern.compile("(?is)(/\\*M?!\\d*\\s*)?set\\b.*?(names|character[ _]set|charset)");
+
+  /** A character of these can end with a backslash's byte, which defeats the driver's escaping. */
+  private static final Pattern UNSAFE_CHARSET = Pattern.compile("(?i)big5|cp932|gb18030|gbk|sjis");
+
   private static final String DECIMAL = "DECIMAL";
   private static final Set<String> GEOMETRIES =
       Set.of(
@@ -89,9 +97,24 @@ final class MariaDb extends JdbcDatabase {
     if (!ROW_COUNT.matcher(body).find()) {
       tellWarnings();
     }
+    if (SETS_CHARSET.matcher(body).lookingAt() && !UNSAFE_CHARSET.matcher(body).find()) {
+      allowOtherCharsets();
+    }
     Statement statement = super.statement(body);
     statement.setFetchSize(1);
     return statement;
+  }
+
+  /** The driver closes the connection if the server reports a character set other than UTF-8. */
+  private void allowOtherCharsets() {
+    try (Statement set = connection().createStatement()) {
+      set.execute(
+          "set session_track_system_variables = trim(both ',' from replace(concat(',',"
+              + " @@session_track_system_variables, ','), ',character_set_client,', ','))");
+    } catch (SQLException e) {
+      // A server without this variable reports nothing. If the connection is lost, the program's
+      // own statement fails next.
+    }
   }
 
   /**
@@ -219,7 +242,7 @@ final class MariaDb extends JdbcDatabase {
       if (time != null) {
         return new Value.Text(Kind.TIMESTAMP, IsoText.of(time));
       }
-    } catch (DateTimeException e) {
+    } catch (SQLDataException e) {
       // Its month or day is zero: then the text is the database's own.
     }
     String text = rows.getString(column);

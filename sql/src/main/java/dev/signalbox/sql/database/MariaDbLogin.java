@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import java.security.cert.CertificateException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.Configuration;
@@ -75,6 +77,7 @@ final class MariaDbLogin {
   private final String jdbcUrl;
   private final Properties settings;
   private final UrlOptions options;
+  private boolean namesCa;
 
   private MariaDbLogin(SourceUrl url, Properties settings) {
     this.url = url;
@@ -138,8 +141,8 @@ final class MariaDbLogin {
     boolean ciphers = options.rename("enabledSslCipherSuites");
     options.rename("allowPublicKeyRetrieval", "get-server-public-key");
     boolean publicKey = options.rename("serverRsaPublicKeyFile", "server-public-key-path");
-    if (ca || trustStore) {
-      setDefault("tlsSocketType", MariaDbStrictTls.TYPE);
+    namesCa = ca || trustStore;
+    if (namesCa) {
       return Tls.VERIFY_CA;
     }
     if (keyStore || versions || ciphers) {
@@ -233,9 +236,16 @@ final class MariaDbLogin {
 
   /** Whether the server offers no TLS, or only versions that the JDK rejects. */
   private static boolean lacksTls(SQLException error) {
+    return hasCause(
+        error,
+        cause ->
+            cause instanceof SSLException
+                || String.valueOf(cause.getMessage()).contains("ssl not enabled in the server"));
+  }
+
+  private static boolean hasCause(SQLException error, Predicate<Throwable> test) {
     for (@Nullable Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SSLException
-          || String.valueOf(cause.getMessage()).contains("ssl not enabled in the server")) {
+      if (test.test(cause)) {
         return true;
       }
     }
@@ -249,6 +259,10 @@ final class MariaDbLogin {
     try {
       connection = new Driver().connect(jdbcUrl, settings);
     } catch (SQLException e) {
+      if (namesCa && hasCause(e, CertificateException.class::isInstance)) {
+        throw new SQLException(
+            "the server's certificate is not signed by the URL's CA: " + e.getMessage(), e);
+      }
       if (!String.valueOf(e.getMessage()).contains("RSA public key is not available")) {
         throw e;
       }

@@ -238,7 +238,7 @@ final class PostgresProtocol {
       int table = rest.getInt();
       int position = rest.getShort();
       int type = rest.getInt();
-      int length = rest.getShort();
+      short length = rest.getShort();
       fields[i] = new Field(label, type, length, rest.getInt(), table, position);
       fields[i].setFormat(rest.getShort());
     }

@@ -57,6 +57,13 @@ class MariaDbClientTest {
     assertThat(result.ends().getLast().error()).contains("SET NAMES utf8mb4");
   }
 
+  @Test
+  void aDumpMaySwitchTheCharacterSetButNotToOneThatBreaksEscaping() throws Exception {
+    String dump = "/*!50003 SET character_set_client = latin1 */; set names utf8mb4; select 'é'";
+    assertThat(run(dump).rows(3)).containsExactly(List.of(Value.Text.of("é")));
+    assertThat(run("set names gbk; select 1").stderr()).contains("changed to 'gbk'");
+  }
+
   /** The server has no TLS. */
   @ParameterizedTest
   @CsvSource({

@@ -429,7 +429,7 @@ class PostgresContractTest extends DatabaseContract {
     "sslmode=requier, SB-SQL-400",
     "useSSL=true, SB-SQL-400",
     "sslcrl=revoked.pem, SB-SQL-400",
-    "require_auth=scram-sha-256, SB-SQL-400",
+    "require_auth=scram-sha-256, SB-SQL-503",
     "ssl_min_protocol_version=TLSv1.3, SB-SQL-400",
     "sslmode=prefer&application_name=report&connect_timeout=9&pgbouncer=true, report"
   })

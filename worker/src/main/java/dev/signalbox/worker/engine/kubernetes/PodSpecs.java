@@ -322,7 +322,9 @@ public record PodSpecs(
 
   private void files(ContainerBuilder main, List<Volume> volumes) {
     List<KeyToPath> items = new ArrayList<>();
-    files().keySet().forEach(path -> items.add(new KeyToPath(FILE + items.size(), null, path)));
+    files()
+        .keySet()
+        .forEach(path -> items.add(new KeyToPath(FILE + items.size(), null, path, null)));
     if (items.isEmpty()) {
       return;
     }
