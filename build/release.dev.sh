@@ -66,7 +66,8 @@ do_fixtures() { # VERSION|COMMIT
   (cd "$release" && ./mvnw -q --batch-mode test -pl core -DforkCount=1 "-Dsignalbox.record=$out/replay.txt.gz")
   level=$(gzip -dc "$out/replay.txt.gz" | sed -n '1s/^level //p')
   testing/compat/record-data "$release/bin/signalbox" "$level" "$out"
-  [[ $level -lt 3 ]] || testing/compat/record-secured "$release/bin/signalbox" "$out"
+  [[ $level -lt 3 ]] || testing/compat/record-secured "$release/bin/signalbox" "$level" "$out"
+  [[ $level -lt 4 ]] || testing/compat/record-archive "$release/bin/signalbox" "$out"
   testing/compat/record-names "$release" "$out"
   mv "$out" "testing/compat/$version"
   say "Recorded testing/compat/$version. Feature level $level is frozen now."

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# What record-data and record-secured share. They set sb to the release's launcher, and run in a temporary directory.
+# What the record scripts share. They set sb to the release's launcher, and run in a temporary directory.
 
 work=$(mktemp -d)
-pid='' http=''
-trap '[[ -z $pid ]] || stop TERM; rm -rf "$work"' EXIT
+pid='' http='' others=()
+trap '[[ -z $pid ]] || stop TERM; kill "${others[@]}" 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 export SIGNALBOX_WARM_UP=off XDG_CONFIG_HOME=$work/config
 
 start() { # CONFIG
@@ -22,6 +22,15 @@ stop() { # SIGNAL
   kill -"$1" "$pid"
   wait "$pid" || true
   pid=''
+}
+
+call() { # PATH [BODY]
+  curl -fsS "$http$1" ${2:+-H 'Content-Type: application/json' -d "$2"}
+}
+
+# A webhook's URL has the port of this server.
+observe() { # JQ_FILTER PATH [BODY]
+  call "${@:2}" | jq -c --arg path "$2" --arg body "${3-}" "{\$path, \$body, answer: ($1 | del(.. | .webhookUrl?))}"
 }
 
 archive() { # TAR_FILE FILE...

@@ -1,4 +1,4 @@
-# not at level 2, 3
+# not at level 2, 3, 4
 queue: held
 params: {p: given}
 tasks:

@@ -13,11 +13,13 @@ public enum FeatureLevel {
   L2,
   /** Release 0.3.0. The first level that the log and the snapshots record. */
   L3,
+  /** Release 0.4.0. */
+  L4,
   /** Not released yet. */
-  L4;
+  L5;
 
   /** The highest level that this build supports. All unreleased changes share it. */
-  public static final FeatureLevel CURRENT = L4;
+  public static final FeatureLevel CURRENT = L5;
 
   public int number() {
     return ordinal() + 1;

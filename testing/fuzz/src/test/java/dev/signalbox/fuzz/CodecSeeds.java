@@ -28,7 +28,10 @@ import java.util.zip.GZIPInputStream;
 /** Valid bytes from which the fuzzer starts. Entries and snapshots come from releases' replays. */
 final class CodecSeeds {
   private static final List<Release> RELEASES =
-      List.of(new Release("0.2.0", FeatureLevel.L2), new Release("0.3.0", FeatureLevel.L3));
+      List.of(
+          new Release("0.2.0", FeatureLevel.L2),
+          new Release("0.3.0", FeatureLevel.L3),
+          new Release("0.4.0", FeatureLevel.L4));
   private static final int SEEDS_MAX = 300;
 
   private record Release(String version, FeatureLevel level) {}

@@ -1,0 +1,3 @@
+name: answered
+tasks:
+  review: {wait-for: {approval: "Publish?", inputs: {channel: {default: beta}}}}

@@ -1,0 +1,3 @@
+assets: {paths: [dbt_project.yml, models/, requirements.txt]}
+datasource: memory
+dbt: {command: build}

@@ -1,0 +1,4 @@
+on: {all: [orders]}
+workdir: /
+produces: [revenue]
+command: [echo, "${params.window_date}"]

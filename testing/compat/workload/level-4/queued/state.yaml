@@ -1,0 +1,4 @@
+# no directory
+queue: held
+tasks:
+  next: {job: watermark}
