@@ -30,10 +30,15 @@ import dev.signalbox.server.store.Store;
 import dev.signalbox.server.worker.LocalWorker;
 import dev.signalbox.server.worker.OwnCapabilities;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /** Builds the operations layer: backups, the doctor, metrics and alerts. */
 public final class Operations {
   private static final long ALERT_ROUND_MS = 400;
+
+  /** A full disk must not keep the server from starting. */
+  private static final long CHANNELS_WAIT_MS = 5_000;
+
   private static final long CAPABILITIES_ROUND_MS = 400;
 
   private final ServerContext context;
@@ -108,6 +113,12 @@ public final class Operations {
     var alerts =
         new AlertSender(
             receivers, new AlertReplica(cluster.replica()), context.blocking(), System::nanoTime);
+    // A run that ended before its channel is in the state would send no alert.
+    alerts
+        .configure()
+        .copy()
+        .completeOnTimeout(false, CHANNELS_WAIT_MS, TimeUnit.MILLISECONDS)
+        .join();
     context.ticker().every(ALERT_ROUND_MS, alerts::round);
     context.metrics().add(scrape -> AlertMetrics.collect(alerts.counts(), scrape));
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -46,7 +47,7 @@ public final class AlertSender {
   private final LongSupplier nanos;
   private final Map<String, ChannelQueue> queues = new ConcurrentHashMap<>();
   private final AlertCounts counts = new AlertCounts();
-  private volatile boolean configuring;
+  private volatile CompletableFuture<Boolean> configuring = CompletableFuture.completedFuture(true);
 
   /**
    * @param blocking runs what may wait, each on a thread of its own
@@ -63,19 +64,26 @@ public final class AlertSender {
     return counts;
   }
 
-  /** Called a few times a second, by one thread; never waits. */
-  public void round() {
-    Alerts alerts = replica.alerts();
+  /** Records this server's channels in the state if it leads. Completes when they are applied. */
+  public CompletableFuture<Boolean> configure() {
     // One that has joined without a configuration must not erase what the others owe.
     boolean decides = replica.leads() && (!channels.isEmpty() || replica.alone());
     List<AlertChannel> wanted = channels.stream().map(each -> each.at(replica.level())).toList();
-    if (decides && !alerts.channels().equals(wanted) && !configuring) {
-      configuring = true;
-      replica
-          .report(new Command.ConfigureAlerts(wanted))
-          .whenComplete((decision, failure) -> configuring = false);
+    if (decides && !replica.alerts().channels().equals(wanted) && configuring.isDone()) {
+      // After a failure, the next round tries again.
+      configuring =
+          replica
+              .report(new Command.ConfigureAlerts(wanted))
+              .handle((decision, failure) -> true)
+              .toCompletableFuture();
     }
-    for (Outbox box : alerts.outboxes()) {
+    return configuring;
+  }
+
+  /** Called a few times a second, by one thread; never waits. */
+  public void round() {
+    var _ = configure();
+    for (Outbox box : replica.alerts().outboxes()) {
       queues.computeIfAbsent(box.channel().name(), ChannelQueue::new).round();
     }
   }
