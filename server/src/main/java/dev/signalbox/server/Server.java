@@ -66,11 +66,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One server: builds its layers, starts them, and closes them in reverse. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   /** A server that finds no leader within this time starts anyway, and serves stale reads. */
   private static final long LEADER_WAIT_NS = 15_000_000_000L;
+
+  private static final String SIGN_OFF = "sign-off";
 
   private final long startMs = System.currentTimeMillis();
   private final ServerContext context;
@@ -99,7 +101,7 @@ final class Server implements AutoCloseable {
   private volatile String httpAddress = "";
 
   /** Returns when the server is ready. Nothing stays open if it cannot start. */
-  static Server start(
+  public static Server start(
       ServerConfig config, boolean local, SystemdService service, LocalWorker.Factory workers)
       throws IOException, DataDir.TakenException, StartException {
     DataDir dataDir = DataDir.take(config.dataDir());
@@ -309,13 +311,13 @@ final class Server implements AutoCloseable {
     grpcAddress = listeners.grpcAddress().toString();
     httpAddress = listeners.httpAddress().toString();
     operations.startOpenLineage(rules.alerts());
+    operations.startAlerts(rules.alerts());
     gate.open();
     listeners.serving();
     closing.add("waiting readers", replica.wakeups()::close);
     closing.add("readers of Armada", armada::wake);
     raft.startTimers(context.ticker());
     store.start();
-    operations.startAlerts(rules.alerts());
     operations.startBackups();
     operations.startPolicyReports();
     closing.add("ticks", context.ticker());
@@ -329,7 +331,7 @@ final class Server implements AutoCloseable {
     }
     var warmUp = new WarmUp(dataDir.root(), worker.forWarmUp(), () -> replica.read(State::nextRun));
     closing.add("warm-up", warmUp.start(context.local()));
-    closing.add("sign-off", new SignOff(cluster, replica));
+    closing.add(SIGN_OFF, new SignOff(cluster, replica));
     if (context.local()) {
       new IdleWatch(config.localIdle(), gate, raft.applier()::busy)
           .every(context.ticker(), () -> end.complete(Optional.empty()));
@@ -384,6 +386,12 @@ final class Server implements AutoCloseable {
   /** Waits until the server stops by itself. Returns false after a failure. */
   boolean awaitEnd() {
     return end.join().isEmpty();
+  }
+
+  /** For a cluster that ends as a whole, in which a sign-off would wait for the other servers. */
+  public void closeWithoutSignOff() {
+    context.closing().remove(SIGN_OFF);
+    close();
   }
 
   @Override

@@ -9,10 +9,12 @@ import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("exhaustive")
 class MariaDbCopyTest extends CopyContract {
   @Override
   String createDatabase() throws Exception {

@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("exhaustive")
 class PostgresCopyTest extends CopyContract {
   @Override
   String createDatabase() throws Exception {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.CopySpec.Mode;
 import dev.signalbox.sql.child.TestDatabase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("exhaustive")
 class SqliteCopyTest extends CopyContract {
   @Override
   String createDatabase() throws Exception {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("exhaustive")
 class SqliteModelTablesTest extends ModelTablesContract {
   @Override
   TestDatabase database() {

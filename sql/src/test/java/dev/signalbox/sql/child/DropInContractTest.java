@@ -11,9 +11,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** H2, whose jar is on no class path: it lies in a directory of drivers. */
+@Tag("exhaustive")
 class DropInContractTest extends DriverContract {
   @Override
   Setup setup() {

@@ -35,7 +35,8 @@ final class ExtendedStatementsTest {
 
   @Test
   void aBuildWithoutMlRunsNothing() throws Exception {
-    Result result = Setup.in(dir).run("select 1; show train m");
+    // With a JVM option, the child runs from this module's class path, which lacks ml.
+    Result result = Setup.in(dir).run("select 1; show train m", "-Xshare:auto");
     assertThat(result.frames()).isEmpty();
     assertThat(result.stderr()).startsWith("SB-SQL-501: this installation cannot run extended");
   }

@@ -158,23 +158,36 @@ public final class SqlChild {
   private static SqlChild begin(
       Path order, Path workdir, Map<String, String> env, boolean input, String... jvmFlags)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    // As the launcher does it: frames on another descriptor, so that stdout is nobody's.
-    command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 3>&1 1>&2", "sh"));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1"));
-    command.add("-Dsignalbox.sql.frames=/dev/fd/3");
-    command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
-    command.add("--sun-misc-unsafe-memory-access=allow");
-    command.addAll(List.of(jvmFlags));
-    command.addAll(List.of("-cp", classPath(), "dev.signalbox.sql.child.SqlProgram"));
+    // The launcher's start-up cache saves most of a short program's time. It needs a current build.
+    String launcher = System.getProperty("signalbox.test.launcher", "");
+    List<String> command =
+        launcher.isEmpty() || jvmFlags.length > 0
+            ? fromClasses(jvmFlags)
+            : List.of(launcher, "sql-program");
     ProcessBuilder builder = new ProcessBuilder(command).directory(workdir.toFile());
+    builder.environment().put("SIGNALBOX_SQL_OPTS", "-XX:TieredStopAtLevel=1");
     Process process = builder.start();
     String file = order.toAbsolutePath().toString();
     String directory = workdir.toAbsolutePath().toString();
     process.getOutputStream().write(new SqlHandover(file, directory, env, true, input).toBytes());
     process.getOutputStream().flush();
     return new SqlChild(process);
+  }
+
+  private static List<String> fromClasses(String... jvmFlags) {
+    List<String> command = new ArrayList<>();
+    // As the launcher does it: frames on another descriptor, so that stdout is nobody's.
+    command.addAll(List.of("/bin/sh", "-c", "exec \"$@\" 3>&1 1>&2", "sh"));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of(
+            "--enable-native-access=ALL-UNNAMED", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    command.add("-Dsignalbox.sql.frames=/dev/fd/3");
+    command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
+    command.addAll(List.of(jvmFlags));
+    command.addAll(List.of("-cp", classPath(), "dev.signalbox.sql.child.SqlProgram"));
+    return command;
   }
 
   static String resource(String name) throws IOException {

@@ -181,6 +181,7 @@ class SplitterTest {
   @Test
   @Tag("slow")
   @Timeout(300)
+  @Tag("exhaustive")
   void longRepetitionsOfAnyPieceAreSplit() throws IOException {
     for (Dialect dialect : Dialect.values()) {
       for (String piece : pieces()) {

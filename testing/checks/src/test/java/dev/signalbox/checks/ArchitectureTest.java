@@ -40,6 +40,8 @@ final class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("/dev/signalbox/testrunner/"))
+          // Generated, and larger than all other modules together.
+          .withImportOption(location -> !location.contains("/dev/signalbox/api/"))
           .importPackages("dev.signalbox");
 
   /** What each module may use of ours. A module that is not here may be used by nobody. */
@@ -362,7 +364,7 @@ final class ArchitectureTest {
             .distinct()
             .sorted()
             .toList();
-    assertThat(seen).isSubsetOf(MAY_USE.keySet()).contains("core", "api", "server", "worker");
+    assertThat(seen).isSubsetOf(MAY_USE.keySet()).contains("core", "server", "worker");
   }
 
   static Stream<Class<?>> impure() {

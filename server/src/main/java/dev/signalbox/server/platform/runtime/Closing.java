@@ -16,6 +16,10 @@ public final class Closing implements AutoCloseable {
     open.push(new Open(name, what));
   }
 
+  public synchronized void remove(String name) {
+    open.removeIf(each -> each.name.equals(name));
+  }
+
   @Override
   public synchronized void close() {
     while (!open.isEmpty()) {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.SmallDisk;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,9 +46,9 @@ class ClusterDiskFullTest {
   @Test
   void aMemberThatHadNoRoomForItsVoteComesBack() throws Exception {
     List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
-    try (ThreeServers servers = ThreeServers.start(dataDirs)) {
+    try (ThreeServers servers = ThreeServers.spawn(dataDirs)) {
       String before = servers.submit(Client.command("before", "true"), "before").getToken();
-      ServerProcess leader = servers.leader();
+      TestServer leader = servers.leader();
       Client.fetchAll(leader, before);
       // A leader with a full disk would step down before it is stopped.
       for (int i = 0; i < disks.size(); i++) {
@@ -57,11 +57,11 @@ class ClusterDiskFullTest {
         }
       }
       leader.signal("STOP");
-      List<ServerProcess> cut = new ArrayList<>();
+      List<TestServer> cut = new ArrayList<>();
       Await.until(
           "an election has failed",
           () -> {
-            for (ServerProcess server : servers.all()) {
+            for (TestServer server : servers.all()) {
               if (voteFileIsEmpty(server)) {
                 cut.add(server);
               }
@@ -83,8 +83,8 @@ class ClusterDiskFullTest {
   @Test
   void aLeaderWhoseDiskIsFullLetsAnotherOneLeadAndWork() throws Exception {
     List<Path> dataDirs = disks.stream().map(disk -> disk.root().resolve("data")).toList();
-    try (ThreeServers servers = ThreeServers.start(dataDirs)) {
-      ServerProcess leader = servers.leader();
+    try (ThreeServers servers = ThreeServers.spawn(dataDirs)) {
+      TestServer leader = servers.leader();
       disks.get(servers.all().indexOf(leader)).fill();
       Await.until("another one leads", () -> servers.leader() != leader);
       for (int i = 0; i < 9; i++) {
@@ -95,7 +95,7 @@ class ClusterDiskFullTest {
     }
   }
 
-  private static boolean voteFileIsEmpty(ServerProcess server) throws Exception {
+  private static boolean voteFileIsEmpty(TestServer server) throws Exception {
     try (Stream<Path> files = Files.walk(server.dataDir().resolve("raft"))) {
       List<Path> votes =
           files.filter(file -> file.getFileName().toString().equals("raft-meta")).toList();

@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,19 +28,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ClusterFormingTest {
   @TempDir Path temp;
-  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<TestServer> servers = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void killAll() throws Exception {
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       server.kill();
     }
     servers.clear();
   }
 
   private static List<String> newAddresses() throws Exception {
-    return List.of(
-        ServerProcess.freeAddress(), ServerProcess.freeAddress(), ServerProcess.freeAddress());
+    return List.of(TestServer.freeAddress(), TestServer.freeAddress(), TestServer.freeAddress());
   }
 
   private void startAll(List<String> addresses, boolean join) throws Exception {
@@ -51,7 +50,7 @@ class ClusterFormingTest {
         String[] options = {
           "--listen=" + addresses.get(i), "--join=" + (join ? String.join(",", addresses) : "")
         };
-        starting.add(threads.submit(() -> servers.add(ServerProcess.start(dataDir, options))));
+        starting.add(threads.submit(() -> servers.add(TestServer.spawn(dataDir, options))));
       }
       for (Future<?> each : starting) {
         each.get();
@@ -71,7 +70,7 @@ class ClusterFormingTest {
     List<String> moved = newAddresses();
     startAll(moved, true);
     assertThat(Client.fetchAll(servers.getLast(), token).lines()).containsExactly("hello");
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       Await.until(
           "the log has the new address of " + id(server), () -> storedAddressesAre(server, moved));
     }
@@ -83,7 +82,7 @@ class ClusterFormingTest {
         .containsExactlyInAnyOrderElementsOf(moved);
   }
 
-  private static boolean storedAddressesAre(ServerProcess server, List<String> addresses)
+  private static boolean storedAddressesAre(TestServer server, List<String> addresses)
       throws Exception {
     String group =
         Files.readString(server.dataDir().resolve("raft/group.conf"), StandardCharsets.ISO_8859_1);

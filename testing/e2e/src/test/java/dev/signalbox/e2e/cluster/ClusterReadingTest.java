@@ -18,8 +18,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,16 +47,15 @@ class ClusterReadingTest {
   private static final String FIRST = "worker=n1";
 
   @TempDir Path temp;
-  private ThreeServers servers;
 
-  @BeforeEach
-  void start() throws Exception {
-    servers = ThreeServers.start(temp);
-  }
+  @SuppressWarnings("NullAway.Init") // Each test starts the processes that it needs.
+  private ThreeServers servers;
 
   @AfterEach
   void end() throws Exception {
-    servers.close();
+    if (servers != null) {
+      servers.close();
+    }
   }
 
   private static RunRequest linesAndRows() {
@@ -118,6 +116,7 @@ class ClusterReadingTest {
 
   @Test
   void pagesFromAlternatingServersAreWhatOneServerHasThoughItIsKilledMeanwhile() throws Exception {
+    servers = ThreeServers.spawnFirst(temp);
     Job job = servers.submit(linesAndRows(), "large");
     Alternating reader = new Alternating(job.getToken());
     reader.read(10);
@@ -134,7 +133,9 @@ class ClusterReadingTest {
 
   /** It goes on there without its server, which comes back and reads its log first. */
   @Test
+  @Tag("exhaustive")
   void linesAreWholeThoughTheServerWhereTheyAreWrittenIsStartedAgain() throws Exception {
+    servers = ThreeServers.spawnFirst(temp);
     Path begun = temp.resolve("begun");
     String script = "touch " + begun + "; for i in $(seq 150); do echo $i; sleep 0.1; done";
     RunRequest.Builder request = Client.script("slow", script).toBuilder();
@@ -149,7 +150,7 @@ class ClusterReadingTest {
 
     List<String> all = IntStream.rangeClosed(1, 150).mapToObj(Integer::toString).toList();
     assertThat(follower.get()).isEqualTo(all);
-    for (ServerProcess server : servers.all()) {
+    for (TestServer server : servers.all()) {
       assertThat(lines(server, job)).isEqualTo(all);
     }
   }
@@ -157,6 +158,7 @@ class ClusterReadingTest {
   /** Nobody has read it there: what has ended has a copy by itself. */
   @Test
   void outputIsReadThoughItsServerIsKilledAsSoonAsItsRunHasEnded() throws Exception {
+    servers = ThreeServers.spawnFirst(temp);
     RunRequest.Builder request = Client.script("short", "seq 100").toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).addRunsOn(FIRST);
     Job job = servers.submit(request.build(), "short");
@@ -172,7 +174,7 @@ class ClusterReadingTest {
         .isEmpty();
   }
 
-  private static List<String> lines(ServerProcess server, Job job) {
+  private static List<String> lines(TestServer server, Job job) {
     try {
       return Client.fetchAll(server, job.getToken()).lines();
     } catch (Exception e) {
@@ -194,7 +196,9 @@ class ClusterReadingTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void whoReadsLogsIsToldOfAServerThatMayHaveMore() throws Exception {
+    servers = ThreeServers.spawnFirst(temp);
     Path begun = temp.resolve("begun");
     RunRequest.Builder request =
         Client.script("away", "touch " + begun + "; sleep 1000").toBuilder();
@@ -226,25 +230,27 @@ class ClusterReadingTest {
 
   /** Whatever order they come up in, they wait for each other. */
   @Test
+  @Tag("exhaustive")
   void afterAPowerCutAllThreeStartAtOnceAndKnowWhatTheyKnew() throws Exception {
+    servers = ThreeServers.spawn(temp);
     Job job = servers.submit(Client.script("before", "echo one"), "before");
     Client.fetchAll(servers.get(1), job.getToken());
-    for (ServerProcess server : servers.all()) {
+    for (TestServer server : servers.all()) {
       server.kill();
     }
     List<CompletableFuture<Void>> starts = new ArrayList<>();
-    for (ServerProcess server : servers.all().reversed()) {
+    for (TestServer server : servers.all().reversed()) {
       starts.add(CompletableFuture.runAsync(() -> restart(server), Thread::startVirtualThread));
     }
     starts.forEach(CompletableFuture::join);
-    for (ServerProcess server : servers.all()) {
+    for (TestServer server : servers.all()) {
       assertThat(Client.fetchAll(server, job.getToken()).lines()).containsExactly("one");
     }
     Job after = servers.submit(Client.script("after", "echo two"), "after");
     assertThat(Client.fetchAll(servers.get(2), after.getToken()).lines()).containsExactly("two");
   }
 
-  private static void restart(ServerProcess server) {
+  private static void restart(TestServer server) {
     try {
       server.restart();
     } catch (Exception e) {
@@ -253,12 +259,14 @@ class ClusterReadingTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void withoutAMajorityReadsGoOnAndSayThatTheyMayBeOldAndNothingNewIsAccepted() throws Exception {
+    servers = ThreeServers.spawn(temp);
     RunRequest.Builder request = Client.script("before", "echo one").toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).addRunsOn(FIRST);
     Job job = servers.submit(request.build(), "before");
     // What is read here has a copy here from then on.
-    ServerProcess last = servers.get(2);
+    TestServer last = servers.get(2);
     Client.fetchAll(last, job.getToken());
     servers.get(0).kill();
     servers.get(1).kill();

@@ -12,7 +12,7 @@ import dev.signalbox.api.v1.Script;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.Witness;
 import dev.signalbox.e2e.support.WorkerProcess;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(600)
 class ClusterTest {
-  /** Of four tasks each; {@code -Dsignalbox.runs=250} for a thousand tasks. */
+  /** Of four tasks each; {@code -Dsignalbox.runs=250} for over a thousand tasks. */
   private static final int RUNS = Integer.getInteger("signalbox.runs", 50);
 
   private static final int TASKS = 4;
@@ -61,7 +61,7 @@ class ClusterTest {
 
   private ThreeServers start(String lease) throws Exception {
     String slots = Integer.toString(SLOTS);
-    ThreeServers servers = ThreeServers.start(temp, "--lease", lease, "--worker.slots", slots);
+    ThreeServers servers = ThreeServers.spawn(temp, "--lease", lease, "--worker.slots", slots);
     open.add(servers);
     for (int i = 0; i < 2; i++) {
       open.add(
@@ -87,7 +87,7 @@ class ClusterTest {
   }
 
   /** A task, two that need it, and one that needs both: submitted again and again. */
-  private CompletableFuture<List<Job>> submitGraphs(ThreeServers servers) {
+  private CompletableFuture<List<Job>> submitGraphs(ThreeServers servers, String id, int runs) {
     String script = witness.script(2);
     RunRequest graph =
         job(
@@ -95,7 +95,7 @@ class ClusterTest {
             task("left", script, "first"),
             task("right", script, "first"),
             task("last", script, "left", "right"));
-    return CompletableFuture.supplyAsync(() -> submit(servers, graph, "graph", RUNS));
+    return CompletableFuture.supplyAsync(() -> submit(servers, graph, id + "-", runs));
   }
 
   private static List<Job> submit(ThreeServers servers, RunRequest request, String id, int count) {
@@ -125,7 +125,7 @@ class ClusterTest {
     assertThat(attempts.values()).containsOnly(1);
   }
 
-  private static boolean wasLost(ServerProcess server, Job job) {
+  private static boolean wasLost(TestServer server, Job job) {
     var run = server.api().get(GetRequest.newBuilder().setRun(job.getId()).build());
     return run.getTasks(0).getAttempts(0).getState().equals("LOST");
   }
@@ -134,44 +134,41 @@ class ClusterTest {
     Await.until(tasks + " tasks have begun", () -> witness.begun() >= tasks);
   }
 
+  /** The leader three times, then each follower, and then both, which leaves no quorum. */
   @Test
-  void eachTaskRunsOnceThoughTheLeaderIsKilledThreeTimes() throws Exception {
+  void eachTaskRunsOnceThoughServersAreKilled() throws Exception {
     ThreeServers servers = start("60s");
-    CompletableFuture<List<Job>> submitted = submitGraphs(servers);
-    for (int kill = 1; kill <= 3; kill++) {
-      awaitBegun(RUNS * TASKS * kill / 4);
-      ServerProcess leader = servers.leader();
-      leader.kill();
-      Thread.sleep(1_000);
-      leader.restart();
+    List<Job> jobs = new ArrayList<>();
+    for (int kill = 0; kill < 3; kill++) {
+      killUnderLoad(servers, List.of(servers.leader()), jobs);
     }
-    assertEachRanOnce(servers, submitted.get());
+    TestServer leader = servers.leader();
+    List<TestServer> followers = servers.all().stream().filter(s -> s != leader).toList();
+    killUnderLoad(servers, followers.subList(0, 1), jobs);
+    killUnderLoad(servers, followers.subList(1, 2), jobs);
+    killUnderLoad(servers, followers, jobs);
+    assertEachRanOnce(servers, jobs);
   }
 
-  /** One, the other, and then both, which leaves no majority. */
-  @Test
-  void eachTaskRunsOnceThoughFollowersAreKilled() throws Exception {
-    ThreeServers servers = start("60s");
-    ServerProcess leader = servers.leader();
-    List<ServerProcess> followers = servers.all().stream().filter(s -> s != leader).toList();
-    CompletableFuture<List<Job>> submitted = submitGraphs(servers);
-    int step = 1;
-    for (List<ServerProcess> killed :
-        List.of(followers.subList(0, 1), followers.subList(1, 2), followers)) {
-      awaitBegun(RUNS * TASKS * step++ / 4);
-      for (ServerProcess each : killed) {
-        each.kill();
-      }
-      Thread.sleep(1_000);
-      for (ServerProcess each : killed) {
-        each.restart();
-      }
+  /** Adds new runs to the jobs, and kills the servers when a quarter of their tasks have begun. */
+  private void killUnderLoad(ThreeServers servers, List<TestServer> killed, List<Job> jobs)
+      throws Exception {
+    int runs = RUNS / 5;
+    CompletableFuture<List<Job>> submitted = submitGraphs(servers, "from-" + jobs.size(), runs);
+    awaitBegun(jobs.size() * TASKS + runs);
+    for (TestServer each : killed) {
+      each.kill();
     }
-    assertEachRanOnce(servers, submitted.get());
+    Thread.sleep(1_000);
+    for (TestServer each : killed) {
+      each.restart();
+    }
+    jobs.addAll(submitted.get());
   }
 
   /** What it had has ended before others begin it again, and when it wakes it harms nothing. */
   @Test
+  @Tag("exhaustive")
   void onlyTheTasksOfALeaderThatSleepsLongerThanItsLeaseRunAgain() throws Exception {
     ThreeServers servers = start("6s");
     // All slots are taken until the leader's lease has expired, however slowly the tasks start.
@@ -179,13 +176,13 @@ class ClusterTest {
     RunRequest request = job(task("long", witness.scriptUntil(gate)));
     List<Job> jobs = new ArrayList<>(submit(servers, request, "long", 5 * SLOTS));
     awaitBegun(5 * SLOTS);
-    ServerProcess leader = servers.leader();
+    TestServer leader = servers.leader();
     String sleeper = ThreeServers.info(leader).getNode();
-    ServerProcess awake = servers.get(servers.get(0).equals(leader) ? 1 : 0);
+    TestServer awake = servers.get(servers.get(0).equals(leader) ? 1 : 0);
     List<Job> longJobs = List.copyOf(jobs);
     leader.signal("STOP");
     try {
-      jobs.addAll(submitGraphs(servers).get());
+      jobs.addAll(submitGraphs(servers, "graph", RUNS).get());
       Await.until(
           "an attempt is lost", () -> longJobs.stream().anyMatch(job -> wasLost(awake, job)));
       Files.createFile(gate);

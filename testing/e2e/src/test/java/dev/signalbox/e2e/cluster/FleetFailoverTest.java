@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers, and 50 workers in this JVM that have real sessions but start no processes. */
 @Tag("slow")
 @Timeout(400)
+@Tag("exhaustive")
 class FleetFailoverTest {
   private static final int WORKERS = 50;
   private static final int SLOTS = 2;
@@ -59,7 +60,7 @@ class FleetFailoverTest {
   @Test
   void aFailoverLosesNoLeaseAndNoAttempt(@TempDir Path temp) throws Exception {
     try (ThreeServers servers =
-        ThreeServers.start(temp, "--worker.slots", "0", "--lease", LEASE.toSeconds() + "s")) {
+        ThreeServers.spawn(temp, "--worker.slots", "0", "--lease", LEASE.toSeconds() + "s")) {
       startWorkers(servers, Files.createDirectory(temp.resolve("output")));
       awaitLeasesBeyond(BootClock.nanos());
       for (int i = 0; i < WORKERS * (SLOTS - 1); i++) {

@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -48,7 +48,7 @@ class LargeSnapshotJoinTest {
   /** Run ids by job name, for every submission that a server acknowledged. */
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
-  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<TestServer> servers = new CopyOnWriteArrayList<>();
   private final ExecutorService background = Executors.newCachedThreadPool();
   private volatile boolean loadStopped;
 
@@ -57,7 +57,7 @@ class LargeSnapshotJoinTest {
     loadStopped = true;
     // A start that is under way must finish, or its process would be left behind.
     background.close();
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       server.kill();
       server.killKeeper();
     }
@@ -65,8 +65,8 @@ class LargeSnapshotJoinTest {
 
   @Test
   void snapshotAboveTheMessageLimitInstalls() throws Exception {
-    ServerProcess leader = startWithSnapshot(8);
-    ServerProcess joiner = start("b", ServerProcess.freeAddress(), leader.address());
+    TestServer leader = startWithSnapshot(8);
+    TestServer joiner = start("b", TestServer.freeAddress(), leader.address());
     assertThat(stateFiles("b", "sm")).containsExactlyElementsOf(stateFiles("a", "sm"));
     assertHasAcknowledgedRuns(joiner);
   }
@@ -74,17 +74,17 @@ class LargeSnapshotJoinTest {
   @Test
   @Tag("long")
   void emptyServersJoin200MegabytesUnderLoadDespiteInterruptions() throws Exception {
-    ServerProcess leader = startWithSnapshot(210);
+    TestServer leader = startWithSnapshot(210);
     String seed = leader.address();
     Future<?> load = background.submit(() -> submitUntilStopped(leader));
 
-    ServerProcess second = joinWhileTheSenderIsKilled("b", leader);
+    TestServer second = joinWhileTheSenderIsKilled("b", leader);
 
-    String address = ServerProcess.freeAddress();
+    String address = TestServer.freeAddress();
     killJoinerDuringTransfer("c", address, seed);
     int before = acknowledged.size();
     long startNs = System.nanoTime();
-    ServerProcess third = start("c", address, seed);
+    TestServer third = start("c", address, seed);
     printMeasurements(startNs);
     assertThat(acknowledged).as("submissions during the join").hasSizeGreaterThan(before);
 
@@ -106,9 +106,8 @@ class LargeSnapshotJoinTest {
   }
 
   /** The state consists of runs with a script of 1 MB each that no worker can take. */
-  private ServerProcess startWithSnapshot(int megabytes) throws Exception {
-    ServerProcess server =
-        ServerProcess.start(temp.resolve("a"), "--listen", ServerProcess.freeAddress());
+  private TestServer startWithSnapshot(int megabytes) throws Exception {
+    TestServer server = TestServer.spawn(temp.resolve("a"), "--listen", TestServer.freeAddress());
     servers.add(server);
     for (int i = 0; i < megabytes; i++) {
       submit(server, waiting(Client.script("large" + i, "#" + i + "x".repeat(MB))));
@@ -119,18 +118,16 @@ class LargeSnapshotJoinTest {
     return server;
   }
 
-  private ServerProcess start(String name, String address, String seed) throws Exception {
-    ServerProcess server =
-        ServerProcess.start(temp.resolve(name), "--listen", address, "--join", seed);
+  private TestServer start(String name, String address, String seed) throws Exception {
+    TestServer server = TestServer.spawn(temp.resolve(name), "--listen", address, "--join", seed);
     servers.add(server);
     return server;
   }
 
-  private ServerProcess joinWhileTheSenderIsKilled(String name, ServerProcess sender)
-      throws Exception {
+  private TestServer joinWhileTheSenderIsKilled(String name, TestServer sender) throws Exception {
     String seed = sender.address();
-    Future<ServerProcess> joiner =
-        background.submit(() -> start(name, ServerProcess.freeAddress(), seed));
+    Future<TestServer> joiner =
+        background.submit(() -> start(name, TestServer.freeAddress(), seed));
     awaitPartialTransfer(name);
     sender.kill();
     assertTransferIncomplete(name);
@@ -189,7 +186,7 @@ class LargeSnapshotJoinTest {
     return List.of();
   }
 
-  private void submitUntilStopped(ServerProcess server) {
+  private void submitUntilStopped(TestServer server) {
     for (int i = 0; !loadStopped; i++) {
       try {
         RunRequest request = Client.command("load" + i, "true");
@@ -210,11 +207,11 @@ class LargeSnapshotJoinTest {
     return builder.build();
   }
 
-  private void submit(ServerProcess server, RunRequest request) {
+  private void submit(TestServer server, RunRequest request) {
     acknowledged.put(request.getSpec().getName(), server.api().run(request).getId());
   }
 
-  private void assertHasAcknowledgedRuns(ServerProcess server) {
+  private void assertHasAcknowledgedRuns(TestServer server) {
     Map<String, String> listed = new HashMap<>();
     ListRequest.Builder request = ListRequest.newBuilder().setPageSize(1000);
     do {
@@ -230,7 +227,7 @@ class LargeSnapshotJoinTest {
     System.out.printf(
         "join: %d ms, %d runs%n",
         (System.nanoTime() - joinStartNs) / 1_000_000, acknowledged.size());
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       Files.readAllLines(Path.of("/proc/" + server.process().pid() + "/status")).stream()
           .filter(line -> line.startsWith("VmHWM"))
           .forEach(peak -> System.out.println(server.dataDir().getFileName() + " " + peak));

@@ -29,7 +29,7 @@ public class LoadBalancerTest {
 
   private ThreeServers start() throws Exception {
     Shell.assumeInstalled("curl");
-    return ThreeServers.start(temp, "--http-hosts", "jobs.test");
+    return ThreeServers.spawn(temp, "--http-hosts", "jobs.test");
   }
 
   private String shipped(String name, ThreeServers servers) throws IOException {

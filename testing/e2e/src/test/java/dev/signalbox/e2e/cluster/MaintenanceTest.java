@@ -16,7 +16,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.net.InetAddress;
@@ -47,11 +47,11 @@ class MaintenanceTest {
     return "until test -e " + temp.resolve("released") + "; do sleep 0.1; done";
   }
 
-  private static JobStatus status(ServerProcess server, Job job) {
+  private static JobStatus status(TestServer server, Job job) {
     return server.api().status(GetRequest.newBuilder().setRun(job.getToken()).build());
   }
 
-  private static Job running(ServerProcess server, RunRequest request) throws Exception {
+  private static Job running(TestServer server, RunRequest request) throws Exception {
     Job job = server.api().run(request);
     Await.until("it runs", () -> status(server, job).getCode() == JobStatus.Code.RUNNING);
     return job;
@@ -59,9 +59,9 @@ class MaintenanceTest {
 
   @Test
   void aDrainedLeaderStepsDownFinishesItsTaskAndStaysDrainedAcrossARestart() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
-      ServerProcess drained = servers.leader();
-      ServerProcess other = servers.get(servers.all().indexOf(drained) + 1);
+    try (ThreeServers servers = ThreeServers.embedded(temp)) {
+      TestServer drained = servers.leader();
+      TestServer other = servers.get(servers.all().indexOf(drained) + 1);
       String id = id(drained);
       ClusterClient cli = ClusterClient.of(other);
       awaitThreeVoters(other);
@@ -78,7 +78,7 @@ class MaintenanceTest {
       assertThat(waiting.get()).contains(id + " is drained", "running on " + id + ": 0");
       assertThat(Client.fetchAll(other, before.getToken()).end()).isEqualTo("SUCCEEDED");
 
-      drained.close();
+      drained.stop();
       drained.restart();
       awaitThreeVoters(other);
       assertThat(status(other, after).getCode()).isEqualTo(JobStatus.Code.PENDING);
@@ -91,9 +91,10 @@ class MaintenanceTest {
 
   @Test
   void aServerOrWorkerThatHasStoppedGetsNoTask() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp, "--lease", "1h", "--worker.slots", "4")) {
-      ServerProcess leader = servers.leader();
-      ServerProcess stopped = servers.get(servers.all().indexOf(leader) + 1);
+    try (ThreeServers servers =
+        ThreeServers.embedded(temp, "--lease", "1h", "--worker.slots", "4")) {
+      TestServer leader = servers.leader();
+      TestServer stopped = servers.get(servers.all().indexOf(leader) + 1);
       String id = id(stopped);
       awaitThreeVoters(leader);
       String worker;
@@ -103,7 +104,7 @@ class MaintenanceTest {
         worker = process.id();
         Client.fetchAll(leader, leader.api().run(on(worker, "true")).getToken());
       }
-      stopped.close();
+      stopped.stop();
       List<Job> jobs = new ArrayList<>();
       for (String gone : List.of(id, worker)) {
         jobs.add(leader.api().run(on(gone, "true")));
@@ -132,14 +133,14 @@ class MaintenanceTest {
     receiver.start();
     String url = "--alerts.ops.url=http://127.0.0.1:" + receiver.getAddress().getPort();
     try (ThreeServers servers =
-        ThreeServers.start(
+        ThreeServers.spawn(
             temp, "--lease", "10s", url, "--alerts.ops.for=all", "--alerts.ops.every=1s")) {
-      ServerProcess lost = servers.get(0);
+      TestServer lost = servers.get(0);
       awaitThreeVoters(lost);
       ClusterClient.of(lost).succeeds("cluster", "transfer-leader", "n1");
       Job job = running(lost, on("n1", untilReleased()));
       lost.kill();
-      ServerProcess leader = servers.leader();
+      TestServer leader = servers.leader();
       assertThat(Client.fetchAll(leader, job.getToken()).end()).startsWith("FAILED");
       Await.until("an alert", () -> alerts.toString().contains("server n1 failed"));
       assertThat(log(leader))
@@ -149,7 +150,7 @@ class MaintenanceTest {
           .contains("signalbox_servers_unreachable 1", "signalbox_lost_attempts_total 1");
       assertThat(cluster(leader).getWarningsList().toString()).contains("default database");
 
-      ServerProcess last = servers.get(leader == servers.get(1) ? 2 : 1);
+      TestServer last = servers.get(leader == servers.get(1) ? 2 : 1);
       leader.kill();
       Await.until("it rejects work", () -> metrics(last).contains("\nsignalbox_accepts 0"));
       assertThat(metrics(last)).contains("\nsignalbox_has_leader 0");
@@ -163,7 +164,7 @@ class MaintenanceTest {
 
   @Test
   void sqlThatCannotStartSaysWhy() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("cluster", "drain", "n1");
       Path err = temp.resolve("err");

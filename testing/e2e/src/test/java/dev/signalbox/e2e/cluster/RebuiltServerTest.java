@@ -19,7 +19,7 @@ import dev.signalbox.core.state.StateCodec;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedInputStream;
@@ -53,9 +53,9 @@ class RebuiltServerTest {
 
   @Test
   void whoDiffersFromTheOthersStopsAndCanBeginAgainFromNothing() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
       Job large = submitLarge(servers);
-      ServerProcess third = servers.get(2);
+      TestServer third = servers.get(2);
       Await.until("it has a snapshot", () -> !snapshots(third).isEmpty());
       third.kill();
       falsify(snapshots(third).getLast());
@@ -85,13 +85,13 @@ class RebuiltServerTest {
 
   @Test
   void anotherTakesThePlaceOfOneThatIsGoneForGood() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
       String gone = ThreeServers.info(servers.get(2)).getNode();
       assertThat(remove(servers, gone)).contains("SB-CLUSTER-409").contains("stop it");
       servers.get(2).kill();
       assertThat(remove(servers, "n1x")).contains("SB-CLUSTER-404").contains(gone);
-      try (ServerProcess another =
-          ServerProcess.start(temp.resolve("d"), "--join", servers.get(0).address())) {
+      try (TestServer another =
+          TestServer.spawn(temp.resolve("d"), "--join", servers.get(0).address())) {
         Await.until("it is gone", () -> remove(servers, gone).contains("SB-CLUSTER-404"));
         Await.until("three vote again", () -> survives(servers.get(0)));
         startInVain(servers.get(2));
@@ -107,7 +107,7 @@ class RebuiltServerTest {
   /** One at a time, as machines are replaced over the years; the log begins after these runs. */
   @Test
   void runsAndTheirOutputsOutliveOneMachineAfterTheOther() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
       RunRequest.Builder request = echo("precious").toBuilder();
       String third = ThreeServers.info(servers.get(2)).getNode();
       request.getSpecBuilder().getTasksBuilder(0).addRunsOn("worker=" + third);
@@ -115,7 +115,7 @@ class RebuiltServerTest {
       Await.until("it has ended", () -> state(servers.get(1), job) == JobStatus.Code.SUCCEEDED);
       fillLog(servers.get(1));
       for (int gone : new int[] {2, 1}) {
-        ServerProcess server = servers.get(gone);
+        TestServer server = servers.get(gone);
         server.kill();
         delete(server.dataDir());
         server.restart();
@@ -129,8 +129,8 @@ class RebuiltServerTest {
 
   @Test
   void theSecondOfTwoComesBackAfterAKill() throws Exception {
-    try (ServerProcess first = ServerProcess.start(temp.resolve("a"));
-        ServerProcess second = ServerProcess.start(temp.resolve("b"), "--join", first.address())) {
+    try (TestServer first = TestServer.spawn(temp.resolve("a"));
+        TestServer second = TestServer.spawn(temp.resolve("b"), "--join", first.address())) {
       Job job = first.api().run(echo("one"));
       assertThat(state(second, job)).isEqualTo(JobStatus.Code.SUCCEEDED);
       second.kill();
@@ -144,8 +144,8 @@ class RebuiltServerTest {
   /** Its command has no --join: clients that name all three would find two clusters. */
   @Test
   void aFounderWhoseDirectoryIsLostDoesNotBeginAnew() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
-      ServerProcess founder = servers.get(0);
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
+      TestServer founder = servers.get(0);
       founder.kill();
       delete(founder.dataDir());
       founder.restart();
@@ -154,7 +154,7 @@ class RebuiltServerTest {
     }
   }
 
-  private static void startInVain(ServerProcess server) throws Exception {
+  private static void startInVain(TestServer server) throws Exception {
     try {
       server.restart();
       Await.until("it ends again", () -> !server.process().isAlive());
@@ -164,7 +164,7 @@ class RebuiltServerTest {
   }
 
   /** More than a log holds before its beginning is dropped. */
-  private static void fillLog(ServerProcess server) throws Exception {
+  private static void fillLog(TestServer server) throws Exception {
     RunManyRequest.Builder many = RunManyRequest.newBuilder();
     for (int i = 0; i < 50; i++) {
       many.addRequests(Client.command("fat", "true", "x".repeat(60_000)));
@@ -216,16 +216,16 @@ class RebuiltServerTest {
     return request.build();
   }
 
-  private static JobStatus.Code state(ServerProcess server, Job job) throws Exception {
+  private static JobStatus.Code state(TestServer server, Job job) throws Exception {
     return Client.fetchAll(server, job.getToken()).last().getJobStatus().getCode();
   }
 
-  private static boolean survives(ServerProcess server) {
+  private static boolean survives(TestServer server) {
     ClusterInfo info = server.api().getCluster(GetClusterRequest.getDefaultInstance());
     return info.getMembersCount() == 3 && info.getSurvivesLoss();
   }
 
-  private static List<Path> snapshots(ServerProcess server) throws IOException {
+  private static List<Path> snapshots(TestServer server) throws IOException {
     try (Stream<Path> files = Files.walk(server.dataDir().resolve("raft"))) {
       return files
           .filter(file -> file.endsWith("state.bin"))
@@ -264,13 +264,13 @@ class RebuiltServerTest {
     return Long.toHexString(crc.getValue());
   }
 
-  private static String said(ServerProcess server) throws IOException {
+  private static String said(TestServer server) throws IOException {
     return Files.readString(
         server.dataDir().resolveSibling(server.dataDir().getFileName() + ".out"));
   }
 
   /** What it says when it refuses to start. */
-  private static String startAgain(ServerProcess server) throws Exception {
+  private static String startAgain(TestServer server) throws Exception {
     Process process =
         new ProcessBuilder(
                 Launcher.path().toString(), "server", "--data-dir", server.dataDir().toString())

@@ -6,11 +6,9 @@ import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -30,10 +28,11 @@ class SeveralServersTest {
 
   @Test
   void noLineIsLostOrDoubledWhenTheServerThatAClientTalksToIsKilled() throws Exception {
-    try (ServerProcess first = ServerProcess.start(temp.resolve("a"));
+    try (TestServer first = TestServer.embedded(temp.resolve("a"));
         // Its own tasks would be lost with it for as long as it is away.
-        ServerProcess second = join("b", first, "--worker.slots", "0");
-        ServerProcess third = join("c", first)) {
+        TestServer second =
+            TestServer.spawn(temp.resolve("b"), "--join", first.address(), "--worker.slots", "0");
+        TestServer third = TestServer.embedded(temp.resolve("c"), "--join", first.address())) {
       String servers = second.address() + "," + third.address() + "," + first.address();
       Process run = start("run", "run", "--server", servers, "--", "bash", "-c", COUNT);
       Launcher.Result submitted =
@@ -62,14 +61,8 @@ class SeveralServersTest {
     }
   }
 
-  private static ClusterInfo cluster(ServerProcess server) {
+  private static ClusterInfo cluster(TestServer server) {
     return server.api().getCluster(GetClusterRequest.getDefaultInstance());
-  }
-
-  private ServerProcess join(String name, ServerProcess member, String... more) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of("--join", member.address()));
-    arguments.addAll(List.of(more));
-    return ServerProcess.start(temp.resolve(name), arguments.toArray(String[]::new));
   }
 
   private Process start(String name, String... arguments) throws Exception {

@@ -7,8 +7,8 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,11 +33,11 @@ class SlowDiskTest {
   @Test
   void aSlowDiskHoldsUpNobodyElse() throws Exception {
     assumeThat(Shell.run("strace -V").exitCode()).as("strace makes a disk slow").isZero();
-    try (ThreeServers servers = ThreeServers.start(temp)) {
-      ServerProcess leader = servers.leader();
-      List<ServerProcess> followers = new ArrayList<>(servers.all());
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
+      TestServer leader = servers.leader();
+      List<TestServer> followers = new ArrayList<>(servers.all());
       followers.remove(leader);
-      for (ServerProcess slow : List.of(followers.getFirst(), leader)) {
+      for (TestServer slow : List.of(followers.getFirst(), leader)) {
         Process disk = slowDown(slow);
         List<Job> jobs = new ArrayList<>();
         long syncsBefore = slowSyncs();
@@ -66,7 +66,7 @@ class SlowDiskTest {
   }
 
   /** Until the process that is returned ends. */
-  private Process slowDown(ServerProcess server) throws Exception {
+  private Process slowDown(TestServer server) throws Exception {
     String calls = "fdatasync,fsync";
     Path said = temp.resolve("strace.err");
     ProcessBuilder strace =

@@ -13,7 +13,7 @@ import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.nio.file.Files;
@@ -44,7 +44,7 @@ class WorkersTest {
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     temp = directory;
-    servers = ThreeServers.start(temp, "--lease", "8s", "--worker.slots", "0");
+    servers = ThreeServers.spawn(temp, "--lease", "8s", "--worker.slots", "0");
     gpu = worker("gpu", servers.addresses(1), "--labels", "gpu,disk=ssd");
     plain = worker("plain", servers.addresses(2));
   }
@@ -165,7 +165,7 @@ class WorkersTest {
         .containsExactly("one", "two");
   }
 
-  private static void send(ServerProcess to, Job job, long offset, String text, boolean end)
+  private static void send(TestServer to, Job job, long offset, String text, boolean end)
       throws Exception {
     InputRequest part =
         InputRequest.newBuilder()

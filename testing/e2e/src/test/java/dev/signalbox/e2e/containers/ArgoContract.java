@@ -13,8 +13,8 @@ import dev.signalbox.e2e.integrations.SqlFlowClients;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.worker.engine.argo.ArgoNamespace;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
@@ -42,7 +42,7 @@ public abstract class ArgoContract {
   @RegisterExtension final ArgoNamespace argo;
   @TempDir Path temp;
   @AutoClose private PodDatabase database;
-  private @Nullable ServerProcess started;
+  private @Nullable TestServer started;
 
   ArgoContract(ArgoNamespace argo) {
     this.argo = argo;
@@ -67,10 +67,10 @@ public abstract class ArgoContract {
   }
 
   /** Starts on first use, because some tests need other servers. */
-  private ServerProcess server() throws Exception {
+  private TestServer server() throws Exception {
     if (started == null) {
       started =
-          ServerProcess.start(
+          TestServer.spawn(
               temp.resolve("data"),
               settings(argo, "--argo.url=https://argo.example/", "--worker.slots=64"));
     }
@@ -307,8 +307,8 @@ public abstract class ArgoContract {
       containers: [{name: main, volumeMounts: [{name: work, mountPath: %1$s}]}]
     """
                 .formatted(examples));
-    try (ServerProcess both =
-        ServerProcess.start(
+    try (TestServer both =
+        TestServer.spawn(
             temp.resolve("both"),
             settings(
                 argo,
@@ -372,7 +372,7 @@ public abstract class ArgoContract {
     create table adopted as select * from gate
     """);
     Path out = temp.resolve("out");
-    try (ThreeServers three = ThreeServers.start(temp, settings(argo, "--lease=8s"))) {
+    try (ThreeServers three = ThreeServers.spawn(temp, settings(argo, "--lease=8s"))) {
       Process follower =
           Launcher.start(
               out,

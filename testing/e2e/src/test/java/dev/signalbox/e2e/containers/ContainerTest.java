@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +49,8 @@ class ContainerTest {
           for i in $(seq 1 %d); do echo line $i; sleep 0.1; done
         """
             .formatted(DockerDaemon.IMAGE, seen, LINES);
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--docker.host", daemon.host())) {
+    try (TestServer server =
+        TestServer.spawn(temp.resolve("data"), "--docker.host", daemon.host())) {
       Job run = server.api().run(Client.document(job));
       Await.until("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
@@ -79,8 +79,8 @@ class ContainerTest {
         script: ls -A "$SIGNALBOX_ASSETS"; echo "$(cat "$KEY") has $(wc -c <"$KEY")"
         """
             .formatted(DockerDaemon.IMAGE);
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--docker.host", daemon.host())) {
+    try (TestServer server =
+        TestServer.spawn(temp.resolve("data"), "--docker.host", daemon.host())) {
       SecretServiceGrpc.newBlockingStub(server.api().getChannel())
           .set(SetValueRequest.newBuilder().setName("key").setValue("0123456789").build());
       Job run = server.api().run(Client.document(job));

@@ -6,8 +6,8 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
@@ -51,7 +51,7 @@ class FilesInContainersTest {
         .replace("TEMP", temp.toString());
   }
 
-  private Launcher.Result run(ServerProcess server, String job) throws Exception {
+  private Launcher.Result run(TestServer server, String job) throws Exception {
     Path file = Files.writeString(temp.resolve("job.yaml"), withImages(job));
     return ClusterClient.of(server).run("run", file.toString());
   }
@@ -84,7 +84,7 @@ class FilesInContainersTest {
             script: set -e; cmp large $N.bin; test ! -e out/1.bin; echo $(cat out/*/trail)
             env: {N: '${tasks.pod.n}'}
         """;
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), withEngines())) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), withEngines())) {
       Launcher.Result result = run(server, job);
       assertThat(result.out()).as(result.err()).contains("process docker pod");
       namespace.await("nothing is left", () -> namespace.pollPods(pods -> pods.isEmpty()));
@@ -121,7 +121,7 @@ class FilesInContainersTest {
       show: {needs: pod, command: [echo, 'got ${tasks.pod.n} ${tasks.pod.venv}']}
     """
             .formatted(mounts);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), withEngines())) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), withEngines())) {
       Launcher.Result result = run(server, job);
       assertThat(result.out()).as(result.err()).contains("got 3 true");
     }
@@ -139,7 +139,7 @@ class FilesInContainersTest {
           make: {script: echo 7 >n, artifacts: n}
           reads: {needs: make, workdir: /tmp, command: [cat, n]}
         """;
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), withEngines())) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), withEngines())) {
       ClusterClient cli = ClusterClient.of(server);
       var runs =
           Stream.of("{container: DOCKER}", "{container: POD, runs-on: kubernetes}")
@@ -168,7 +168,7 @@ class FilesInContainersTest {
           use: {needs: make, script: cat n, runs-on: server}
         """;
     Path seen = Files.createDirectory(temp.resolve("seen"));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--lease", "8s")) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), "--lease", "8s")) {
       String[] arguments = withEngines("--join", server.address());
       Job run = server.api().run(Client.document(withImages(job)));
       try (var _ = WorkerProcess.start(temp.resolve("first"), arguments)) {

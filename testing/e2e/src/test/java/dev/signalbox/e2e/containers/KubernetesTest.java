@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.e2e.sql.NativeStatements;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
@@ -73,8 +73,8 @@ class KubernetesTest {
 
   @RegisterExtension final KubernetesNamespace namespace = new KubernetesNamespace();
 
-  private ServerProcess server(String... more) throws Exception {
-    return ServerProcess.start(temp.resolve("data"), withKubernetes(more));
+  private TestServer server(String... more) throws Exception {
+    return TestServer.spawn(temp.resolve("data"), withKubernetes(more));
   }
 
   private String[] withKubernetes(String... more) {
@@ -100,7 +100,7 @@ class KubernetesTest {
           for i in $(seq 1 %d); do echo line $i; sleep 0.1; done
         """
             .formatted(KubernetesCluster.IMAGE, seen, LINES);
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       Job run = server.api().run(Client.document(job));
       namespace.await("the script has begun", () -> Files.exists(seen.resolve("witness")));
       server.kill();
@@ -128,7 +128,7 @@ class KubernetesTest {
           until test -e /seen/go; do sleep 0.1; done; echo after
         """
             .formatted(KubernetesCluster.IMAGE, seen);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--lease", "8s")) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), "--lease", "8s")) {
       String[] arguments = withKubernetes("--join", server.address());
       Job run = server.api().run(Client.document(job));
       try (var _ = WorkerProcess.start(temp.resolve("first"), arguments)) {
@@ -160,7 +160,7 @@ class KubernetesTest {
             "defaults: {container: '%s', runs-on: kubernetes}\n"
                 .formatted(KubernetesCluster.IMAGE));
     DockerDaemon daemon = DockerDaemon.shared();
-    try (ServerProcess server = server("--docker.host", daemon.host())) {
+    try (TestServer server = server("--docker.host", daemon.host())) {
       Map<String, Job> runs = new TreeMap<>();
       for (String place : places) {
         EXAMPLES
@@ -191,7 +191,7 @@ class KubernetesTest {
             script: echo there
         """
             .formatted(KubernetesCluster.IMAGE);
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       Job run = server.api().run(Client.document(job));
       namespace.await(
           "it says why",
@@ -238,7 +238,7 @@ class KubernetesTest {
     namespace.cluster().load(SqlImage.file());
     DockerDaemon daemon = DockerDaemon.shared();
     daemon.docker("load", "-i", SqlImage.file().toString());
-    try (ServerProcess server =
+    try (TestServer server =
         server(
             "--docker.host",
             daemon.host(),
@@ -248,8 +248,8 @@ class KubernetesTest {
             "kubernetes")) {
       assertThat(daemon.docker("images", "signalbox-sql", "--format={{.Tag}}").lines())
           .as("the version of the build, and the tags of earlier releases")
-          .hasSize(3)
-          .contains("0.1.0", "0.3.0-SNAPSHOT");
+          .hasSize(4)
+          .contains("0.1.0", "0.3.0-SNAPSHOT", "0.4.0-SNAPSHOT");
       Client.Fetched process = run(server, job.formatted("default", ""));
       assertThat(process.numbers()).hasSize(200_002).endsWith(199_999L, 7L, 8L);
       for (String queue : List.of("default", "pods")) {
@@ -278,7 +278,7 @@ class KubernetesTest {
   void sqlRunsInARestrictedNamespaceWithoutAnySetting() throws Exception {
     namespace.cluster().load(SqlImage.file());
     namespace.enforceRestricted();
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       String job =
           "{container: '%s', runs-on: kubernetes, datasource: 'duckdb::memory:', sql: select 1}"
               .formatted(SqlImage.NAME);
@@ -291,7 +291,7 @@ class KubernetesTest {
   void aPrivateImageIsPulledWithASecretOrWithDockerLogin() throws Exception {
     DockerDaemon daemon = DockerDaemon.shared();
     try (var _ = new PrivateRegistry(temp, daemon);
-        ServerProcess server = server("--docker.host", daemon.host())) {
+        TestServer server = server("--docker.host", daemon.host())) {
       SecretServiceGrpc.newBlockingStub(server.api().getChannel())
           .set(
               SetValueRequest.newBuilder()
@@ -324,7 +324,7 @@ class KubernetesTest {
             "#!/bin/sh\nDOCKER_HOST=%s DOCKER_CONFIG=%s exec %s \"$@\"\n"
                 .formatted(daemon.host(), temp, Launcher.path()));
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-    try (ServerProcess server = ServerProcess.startRelease(launcher, temp.resolve("logged-in"))) {
+    try (TestServer server = TestServer.spawnRelease(launcher, temp.resolve("logged-in"))) {
       String job =
           "container: {image: '%s', pull: always}\nscript: echo in"
               .formatted(PrivateRegistry.IMAGE);
@@ -333,7 +333,7 @@ class KubernetesTest {
     }
   }
 
-  private static Client.Fetched run(ServerProcess server, String job) throws Exception {
+  private static Client.Fetched run(TestServer server, String job) throws Exception {
     return Client.fetchAll(server, server.api().run(Client.document(job)).getToken());
   }
 }

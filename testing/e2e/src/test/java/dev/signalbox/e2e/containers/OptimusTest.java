@@ -3,8 +3,8 @@ package dev.signalbox.e2e.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,8 +80,8 @@ class OptimusTest {
     told.stream()
         .filter(line -> line.startsWith("alerts."))
         .forEach(line -> options.add("--" + line.split(" ", 2)[0] + "=http://127.0.0.1:1"));
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), options.toArray(String[]::new))) {
+    try (TestServer server =
+        TestServer.spawn(temp.resolve("data"), options.toArray(String[]::new))) {
       environment =
           "export DOCKER_HOST=%s SIGNALBOX_SERVER=%s\n".formatted(docker.host(), server.address());
       shell(PLUGINS);
@@ -98,7 +98,7 @@ class OptimusTest {
   }
 
   /** One job waits for an address of the internet. */
-  private void openGate(ServerProcess server) throws Exception {
+  private void openGate(TestServer server) throws Exception {
     Path file = temp.resolve("jobs/sales/report/report.yaml");
     Files.writeString(
         file,

@@ -3,7 +3,7 @@ package dev.signalbox.e2e.containers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.argo.RealArgo;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,8 +46,7 @@ class PodsBench {
   @Timeout(900)
   void measure(@TempDir Path temp) throws Exception {
     String workflow = Files.writeString(temp.resolve("workflow.yaml"), WORKFLOW).toString();
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), ArgoContract.settings(argo))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), ArgoContract.settings(argo))) {
       for (int i = 0; i < ROUNDS; i++) {
         String pod = "plain-" + i;
         time(
@@ -78,7 +77,7 @@ class PodsBench {
         (what, ms) -> System.out.println(what + ": " + ms.stream().sorted().toList() + " ms"));
   }
 
-  private static String run(ServerProcess server, String job) throws Exception {
+  private static String run(TestServer server, String job) throws Exception {
     String end = Client.fetchAll(server, server.api().run(Client.document(job)).getToken()).end();
     assertThat(end).isEqualTo("SUCCEEDED");
     return end;

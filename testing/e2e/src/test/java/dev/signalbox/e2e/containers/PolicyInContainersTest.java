@@ -28,7 +28,7 @@ class PolicyInContainersTest {
     Path shared = Files.createDirectory(temp.resolve("shared"));
     Files.writeString(shared.resolve("input"), "mounted");
     try (SecuredServer server =
-        SecuredServer.start(
+        SecuredServer.spawn(
             temp.resolve("data"),
             "--docker.host=" + DockerDaemon.shared().host(),
             "--kubernetes.namespace=" + namespace.name(),

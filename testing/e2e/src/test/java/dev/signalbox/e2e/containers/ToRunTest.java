@@ -17,8 +17,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,13 +42,12 @@ class ToRunTest {
       "TO RUN IMAGE CMD 'sh', '-c', 'cp $SIGNALBOX_TO_RUN_INPUT $SIGNALBOX_TO_RUN_OUTPUT'";
 
   private Path temp;
-  private ServerProcess server;
+  private TestServer server;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     temp = directory;
-    server =
-        ServerProcess.start(temp.resolve("data"), "--docker.host", DockerDaemon.shared().host());
+    server = TestServer.spawn(temp.resolve("data"), "--docker.host", DockerDaemon.shared().host());
   }
 
   @AfterAll

@@ -3,8 +3,8 @@ package dev.signalbox.e2e.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.container.HostPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,7 +63,7 @@ final class BareMachine implements AutoCloseable {
             "PREFIX=" + prefix,
             "SIGNALBOX_WARM_UP=off",
             "SIGNALBOX_DATA_DIR=" + home + "/data",
-            "SIGNALBOX_SERVER_OPTS=" + ServerProcess.QUICK_COMPILER));
+            "SIGNALBOX_SERVER_OPTS=" + TestServer.QUICK_COMPILER));
     return Shell.runIn(wrapper, "set -eo pipefail\n" + script, arguments);
   }
 

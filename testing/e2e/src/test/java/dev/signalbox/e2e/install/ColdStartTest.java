@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.GetClusterRequest;
 import dev.signalbox.api.v1.Job;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,21 +24,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class ColdStartTest {
   @TempDir Path temp;
-  private final List<CompletableFuture<ServerProcess>> starts = new ArrayList<>();
+  private final List<CompletableFuture<TestServer>> starts = new ArrayList<>();
 
   @AfterEach
   void end() {
-    for (CompletableFuture<ServerProcess> start : starts) {
-      Optional.ofNullable(start.exceptionally(e -> null).join()).ifPresent(ServerProcess::close);
+    for (CompletableFuture<TestServer> start : starts) {
+      Optional.ofNullable(start.exceptionally(e -> null).join()).ifPresent(TestServer::close);
     }
   }
 
-  private CompletableFuture<ServerProcess> start(String name, String... arguments) {
-    CompletableFuture<ServerProcess> start =
+  private CompletableFuture<TestServer> start(String name, String... arguments) {
+    CompletableFuture<TestServer> start =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return ServerProcess.start(temp.resolve(name), arguments);
+                return TestServer.spawn(temp.resolve(name), arguments);
               } catch (Exception e) {
                 throw new IllegalStateException(e);
               }
@@ -49,13 +49,13 @@ class ColdStartTest {
   }
 
   /** As {@code server --join …} without more says it: the next ports that are free. */
-  private CompletableFuture<ServerProcess> join(String name, String founder) {
+  private CompletableFuture<TestServer> join(String name, String founder) {
     return start(name, "--join", founder, "--listen", founder + "+", "--http", founder + "+");
   }
 
   @Test
   void whoJoinsWaitsForTheServerThatFoundsTheCluster() throws Exception {
-    String founder = ServerProcess.freeAddress();
+    String founder = TestServer.freeAddress();
     var second = join("b", founder);
     Path said = temp.resolve("b.out");
     Await.until(

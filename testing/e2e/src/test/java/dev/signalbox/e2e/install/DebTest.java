@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.e2e.sql.NativeStatements;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,7 +133,7 @@ final class DebTest {
     run("echo 'lease: 20m' >>/etc/signalbox/server.yaml");
     run(
         "echo SIGNALBOX_SERVER_OPTS="
-            + ServerProcess.QUICK_COMPILER
+            + TestServer.QUICK_COMPILER
             + " | tee -a /etc/signalbox/*.env");
     run("echo SIGNALBOX_WARM_UP=off >>/etc/signalbox/server.env");
     // The address file is written when calls are served.

@@ -6,8 +6,8 @@ import dev.signalbox.e2e.sql.NativeStatements;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Guide;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class ImageTest {
         RUN
             + " -e SIGNALBOX_WARM_UP=off"
             + " -d --name server -v data:/var/lib/signalbox -e SIGNALBOX_SERVER_OPTS=%s %s server"
-                .formatted(ServerProcess.QUICK_COMPILER, Packages.imageName()));
+                .formatted(TestServer.QUICK_COMPILER, Packages.imageName()));
     try {
       Await.until("the server is ready", () -> docker("logs server").contains("ready grpc="));
       assertThat(docker("exec server signalbox run " + WEATHER))
@@ -89,7 +89,7 @@ class ImageTest {
             """
                 .formatted(Packages.imageName(), NativeStatements.PROGRAM));
     Path data = directory.resolve("data");
-    try (var _ = ServerProcess.start(data, "--docker.host", DockerDaemon.shared().host())) {
+    try (var _ = TestServer.spawn(data, "--docker.host", DockerDaemon.shared().host())) {
       Launcher.Result result = Launcher.run("run", "--data-dir", data.toString(), job.toString());
       assertThat(result.out()).as(result.err()).contains("42000", NativeStatements.RESULT);
     }

@@ -3,7 +3,7 @@ package dev.signalbox.e2e.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Guide;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.container.HostPrograms;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.kubernetes.KubernetesNamespace;
@@ -51,7 +51,7 @@ class KubernetesGuideTest {
     for (int i = 0; i < 3; i++) {
       release.addVolume("");
     }
-    String address = ServerProcess.freeAddress();
+    String address = TestServer.freeAddress();
     String port = address.substring(address.indexOf(':') + 1);
     Guide guide =
         Guide.section("kubernetes.md", "Install")

@@ -12,7 +12,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Scraped;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ final class WarmUpTest {
     Await.until("the warm-up has ended", () -> log().toString().contains("event=warm-up-ended"));
   }
 
-  private static Job run(ServerProcess server, String... argv) {
+  private static Job run(TestServer server, String... argv) {
     var task =
         TaskSpec.newBuilder()
             .setName("t")
@@ -52,8 +52,9 @@ final class WarmUpTest {
   @Test
   void warmUpLeavesNoTraceAndSparesARunningTask() throws Exception {
     Path release = dir.resolve("release");
-    try (ServerProcess server =
-        ServerProcess.startWithWarmUp(dir.resolve("data"), "--log.level", "DEBUG")) {
+    try (TestServer server =
+        TestServer.spawnWithWarmUp(
+            dir.resolve("data"), "--log.level", "DEBUG", "--docker.host", "none")) {
       Job first =
           run(server, "sh", "-c", "until [ -e \"$0\" ]; do sleep 0.2; done", release.toString());
       awaitEnd();
@@ -84,14 +85,15 @@ final class WarmUpTest {
   @Test
   void leftoversAreDeletedEvenIfTheWarmUpIsOff() throws Exception {
     Path leftover = Files.createDirectories(dir.resolve("data/warm-up.tmp/leader"));
-    try (var _ = ServerProcess.start(dir.resolve("data"))) {
+    try (var _ = TestServer.spawn(dir.resolve("data"))) {
       Await.until("they are deleted", () -> !Files.exists(leftover));
     }
   }
 
   @Test
+  @Tag("exhaustive")
   void restartAfterACrashDeletesTheLeftoversAndRealLoadEndsTheWarmUp() throws Exception {
-    try (ServerProcess server = ServerProcess.startWithWarmUp(dir.resolve("data"))) {
+    try (TestServer server = TestServer.spawnWithWarmUp(dir.resolve("data"))) {
       Path throwaway = server.dataDir().resolve("warm-up.tmp");
       Await.until("the warm-up has begun", () -> Files.exists(throwaway.resolve("follower")));
       server.kill();

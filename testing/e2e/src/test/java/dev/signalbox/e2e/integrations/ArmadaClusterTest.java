@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.ListArmadaJobSetsRequest;
 import dev.signalbox.armada.scripted.Events;
 import dev.signalbox.armada.scripted.ScriptedArmada;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,10 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers in front of one Armada. */
 @Tag("slow")
 @Timeout(300)
+@Tag("exhaustive")
 class ArmadaClusterTest {
   @TempDir Path temp;
 
-  private static String state(ServerProcess server, String job) {
+  private static String state(TestServer server, String job) {
     ArmadaJobsRequest request =
         ArmadaJobsRequest.newBuilder()
             .addQueries(
@@ -42,14 +43,14 @@ class ArmadaClusterTest {
 
   private static void awaitEverywhere(ThreeServers servers, String job, String state)
       throws Exception {
-    for (ServerProcess server : servers.all()) {
-      if (server.process().isAlive()) {
+    for (TestServer server : servers.all()) {
+      if (server.isAlive()) {
         Await.until(job + " is " + state, () -> state(server, job).equals(state));
       }
     }
   }
 
-  private static boolean fresh(ServerProcess server, String set) {
+  private static boolean fresh(TestServer server, String set) {
     ArmadaJobsRequest request =
         ArmadaJobsRequest.newBuilder()
             .addQueries(ArmadaJobsQuery.newBuilder().setQueue("etl").setJobSet(set))
@@ -57,7 +58,7 @@ class ArmadaClusterTest {
     return !server.stub(ArmadaGrpc::newBlockingStub).getJobs(request).getAnswers(0).hasAsOf();
   }
 
-  private static void forget(ServerProcess server, String set) {
+  private static void forget(TestServer server, String set) {
     var _ =
         server
             .stub(ArmadaGrpc::newBlockingStub)
@@ -65,7 +66,7 @@ class ArmadaClusterTest {
                 ForgetArmadaJobSetRequest.newBuilder().setQueue("etl").setJobSet(set).build());
   }
 
-  private static List<String> sets(ServerProcess server) {
+  private static List<String> sets(TestServer server) {
     return server
         .stub(ArmadaGrpc::newBlockingStub)
         .listJobSets(ListArmadaJobSetsRequest.getDefaultInstance())
@@ -78,7 +79,7 @@ class ArmadaClusterTest {
   @Test
   void aJobSetIsFollowedOnceWhicheverServerIsAskedAndLost() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
-        ThreeServers servers = ThreeServers.start(temp, "--armada.target", armada.address())) {
+        ThreeServers servers = ThreeServers.spawn(temp, "--armada.target", armada.address())) {
       armada.say("etl", "nightly", Events.running("first"));
       awaitEverywhere(servers, "first", "RUNNING");
       assertThat(armada.cursors()).containsExactly("");
@@ -87,11 +88,11 @@ class ArmadaClusterTest {
           "a quiet job set is known to be up to date", () -> fresh(servers.get(1), "quiet"));
       Await.until("also elsewhere", () -> fresh(servers.get(2), "quiet"));
       forget(servers.get(0), "quiet");
-      for (ServerProcess server : servers.all()) {
+      for (TestServer server : servers.all()) {
         assertThat(sets(server)).containsExactly("nightly");
       }
 
-      for (ServerProcess lost : servers.all()) {
+      for (TestServer lost : servers.all()) {
         String job = "without" + servers.all().indexOf(lost);
         lost.kill();
         armada.say("etl", "nightly", Events.failed(job, "exit 3"));

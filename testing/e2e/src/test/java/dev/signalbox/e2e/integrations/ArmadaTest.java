@@ -11,8 +11,8 @@ import dev.signalbox.armada.scripted.ScriptedArmada;
 import dev.signalbox.armada.scripted.ScriptedJobs;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,17 +37,17 @@ class ArmadaTest {
 
   @TempDir Path temp;
 
-  private ServerProcess server(String name, ScriptedArmada armada, String... more)
-      throws Exception {
+  private TestServer server(String name, ScriptedArmada armada, String... more) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--armada.target", armada.address()));
     arguments.addAll(List.of(more));
-    return ServerProcess.start(temp.resolve(name), arguments.toArray(String[]::new));
+    return TestServer.embedded(temp.resolve(name), arguments.toArray(String[]::new));
   }
 
   @Test
   void whatWasKnownIsKnownAfterAKillWithoutArmada() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
-        ServerProcess server = server("data", armada)) {
+        TestServer server = server("data", armada)) {
+      server.restartAsProcess();
       armada.say("etl", "nightly", Events.succeeded("a"));
       armada.say("etl", "nightly", Events.failed("b", "exit code 3"));
       Await.until(
@@ -74,7 +74,7 @@ class ArmadaTest {
   @Test
   void aJobSetIsFollowedToItsEndAndWhatIsNotKnownIsSaid() throws Exception {
     try (ScriptedArmada armada = ScriptedArmada.start();
-        ServerProcess server = server("data", armada)) {
+        TestServer server = server("data", armada)) {
       armada.say("etl", "nightly", Events.succeeded("a"));
       armada.hold();
       armada.say("etl", "nightly", Events.running("b"));
@@ -144,8 +144,9 @@ class ArmadaTest {
     List<ScriptedJobs.Submitted> jobs = new CopyOnWriteArrayList<>();
     CountDownLatch submitted = new CountDownLatch(2 * TASKS.size());
     try (ScriptedArmada armada = ScriptedArmada.start();
-        ServerProcess first = server("first", armada, "--listen", ServerProcess.freeAddress());
-        ServerProcess second = server("second", armada)) {
+        TestServer first = server("first", armada, "--listen", TestServer.freeAddress());
+        TestServer second = server("second", armada)) {
+      first.restartAsProcess();
       armada
           .jobs()
           .onSubmit(

@@ -75,7 +75,7 @@ class SecuredArmadaTest {
             temp.resolve("config.yaml"),
             "armada: {target: '%s', token-command: [echo, login-of-the-server]}"
                 .formatted(armada.address()));
-    server = SecuredServer.start(temp.resolve("data"), "--config", config.toString());
+    server = SecuredServer.spawn(temp.resolve("data"), "--config", config.toString());
     runner = server.token("etl-runner", "runner:etl");
     viewer = server.token("etl-viewer", "viewer:etl");
   }
@@ -252,7 +252,7 @@ class SecuredArmadaTest {
           Shell.run(
               "AIRFLOW_HOME=$0 SIGNALBOX=$1 SIGNALBOX_TOKEN=$2 GRPC_DEFAULT_SSL_ROOTS_FILE_PATH=$3 exec \"$4\" \"$5\"",
               temp.resolve(operator).toString(),
-              server.process.address(),
+              server.node.address(),
               runner,
               server.caFile.toString(),
               ArmadaTest.install().resolve(operator).resolve("bin/python").toString(),

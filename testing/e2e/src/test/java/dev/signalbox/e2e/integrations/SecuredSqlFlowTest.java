@@ -41,7 +41,7 @@ class SecuredSqlFlowTest {
 
   @BeforeAll
   void start(@TempDir Path temp) throws Exception {
-    server = SecuredServer.start(temp.resolve("data"), "--log.level", "debug");
+    server = SecuredServer.spawn(temp.resolve("data"), "--log.level", "debug");
     runner = server.token("etl-runner", "runner:etl", "viewer:finance");
     channel = server.channel("");
   }
@@ -152,7 +152,7 @@ class SecuredSqlFlowTest {
     Map<String, String> variables =
         Map.of("SQLFLOW_CA_CRT", server.caFile.toString(), "SQLFLOW_USER_TOKEN", runner);
 
-    var answer = SqlFlowClients.run(client, server.process, variables, "select 42 as a").getFirst();
+    var answer = SqlFlowClients.run(client, server.node, variables, "select 42 as a").getFirst();
 
     assertThat(answer.details()).isEmpty();
     assertThat(answer.results().getFirst().rows()).containsExactly(List.of("int 42"));

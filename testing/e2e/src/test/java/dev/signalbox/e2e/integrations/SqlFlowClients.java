@@ -6,8 +6,8 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -57,12 +57,12 @@ public final class SqlFlowClients {
 
   /** Runs programs one after the other in one process. */
   public static List<Answer> run(
-      String client, ServerProcess server, String source, String... programs) throws Exception {
+      String client, TestServer server, String source, String... programs) throws Exception {
     return run(client, server, Map.of("SQLFLOW_DATASOURCE", source), programs);
   }
 
   public static List<Answer> run(
-      String client, ServerProcess server, Map<String, String> variables, String... programs)
+      String client, TestServer server, Map<String, String> variables, String... programs)
       throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(

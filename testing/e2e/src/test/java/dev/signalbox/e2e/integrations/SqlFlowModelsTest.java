@@ -8,7 +8,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class SqlFlowModelsTest {
     clients.forEach(Process::destroyForcibly);
   }
 
-  private void start(ServerProcess server, String action, String argument) throws Exception {
+  private void start(TestServer server, String action, String argument) throws Exception {
     clients.add(
         new ProcessBuilder(
                 SqlFlowClients.command("sqlflow").resolveSibling("python").toString(),
@@ -73,14 +73,14 @@ class SqlFlowModelsTest {
     return printed();
   }
 
-  private static String log(ServerProcess server, String jobId) {
+  private static String log(TestServer server, String jobId) {
     return server.api().fetch(FetchRequest.newBuilder().setToken(jobId).build()).toString();
   }
 
   @Test
   void aTrainingSurvivesAKilledServerAndACancelledOneKeepsTheModel() throws Exception {
     SqlFlowClients.install();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       start(server, "run", PROGRAM);
       Await.until("the client has its job", () -> printed().matches("(?s).*job \\S+\n.*"));
       String jobId = printed().replaceFirst("(?s).*?job (\\S+)\n.*", "$1");
@@ -100,7 +100,7 @@ class SqlFlowModelsTest {
     }
   }
 
-  private void cancelATraining(ServerProcess server) throws Exception {
+  private void cancelATraining(TestServer server) throws Exception {
     start(server, "run", ENDLESS);
     Await.until("a metric reaches the client", () -> printed().contains("round 1/100000: "));
     String run = server.api().list(ListRequest.getDefaultInstance()).getRuns(0).getId();

@@ -1,7 +1,7 @@
 package dev.signalbox.e2e.integrations;
 
 import dev.signalbox.e2e.containers.ArgoContract;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.argo.RealArgo;
 import dev.signalbox.worker.engine.kubernetes.KubernetesCluster;
 import dev.signalbox.worker.engine.tck.Recorder;
@@ -29,7 +29,7 @@ class SqlFlowOnArgoTest extends SqlFlowTest {
   }
 
   @Override
-  ServerProcess server() throws Exception {
-    return ServerProcess.start(temp.resolve("data"), ArgoContract.settings(argo));
+  TestServer server() throws Exception {
+    return TestServer.spawn(temp.resolve("data"), ArgoContract.settings(argo));
   }
 }

@@ -10,7 +10,7 @@ import dev.signalbox.api.sqlflow.Request;
 import dev.signalbox.api.sqlflow.Response;
 import dev.signalbox.api.sqlflow.SQLFlowGrpc;
 import dev.signalbox.api.sqlflow.Session;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SQLFlow's service under more rows than any of its clients would like to read. */
 @Tag("slow")
+@Tag("exhaustive")
 class SqlFlowRowsTest {
   /** In their answers they take 140 MB. */
   private static final int ROWS = 1_000_000;
@@ -26,7 +27,7 @@ class SqlFlowRowsTest {
 
   @Test
   void aMillionRowsStreamExactlyThroughASmallHeap() throws Exception {
-    try (ServerProcess server = ServerProcess.startOn("-Xmx96m", temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawnOn("-Xmx96m", temp.resolve("data"))) {
       SQLFlowGrpc.SQLFlowBlockingStub client = server.stub(SQLFlowGrpc::newBlockingStub);
       Session session = Session.newBuilder().setDbConnStr("duckdb::memory:").build();
       Request program =

@@ -7,9 +7,9 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.integrations.SqlFlowClients.Answer;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
 import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,14 +53,14 @@ class SqlFlowTest {
     return "127.0.0.1";
   }
 
-  ServerProcess server() throws Exception {
-    return ServerProcess.start(temp.resolve("data"));
+  TestServer server() throws Exception {
+    return TestServer.spawn(temp.resolve("data"));
   }
 
   @ParameterizedTest
   @MethodSource("clients")
   void programsRunOnTheDefaultDatabaseAndRowsAreTyped(String client) throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       List<Answer> answers =
           SqlFlowClients.run(
               client,
@@ -111,7 +111,7 @@ class SqlFlowTest {
   @ParameterizedTest
   @MethodSource("clients")
   void aShortProgramNeedsOneFetch(String client) throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       String[] programs = IntStream.range(0, 5).mapToObj(i -> "select 1").toArray(String[]::new);
       List<Answer> answers = SqlFlowClients.run(client, server, "duckdb::memory:", programs);
       assertThat(answers).extracting(Answer::code).containsOnly("");
@@ -123,7 +123,7 @@ class SqlFlowTest {
   @MethodSource("clients")
   void aProgramRunsOnMariaDbAndItsPasswordIsNowhere(String client) throws Exception {
     MariaDbServer maria = MariaDbServer.start();
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       List<Answer> answers =
           SqlFlowClients.run(
               client,
@@ -171,7 +171,7 @@ class SqlFlowTest {
   @ParameterizedTest
   @MethodSource("clients")
   void aFailureIsRaisedWithWhatTheDatabaseSaidAndWhere(String client) throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       List<Answer> answers =
           SqlFlowClients.run(
               client,
@@ -200,7 +200,7 @@ class SqlFlowTest {
   @ParameterizedTest
   @MethodSource("clients")
   void aHundredThousandRowsAreExactAndInOrder(String client) throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       Answer answer =
           SqlFlowClients.run(
                   client,
@@ -219,7 +219,7 @@ class SqlFlowTest {
 
   @Test
   void clientsThatHangUpEarlyLeaveNothingBehind() throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       List<Process> clients = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
         ProcessBuilder builder =
@@ -253,7 +253,7 @@ class SqlFlowTest {
   @ParameterizedTest
   @MethodSource("clients")
   void theCommandsExitCodesTellHowItWent(String client) throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       assertThat(command(client, "--url", server.address(), "select 42 as answer").output())
           .contains("answer", "42");
       Shell.Result failed = command(client, "--url", server.address(), "select 1", "select nope");
@@ -273,7 +273,7 @@ class SqlFlowTest {
         .toArray(String[]::new);
   }
 
-  private static List<Run> runs(ServerProcess server) {
+  private static List<Run> runs(TestServer server) {
     return server.api().list(ListRequest.getDefaultInstance()).getRunsList();
   }
 

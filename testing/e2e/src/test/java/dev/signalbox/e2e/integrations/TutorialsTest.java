@@ -2,10 +2,11 @@ package dev.signalbox.e2e.integrations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Guide;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +30,7 @@ class TutorialsTest {
 
   @Test
   void aFirstPipelineBreaksAndIsRepaired() throws Exception {
-    follow("first-pipeline.md", Launcher.root().resolve("bin").toString());
+    follow("first-pipeline.md", CliScript.directory().toString());
   }
 
   @Test
@@ -44,7 +45,7 @@ class TutorialsTest {
   private void follow(String page, String searchPath) throws Exception {
     Guide tutorial = new Guide(Files.readString(Launcher.root().resolve("docs/guides/" + page)));
     List<String> shown = tutorial.blocks("text").stream().flatMap(String::lines).toList();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       Shell.Result result =
           Shell.run(PRELUDE + tutorial.script(), temp.toString(), searchPath, server.address());
       assertThat(result.exitCode()).as(result.output()).isZero();

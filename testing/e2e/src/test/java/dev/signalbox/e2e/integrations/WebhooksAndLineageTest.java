@@ -17,7 +17,7 @@ import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Scraped;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -57,9 +57,9 @@ final class WebhooksAndLineageTest {
     String url = "http://127.0.0.1:" + endpoint.getAddress().getPort();
     // The first leader gets 404, so only a later one can deliver.
     try (SecuredServer first =
-            SecuredServer.start(dir.resolve("a"), "--openlineage.url", url + "/wrong");
-        ServerProcess second = first.join(dir.resolve("b"), "--openlineage.url", url);
-        ServerProcess _ = first.join(dir.resolve("c"), "--openlineage.url", url);
+            SecuredServer.embedded(dir.resolve("a"), "--openlineage.url", url + "/wrong");
+        TestServer second = first.join(dir.resolve("b"), "--openlineage.url", url);
+        TestServer _ = first.join(dir.resolve("c"), "--openlineage.url", url);
         HttpClient client = SecuredServer.httpClient(first.caFile)) {
       register(first);
       HttpResponse<String> challenge = deliver(client, second, "wrong", "{}");
@@ -71,7 +71,7 @@ final class WebhooksAndLineageTest {
           .contains("condition is false");
       String body = "{\"padding\": \"" + "x".repeat(100_000) + "\", \"ref\": \"private\"}";
       assertThat(deliver(client, second, SECRET, body).body()).contains("\"r1\"");
-      assertThat(deliver(client, first.process, SECRET, body).body())
+      assertThat(deliver(client, first.node, SECRET, body).body())
           .contains("\"r1\"", "\"existing\":true");
       assertThat(
               new Scraped(first.http(first.admin, "GET", "/metrics", "").body())
@@ -106,7 +106,7 @@ final class WebhooksAndLineageTest {
         .anyMatch(warning -> warning.contains("no secret etl/hook"));
     assertThat(jobs.get(GetJobRequest.newBuilder().setJob("etl/deploy").build()).getWebhookUrl())
         .isEqualTo(applied.getChanges(0).getWebhookUrl())
-        .isEqualTo(url(server.process));
+        .isEqualTo(url(server.node));
     server.http(
         server.admin,
         "POST",
@@ -132,12 +132,12 @@ final class WebhooksAndLineageTest {
     assertThat(entries.get().toString()).contains("r1").doesNotContain("private", SECRET);
   }
 
-  private static String url(ServerProcess server) throws IOException {
+  private static String url(TestServer server) throws IOException {
     return "https://" + server.httpAddress() + "/v1/webhooks/etl/deploy";
   }
 
   private static HttpResponse<String> deliver(
-      HttpClient client, ServerProcess server, String secret, String body) throws Exception {
+      HttpClient client, TestServer server, String secret, String body) throws Exception {
     byte[] mac = Hashes.hmac(secret.getBytes(UTF_8)).doFinal(body.getBytes(UTF_8));
     return client.send(
         HttpRequest.newBuilder(URI.create(url(server)))

@@ -11,9 +11,9 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,23 +28,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Artifacts on one server. Documents without a directory give each attempt its own. */
 @Tag("slow")
 class ArtifactsTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   @TempDir Path temp;
 
-  private static Client.Fetched run(ServerProcess server, String job) throws Exception {
+  private static Client.Fetched run(TestServer server, String job) throws Exception {
     return Client.fetchAll(server, server.api().run(Client.document(job)).getToken());
   }
 
   /** Runs a job to its end, checks its output, and returns the run's id. */
-  private static String runPrinting(ServerProcess server, String job, String... lines)
+  private static String runPrinting(TestServer server, String job, String... lines)
       throws Exception {
     Job run = server.api().run(Client.document(job));
     assertThat(Client.fetchAll(server, run.getToken()).lines()).containsExactly(lines);
     return run.getId();
   }
 
-  private static HttpResponse<String> get(ServerProcess server, String path) throws Exception {
+  private static HttpResponse<String> get(TestServer server, String path) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI uri = URI.create("http://" + server.httpAddress() + path);
       return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
@@ -61,7 +61,7 @@ class ArtifactsTest {
           use: {needs: edit, script: 'cat a* v | tee log; test -e %s/ok', artifacts: log}
         """
             .formatted(temp);
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     ClusterClient cli = ClusterClient.of(server);
     String id = runPrinting(server, job, "<b>1", "new");
     // Also of the task that has failed.
@@ -82,7 +82,7 @@ class ArtifactsTest {
 
   @Test
   void missingAndConflictingArtifactsFailTheTask() throws Exception {
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     ClusterClient cli = ClusterClient.of(server);
     String missing = runPrinting(server, "{script: touch a, artifacts: [a, 'out/*.csv']}");
     assertThat(cli.succeeds("status", missing)).contains("FAILED", "SB-FILE-404", "out/*.csv");
@@ -123,7 +123,7 @@ class ArtifactsTest {
           south: {script: echo south >n, artifacts: n}
           sum: {needs: [north, south], script: cat n}
         """;
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     ClusterClient cli = ClusterClient.of(server);
     String edited = runPrinting(server, declared, "new");
     assertThat(cli.succeeds("artifacts", edited)).doesNotContain("signalbox");
@@ -146,7 +146,7 @@ class ArtifactsTest {
           use: {needs: make, script: 'ls; cat $F', env: {F: '${tasks.make.file}'}}
           empty: {needs: [make, use], script: ls -A}
         """;
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     assertThat(run(server, job).lines()).containsExactly("n.csv", "7");
   }
 
@@ -161,7 +161,7 @@ class ArtifactsTest {
           use: {needs: make, script: cat n}
         """
             .formatted(temp);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       Job run = server.api().run(Client.document(job));
       Await.until("it starts", () -> Files.exists(temp.resolve("started")));
       server.kill();
@@ -176,7 +176,7 @@ class ArtifactsTest {
 
   @Test
   void anArchiveThatTheJobDoesNotListIsRejected() throws Exception {
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     String id = runPrinting(server, "{script: echo 7 >n, artifacts: n}");
     var listing = ListArtifactsRequest.newBuilder().setRun(id).build();
     var archive =
@@ -201,7 +201,7 @@ class ArtifactsTest {
 
   @Test
   void blobsExpireWithTheirRunsButNotWhileAJobHasThem() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--retention=4s")) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention=4s")) {
       ClusterClient cli = ClusterClient.of(server);
       Path blobs = server.dataDir().resolve("blobs");
       cli.succeeds("job", "apply", jobWithLargeAsset().toString());
@@ -215,7 +215,7 @@ class ArtifactsTest {
 
   @Test
   void aBackupHasLargeAssetsAndByChoiceArtifacts() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("job", "apply", jobWithLargeAsset().toString());
       cli.succeeds("run", "count");
@@ -224,7 +224,7 @@ class ArtifactsTest {
     }
     for (String kind : new String[] {"small", "full"}) {
       Launcher.run("restore", temp + "/" + kind + ".backup", "--data-dir", temp + "/" + kind);
-      try (ServerProcess server = ServerProcess.start(temp.resolve(kind))) {
+      try (TestServer server = TestServer.embedded(temp.resolve(kind))) {
         ClusterClient cli = ClusterClient.of(server);
         Launcher.Result old = cli.run("artifacts", "r1", "--print");
         assertThat(old.out() + old.err()).contains(kind.equals("full") ? "1000000" : "SB-FILE-410");
@@ -243,7 +243,7 @@ class ArtifactsTest {
           make: {script: 'yes 0123456789 | head -c 1100000000 | tee big | cksum', artifacts: big}
           use: {needs: make, script: cksum <big}
         """;
-    try (ServerProcess server = ServerProcess.startOn("-Xmx96m", temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawnOn("-Xmx96m", temp.resolve("data"))) {
       var sums = run(server, job).lines();
       assertThat(sums).hasSize(2).containsOnly(sums.getFirst());
       String download =

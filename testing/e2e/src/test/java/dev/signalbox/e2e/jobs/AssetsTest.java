@@ -2,9 +2,10 @@ package dev.signalbox.e2e.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,12 +23,12 @@ class AssetsTest {
       Pattern.compile("(?ms)^```(?:sh|yaml|console)?\\n(.*?)^```$");
 
   @TempDir Path temp;
-  private ServerProcess server;
+  private TestServer server;
   private Path work;
 
   @BeforeEach
   void start() throws Exception {
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
     work = Files.createDirectories(temp.resolve("work"));
     Files.createDirectories(work.resolve("lib"));
     Files.writeString(work.resolve("lib/send.sh"), "echo sent\n");
@@ -41,7 +42,7 @@ class AssetsTest {
   private Shell.Result shell(String lines) throws Exception {
     String prepared =
         "cd \"$0\"; export SIGNALBOX_SERVER=%s; signalbox() { %s \"$@\"; }\n%s"
-            .formatted(server.address(), Launcher.path(), lines);
+            .formatted(server.address(), CliScript.path(), lines);
     return Shell.run(prepared, work.toString());
   }
 
@@ -107,6 +108,14 @@ class AssetsTest {
     assertThat(shell("signalbox job apply all").output()).contains("echo changed");
     assertThat(shell("signalbox retry r1; signalbox status r2 --assets lib/send.sh").output())
         .contains("00 ff 0a 0d 00", "echo sent");
+  }
+
+  @Test
+  void aRegisteredJobWhoseOnlyAssetWasDeletedRunsItsStoredCopy() throws Exception {
+    Files.writeString(work.resolve("send.yaml"), "assets: lib/send.sh\nscript: sh lib/send.sh\n");
+    Shell.Result run = shell("signalbox job apply send.yaml; rm -r lib; signalbox run send");
+    assertThat(run.output()).contains("sent\n");
+    assertThat(run.exitCode()).isZero();
   }
 
   @Test

@@ -3,7 +3,7 @@ package dev.signalbox.e2e.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CalendarAndMetadataTest {
   @TempDir Path temp;
 
-  private static String cli(ServerProcess server, String command) throws Exception {
+  private static String cli(TestServer server, String command) throws Exception {
     Launcher.Result result = Launcher.run((command + " --server=" + server.address()).split(" "));
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result.out() + result.err();
@@ -36,7 +36,7 @@ class CalendarAndMetadataTest {
             temp.resolve("books.yaml"),
             "schedule: {cron: '0 12 * * *', calendar: h.ics, business-day: 3}\nscript: 'true'");
     String next = "next books --from 2024-01-01 --count 1";
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       writeHoliday("20240101");
       assertThat(cli(server, "job apply " + job)).contains("runs out after 2024");
       writeHoliday("20240501");
@@ -61,7 +61,7 @@ class CalendarAndMetadataTest {
         Files.writeString(
             temp.resolve("load.yaml"), "schedule: 0 " + hour + " * * *\nscript: 'true'");
     String words = "daily at %02d:00 UTC".formatted(hour);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       cli(server, "job apply " + job);
       cli(server, "run load");
       assertThat(cli(server, "job list"))
@@ -81,7 +81,7 @@ class CalendarAndMetadataTest {
             ---
             {name: refunds, owner: bob, tags: finance, script: x}
             """);
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       cli(server, "job apply " + jobs);
       assertThat(cli(server, "job list --tag Finance --tag daily"))
           .contains("orders")

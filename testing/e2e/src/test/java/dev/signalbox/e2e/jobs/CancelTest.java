@@ -7,8 +7,8 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Cancelling what does its best to stay. */
 @Tag("slow")
 class CancelTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   @Test
   void everythingThatATaskForkedIsGone() throws Exception {
@@ -39,7 +39,7 @@ class CancelTest {
         while true; do sleep MARK; done
         """
             .replace("MARK", marker);
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     Job job = server.api().run(Client.script("forks", script).toBuilder().build());
     Await.until("all sleepers are there", () -> sleepers(marker) >= 6);
 

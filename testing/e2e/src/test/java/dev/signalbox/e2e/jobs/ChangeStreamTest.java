@@ -16,7 +16,7 @@ import dev.signalbox.api.v1.WatchChangesRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -46,7 +46,7 @@ class ChangeStreamTest {
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     temp = directory;
-    server = SecuredServer.start(temp.resolve("data"));
+    server = SecuredServer.embedded(temp.resolve("data"));
     api = SignalboxGrpc.newBlockingStub(server.channel(server.admin));
   }
 
@@ -83,7 +83,7 @@ class ChangeStreamTest {
 
   @Test
   void aViewerLearnsOnlyOfItsOwnNamespace() throws Exception {
-    var stream = watch(server.process.address(), server.token("etl-user", "viewer:etl"), 0);
+    var stream = watch(server.node.address(), server.token("etl-user", "viewer:etl"), 0);
     assertThat(stream.next().getIndex()).isPositive();
 
     submit("sales/report");
@@ -103,14 +103,13 @@ class ChangeStreamTest {
   void eventsResumeAfterTheLastIdAndEndWhenTheTokenIsRevoked() throws Exception {
     var token =
         server.auth(server.admin).createToken(SecuredServer.request("tab", "viewer:etl").build());
-    var stream = watch(server.process.address(), server.admin, 0);
+    var stream = watch(server.node.address(), server.admin, 0);
     long before = stream.next().getIndex();
     String run = submit("etl/missed");
     untilSucceeded(stream, run);
     HttpClient http = SecuredServer.httpClient(server.caFile);
     var request =
-        HttpRequest.newBuilder(
-                URI.create("https://" + server.process.httpAddress() + "/v1/changes"))
+        HttpRequest.newBuilder(URI.create("https://" + server.node.httpAddress() + "/v1/changes"))
             .header("Authorization", "Bearer " + token.getToken())
             .header("Last-Event-ID", Long.toString(before));
 
@@ -139,14 +138,15 @@ class ChangeStreamTest {
   @Test
   void anotherServerResumesTheStreamOfOneThatStops() throws Exception {
     Path second = temp.resolve("second");
-    try (ServerProcess other = server.join(second)) {
+    try (TestServer other = server.join(second, "--listen", TestServer.freeAddress())) {
+      other.restartAsProcess();
       var stream = watch(other.address(), server.admin, 0);
       assertThat(stream.next().getReset()).isFalse();
       String seen = submit("etl/seen");
       long index = untilSucceeded(stream, seen).getLast().getIndex();
       String missed = submit("etl/later");
       List<Changes> resumed =
-          untilSucceeded(watch(server.process.address(), server.admin, index), missed);
+          untilSucceeded(watch(server.node.address(), server.admin, index), missed);
 
       assertThat(resumed).noneMatch(Changes::getReset);
       assertThat(resumed.toString()).doesNotContain("etl/seen");

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.Shared;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -17,11 +18,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command line with nothing set up but a directory. */
 @Tag("slow")
 class CommandLineTest {
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
+
   @TempDir Path temp;
 
   @Test
@@ -35,23 +39,27 @@ class CommandLineTest {
 
   @Test
   void pipelineRunsToItsEnd() throws Exception {
-    Launcher.Result result = Launcher.run("run", "--data-dir", data(), "examples/pipeline.yaml");
+    Launcher.Result result =
+        Launcher.run("run", "--server", SHARED.get().address(), "examples/pipeline.yaml");
     assertThat(result.exitCode()).as(result.err()).isZero();
   }
 
   @Test
   void whatOneTaskHandsOnDecidesWhatRunsNext() throws Exception {
     Launcher.Result result =
-        Launcher.run("run", "--data-dir", data(), "examples/storms.yaml", "-p", "wind=8");
+        Launcher.run(
+            "run", "--server", SHARED.get().address(), "examples/storms.yaml", "-p", "wind=8");
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out()).isEqualTo("few   | only 9 stormy days\n");
   }
 
   @Test
   void failedRunIsExitCodeOneAndBadInputIsTwo() throws Exception {
-    assertThat(Launcher.run("run", "--data-dir", data(), "--", "false").exitCode()).isEqualTo(1);
+    assertThat(Launcher.run("run", "--server", SHARED.get().address(), "--", "false").exitCode())
+        .isEqualTo(1);
     Path bad = Files.writeString(temp.resolve("bad.yaml"), "name: x\ntask: {}\n");
-    Launcher.Result result = Launcher.run("run", "--data-dir", data(), bad.toString());
+    Launcher.Result result =
+        Launcher.run("run", "--server", SHARED.get().address(), bad.toString());
     assertThat(result.exitCode()).isEqualTo(2);
     assertThat(result.err()).contains("bad.yaml:2:1").contains("tasks");
     assertThat(Launcher.run("status", "--server", "127.0.0.1:1", "r1").exitCode()).isEqualTo(3);
@@ -123,7 +131,7 @@ class CommandLineTest {
 
   @Test
   void interruptDetachesFromAServerAndASecondOneCancels() throws Exception {
-    try (ServerProcess server = ServerProcess.start(Path.of(data()))) {
+    try (TestServer server = TestServer.embedded(Path.of(data()))) {
       Process left = follow("left", server, "sleep", "1000");
       interrupt(left);
       assertThat(left.waitFor(30, TimeUnit.SECONDS)).isTrue();
@@ -207,7 +215,7 @@ class CommandLineTest {
 
   @Test
   void secondServerOnADirectoryRefusesToStart() throws Exception {
-    try (ServerProcess server = ServerProcess.start(Path.of(data()))) {
+    try (TestServer server = TestServer.spawn(Path.of(data()))) {
       Launcher.Result second =
           Launcher.run(
               "server", "--data-dir", data(), "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0");
@@ -216,7 +224,7 @@ class CommandLineTest {
     }
   }
 
-  private Process follow(String name, ServerProcess server, String... command) throws Exception {
+  private Process follow(String name, TestServer server, String... command) throws Exception {
     List<String> line = new ArrayList<>(List.of("run", "--server", server.address(), "--"));
     line.addAll(List.of(command));
     Process process = start(name, line.toArray(String[]::new));
@@ -232,7 +240,7 @@ class CommandLineTest {
     Shell.signal("INT", process.pid());
   }
 
-  private static String state(ServerProcess server, String run) {
+  private static String state(TestServer server, String run) {
     return server.api().get(GetRequest.newBuilder().setRun(run).build()).getState();
   }
 

@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Scraped;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ControlFlowCommandsTest {
   private Path temp;
-  private ServerProcess server;
+  private TestServer server;
 
   @BeforeAll
   void start(@TempDir Path temp) throws Exception {
     this.temp = temp;
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
   }
 
   @AfterAll
@@ -82,6 +82,7 @@ class ControlFlowCommandsTest {
 
   @Test
   void anApprovalSurvivesARestart() throws Exception {
+    server.restartAsProcess();
     write(
         "release",
         """

@@ -6,7 +6,8 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Datasets and lineage, through the command line. */
 @Tag("slow")
 class DatasetCommandsTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
   private static final String JOBS =
       """
       name: load

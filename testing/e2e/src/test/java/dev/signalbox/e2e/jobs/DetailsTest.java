@@ -39,7 +39,7 @@ import dev.signalbox.api.v1.TaskGraph;
 import dev.signalbox.api.v1.TaskGrid;
 import dev.signalbox.api.v1.VariableServiceGrpc;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,7 +74,7 @@ class DetailsTest {
         after-optional: {needs: [optional], script: ':'}
       """;
 
-  private ServerProcess server;
+  private TestServer server;
   private RunDetailsGrpc.RunDetailsBlockingStub details;
   private JobServiceGrpc.JobServiceBlockingStub jobs;
   private String succeeded;
@@ -84,7 +84,7 @@ class DetailsTest {
   void start(@TempDir Path temp) throws Exception {
     String config = "datasources: {warehouse: {url: 'postgres://db.invalid/sales'}}";
     Path file = Files.writeString(temp.resolve("config.yaml"), config);
-    server = ServerProcess.start(temp.resolve("data"), "--config", file.toString());
+    server = TestServer.embedded(temp.resolve("data"), "--config", file.toString());
     details = server.stub(RunDetailsGrpc::newBlockingStub);
     jobs = server.stub(JobServiceGrpc::newBlockingStub);
     apply(document("inner", "tasks: {copy: {for-each: [x, y], script: ':'}}"));

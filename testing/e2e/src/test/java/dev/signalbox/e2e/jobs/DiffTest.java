@@ -2,9 +2,9 @@ package dev.signalbox.e2e.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -23,13 +23,13 @@ class DiffTest {
         temp.resolve("1.yaml"), job("python:3.12", "all-succeeded", "tasks.a.n > 1", "days"));
     Files.writeString(
         temp.resolve("2.yaml"), job("python:3.13", "all-done", "tasks.a.n > 2", "shops"));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       String script =
           """
           set -e; cd "$0"; export SIGNALBOX_SERVER=%s; sb=%s
           $sb submit 1.yaml; $sb submit 2.yaml; $sb diff r1 r2 --json
           """
-              .formatted(server.address(), Launcher.path());
+              .formatted(server.address(), CliScript.path());
       Shell.Result result = Shell.run(script, temp.toString());
 
       assertThat(result.output().replace('"', '\''))

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The jobs that these pages show are run as they stand there. */
 @Tag("slow")
 class DocumentedJobsRunTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   private static final Pattern JOB = Pattern.compile("(?ms)^```yaml\\n(.*?)^```$");
 
@@ -46,7 +47,7 @@ class DocumentedJobsRunTest {
     prices.start();
     String url = "http://127.0.0.1:" + prices.getAddress().getPort() + "/";
     try {
-      ServerProcess server = SHARED.get();
+      TestServer server = SHARED.get();
       for (String page :
           List.of(
               "graphs",
@@ -92,7 +93,7 @@ class DocumentedJobsRunTest {
       assertThat(file.lookingAt()).isTrue();
       Files.writeString(jobs.resolve(file.group(1)), job.group(1));
     }
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       String address = server.address();
       Launcher.Result apply = Launcher.run("job", "apply", "--server", address, jobs.toString());
       assertThat(apply.exitCode()).as(apply.err()).isZero();
@@ -143,12 +144,12 @@ class DocumentedJobsRunTest {
         .lines()
         .filter(line -> line.startsWith("$ "))
         .forEach(line -> script.append(line.substring(2).replace("bin/", "")).append('\n'));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       Shell.Result result =
           Shell.run(
               script.toString(),
               jobs.toString(),
-              Launcher.root().resolve("bin").toString(),
+              CliScript.directory().toString(),
               server.address());
       assertThat(result.exitCode()).as(result.output()).isZero();
       assertThat(result.output())

@@ -2,9 +2,10 @@ package dev.signalbox.e2e.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ExampleJobsTest {
   @TempDir Path temp;
-  private ServerProcess server;
+  private TestServer server;
   private Path jobs;
 
   @BeforeEach
   void start() throws Exception {
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
     Path examples = Launcher.root().resolve("examples");
     jobs = Files.createDirectories(temp.resolve("work/jobs"));
     for (Path file : files(examples.resolve("jobs"))) {
@@ -48,7 +49,7 @@ class ExampleJobsTest {
   private Shell.Result signalbox(String arguments) throws Exception {
     String line =
         "cd \"$0\"; SIGNALBOX_SERVER=%s %s %s"
-            .formatted(server.address(), Launcher.path(), arguments);
+            .formatted(server.address(), CliScript.path(), arguments);
     return Shell.run(line, temp.resolve("work").toString());
   }
 

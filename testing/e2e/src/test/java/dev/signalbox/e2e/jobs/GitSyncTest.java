@@ -20,6 +20,7 @@ import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.GitServer;
 import dev.signalbox.e2e.support.SecuredServer;
+import dev.signalbox.e2e.support.Shared;
 import dev.signalbox.e2e.support.Shell;
 import io.grpc.Channel;
 import java.nio.file.Files;
@@ -27,19 +28,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Git syncs on a secured server. Each test has its own namespace, editor and repository. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GitSyncTest {
+  @RegisterExtension static final Shared<SecuredServer> SHARED = Shared.securedServer();
+
   private static final String SYNC = "sync-shop-jobs";
 
   private SecuredServer server;
@@ -47,26 +48,17 @@ class GitSyncTest {
   private String namespace;
   private String editor;
   private Channel channel;
-  private int tests;
 
   @BeforeAll
-  void start(@TempDir Path temp) throws Exception {
+  static void needsGit() throws Exception {
     Shell.assumeInstalled("git");
-    server = SecuredServer.start(temp.resolve("data"));
-    channel = server.channel(server.admin);
-  }
-
-  @AfterAll
-  void stop() throws Exception {
-    if (server != null) {
-      server.close();
-    }
   }
 
   @BeforeEach
   void createRepository(@TempDir Path temp) throws Exception {
-    tests++;
-    namespace = "team" + tests;
+    server = SHARED.get();
+    channel = server.channel(server.admin);
+    namespace = SHARED.namespace("team");
     editor = server.token(namespace, "editor:" + namespace);
     git = new GitServer(temp);
     git.push("mkdir jobs; echo 'script: exit 1' >jobs/a.yaml; echo 'script: echo' >jobs/b.yaml");

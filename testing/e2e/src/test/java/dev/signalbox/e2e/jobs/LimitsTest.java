@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.StatusRuntimeException;
 import java.lang.reflect.Field;
 import java.net.URI;
@@ -66,7 +66,7 @@ class LimitsTest {
   @Timeout(120)
   void eachIsTakenUpToItsLastByteAndNothingAfterwardsSuffers() throws Exception {
     assertThat(bounds()).as("bounds that are tried").isEqualTo(BY_BOUND.keySet());
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"));
+    try (TestServer server = TestServer.spawn(temp.resolve("data"));
         HttpClient http = HttpClient.newHttpClient()) {
       URI runs = URI.create("http://" + server.httpAddress() + "/v1/runs");
       for (Map.Entry<String, Filled> bound : BY_BOUND.entrySet()) {
@@ -124,7 +124,7 @@ class LimitsTest {
   }
 
   /** The refusal, or an empty text. */
-  private static String overGrpc(ServerProcess server, RunRequest request) {
+  private static String overGrpc(TestServer server, RunRequest request) {
     try {
       return server.api().run(request).getToken().isEmpty() ? "no token" : "";
     } catch (StatusRuntimeException e) {

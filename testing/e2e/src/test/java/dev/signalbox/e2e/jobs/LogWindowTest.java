@@ -15,7 +15,8 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.io.IOException;
 import java.net.URI;
@@ -31,42 +32,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Log windows, results and {@code logs --tail --grep} in a cluster of three servers. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LogWindowTest {
+  @RegisterExtension static final Shared<ThreeServers> SHARED = Shared.cluster();
+
   private static final String BROWSER_ACCEPT =
       "text/html,application/xhtml+xml,application/xml;q=0.9,image/avif,image/webp,*/*;q=0.8";
 
   private Path temp;
   private ThreeServers cluster;
 
-  @BeforeAll
-  void start(@TempDir Path directory) throws Exception {
+  @BeforeEach
+  void connect(@TempDir Path directory) throws Exception {
     temp = directory;
-    cluster = ThreeServers.start(directory);
+    cluster = SHARED.get();
     // Until then, a new server copies every output, and these tests need one without a copy.
-    for (ServerProcess server : cluster.all()) {
+    for (TestServer server : cluster.all()) {
       Await.until(
           "the earlier runs are copied",
           () -> !Files.exists(server.dataDir().resolve("history.gap")));
     }
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    cluster.close();
   }
 
   private String submit(RunRequest request) {
@@ -76,27 +72,27 @@ class LogWindowTest {
   private String finished(RunRequest request) throws Exception {
     GetRequest run = GetRequest.newBuilder().setRun(submit(request)).build();
     // If the leader is killed first, a follower takes the attempt as running until the election.
-    for (ServerProcess server : cluster.all()) {
+    for (TestServer server : cluster.all()) {
       Await.until("the run's end", () -> server.api().get(run).hasEndTime());
     }
     return run.getRun();
   }
 
-  private static Path file(ServerProcess server, String store, String run, String suffix) {
+  private static Path file(TestServer server, String store, String run, String suffix) {
     return server.dataDir().resolve(store + "/0/" + run.substring(1) + "-0-1." + suffix);
   }
 
-  private List<ServerProcess> servers(String run, boolean holders) {
+  private List<TestServer> servers(String run, boolean holders) {
     return cluster.all().stream()
         .filter(server -> Files.exists(file(server, "output", run, "frames")) == holders)
         .toList();
   }
 
-  private static OutputServiceGrpc.OutputServiceBlockingStub outputs(ServerProcess server) {
+  private static OutputServiceGrpc.OutputServiceBlockingStub outputs(TestServer server) {
     return server.stub(OutputServiceGrpc::newBlockingStub);
   }
 
-  private static LogWindow read(ServerProcess server, ReadLogRequest.Builder request) {
+  private static LogWindow read(TestServer server, ReadLogRequest.Builder request) {
     return outputs(server).readLog(request.build());
   }
 
@@ -104,13 +100,13 @@ class LogWindowTest {
     return ReadLogRequest.newBuilder().setRun(run);
   }
 
-  private static List<Result> results(ServerProcess server, String run) {
+  private static List<Result> results(TestServer server, String run) {
     return outputs(server)
         .listResults(ListResultsRequest.newBuilder().setRun(run).build())
         .getResultsList();
   }
 
-  private static HttpResponse<String> get(ServerProcess server, String path) throws Exception {
+  private static HttpResponse<String> get(TestServer server, String path) throws Exception {
     URI uri = URI.create("http://" + server.httpAddress() + "/v1/runs/" + path);
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(
@@ -132,17 +128,17 @@ class LogWindowTest {
   @Test
   void everyServerGivesTheSameWindowWithoutCopyingTheLog() throws Exception {
     String run = finished(Client.script("large", "seq 200000"));
-    for (ServerProcess holder : servers(run, true)) {
+    for (TestServer holder : servers(run, true)) {
       Await.until("the index", () -> Files.exists(file(holder, "output", run, "index")));
     }
-    ServerProcess other = servers(run, false).getFirst();
+    TestServer other = servers(run, false).getFirst();
 
     LogWindow tail = read(other, log(run).setLimit(2));
 
     assertThat(tail.getLinesList()).extracting(Line::getText).containsExactly("199999", "200000");
     assertThat(tail.getLines(1).getNumber()).isEqualTo(200_000);
     assertThat(tail.getComplete() && tail.getAtEnd()).isTrue();
-    for (ServerProcess server : cluster.all()) {
+    for (TestServer server : cluster.all()) {
       assertThat(read(server, log(run).setLimit(2))).isEqualTo(tail);
     }
     assertThat(get(other, run + "/lines?search=123456&from=start").body()).contains("\"123456\"");
@@ -155,7 +151,7 @@ class LogWindowTest {
     String script = "printf 50; " + waitFor("line") + "echo 0; " + waitFor("end");
     String run = submit(Client.script("slow", script));
     Await.until("output", () -> !servers(run, true).isEmpty());
-    ServerProcess other = servers(run, false).getFirst();
+    TestServer other = servers(run, false).getFirst();
     var waiting = log(run).setWaitSeconds(60);
     LogWindow pending = read(other, waiting.setFrom("start"));
     assertThat(pending.getPendingList()).extracting(Line::getText).containsExactly("50");
@@ -208,7 +204,7 @@ class LogWindowTest {
         select error('broken') from range(1);
         """;
     String run = finished(Client.sql("results", sql, ""));
-    ServerProcess other = servers(run, false).getFirst();
+    TestServer other = servers(run, false).getFirst();
     List<Result> results = results(other, run);
     assertThat(results).extracting(Result::getRowCount).containsExactly(1L, 200_000L, 0L);
     assertThat(results.get(2).getEnd().getError()).contains("broken");
@@ -229,7 +225,7 @@ class LogWindowTest {
         .isEqualTo(200_001);
 
     // Damage that the index does not show is found while the file is being sent.
-    ServerProcess holder = servers(run, true).getFirst();
+    TestServer holder = servers(run, true).getFirst();
     try (var file =
         FileChannel.open(file(holder, "output", run, "frames"), StandardOpenOption.WRITE)) {
       file.write(ByteBuffer.wrap(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1}), file.size() / 2);
@@ -287,7 +283,7 @@ class LogWindowTest {
   @Test
   void lostOutputIsReportedAndIsNotAnEmptyLog() throws Exception {
     String run = finished(Client.script("lost", "echo hello"));
-    for (ServerProcess holder : servers(run, true)) {
+    for (TestServer holder : servers(run, true)) {
       Files.delete(file(holder, "output", run, "frames"));
     }
 
@@ -302,9 +298,10 @@ class LogWindowTest {
   @Order(Integer.MAX_VALUE)
   void secondCopyIsReadWhenAServerDiesAndWithoutOneTheCallFails() throws Exception {
     String run = finished(Client.script("away", "echo hello"));
-    List<ServerProcess> holders = servers(run, true);
-    ServerProcess other = servers(run, false).getFirst();
+    List<TestServer> holders = servers(run, true);
+    TestServer other = servers(run, false).getFirst();
 
+    holders.getFirst().restartAsProcess();
     holders.getFirst().kill();
     assertThat(read(other, log(run)).getLines(0).getText()).isEqualTo("hello");
 

@@ -7,10 +7,11 @@ import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.WatchChangesRequest;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,7 @@ class NotesTest {
   @Test
   void aNoteIsInBackupsAndExpiresWithItsRun() throws Exception {
     String backup = temp.resolve("backup").toString();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = new ClusterClient(server.address(), temp);
       Files.writeString(
           temp.resolve("kept.yaml"),
@@ -38,7 +39,7 @@ class NotesTest {
       assertThat(
               Shell.run(
                       "printf 'asked for more\\nsecond line\\n' | \"$0\" note kept - --server \"$1\"",
-                      Launcher.path().toString(),
+                      CliScript.path().toString(),
                       server.address())
                   .output())
           .endsWith(" to r1\n");
@@ -50,7 +51,7 @@ class NotesTest {
     Path restored = temp.resolve("restored");
     assertThat(Launcher.run("restore", backup, "--data-dir", restored.toString()).exitCode())
         .isZero();
-    try (ServerProcess server = ServerProcess.start(restored, "--retention=4s")) {
+    try (TestServer server = TestServer.embedded(restored, "--retention=4s")) {
       ClusterClient cli = new ClusterClient(server.address(), temp);
       assertThat(cli.succeeds("status", "r1")).contains("  asked for more\n  second line\n");
       var changes = server.stub(ChangeServiceGrpc::newBlockingStub);
@@ -64,7 +65,7 @@ class NotesTest {
     }
   }
 
-  private static void fail(ServerProcess server) throws Exception {
+  private static void fail(TestServer server) throws Exception {
     String run = server.api().run(RunRequest.newBuilder().setJob("kept").build()).getId();
     Await.until(
         run + " ends",

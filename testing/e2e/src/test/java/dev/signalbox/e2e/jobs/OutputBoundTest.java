@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class OutputBoundTest {
   @Test
   @Timeout(1200)
   void outputIsCutAndSaysSoWhileDiskAndMemoryStayBounded() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--output.max", "4MiB")) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), "--output.max", "4MiB")) {
       String script = "yes | head -c " + GIGABYTES + "000000000\n";
       Job job = server.api().run(Client.script("yes", script));
 

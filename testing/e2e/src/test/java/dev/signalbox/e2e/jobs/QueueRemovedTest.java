@@ -7,7 +7,7 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class QueueRemovedTest {
 
   @TempDir Path temp;
 
-  private static Job submit(ServerProcess server, String script) {
+  private static Job submit(TestServer server, String script) {
     RunRequest.Builder request = Client.script("job", script).toBuilder();
     request.getSpecBuilder().setQueue("etl");
     return server.api().run(request.build());
@@ -31,11 +31,11 @@ class QueueRemovedTest {
     Path dataDir = temp.resolve("data");
     Job first;
     Job second;
-    try (ServerProcess server = ServerProcess.start(dataDir, QUEUE, "1")) {
+    try (TestServer server = TestServer.embedded(dataDir, QUEUE, "1")) {
       first = submit(server, "sleep 2");
       second = submit(server, "echo late");
     }
-    try (ServerProcess server = ServerProcess.start(dataDir)) {
+    try (TestServer server = TestServer.embedded(dataDir)) {
       assertThat(Client.fetchAll(server, first.getToken()).last().getJobStatus().getCode())
           .isEqualTo(JobStatus.Code.SUCCEEDED);
       JobStatus waiting =
@@ -43,7 +43,7 @@ class QueueRemovedTest {
       assertThat(waiting.getCode()).isEqualTo(JobStatus.Code.PENDING);
       assertThat(waiting.getMessage()).contains("\"etl\"", "signalbox queue set etl");
     }
-    try (ServerProcess server = ServerProcess.start(dataDir, QUEUE, "1")) {
+    try (TestServer server = TestServer.embedded(dataDir, QUEUE, "1")) {
       Client.Fetched fetched = Client.fetchAll(server, second.getToken());
       assertThat(fetched.last().getJobStatus().getCode()).isEqualTo(JobStatus.Code.SUCCEEDED);
       assertThat(fetched.lines()).containsExactly("late");

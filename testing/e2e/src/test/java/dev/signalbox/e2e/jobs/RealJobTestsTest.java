@@ -119,6 +119,7 @@ class RealJobTestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TERM", "KILL"})
+  @Tag("exhaustive")
   void aSignalLeavesNothingBehind(String signal) throws Exception {
     Process command =
         start(

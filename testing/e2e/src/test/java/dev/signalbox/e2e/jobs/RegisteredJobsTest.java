@@ -2,9 +2,10 @@ package dev.signalbox.e2e.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,11 +22,11 @@ class RegisteredJobsTest {
   private static final Pattern SHELL = Pattern.compile("(?ms)^```sh\\n(.*?)^```$");
 
   @TempDir Path temp;
-  private ServerProcess server;
+  private TestServer server;
 
   @BeforeEach
   void start() throws Exception {
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
   }
 
   @AfterEach
@@ -37,7 +38,7 @@ class RegisteredJobsTest {
   private Shell.Result shell(String lines) throws Exception {
     String prepared =
         "cd \"$0\"; export SIGNALBOX_SERVER=%s; signalbox() { %s \"$@\"; }\n%s"
-            .formatted(server.address(), Launcher.path(), lines);
+            .formatted(server.address(), CliScript.path(), lines);
     return Shell.run(
         prepared.replace("localhost:7080", server.httpAddress()), temp.resolve("work").toString());
   }
@@ -114,6 +115,7 @@ class RegisteredJobsTest {
 
   @Test
   void jobsOutliveTheServer() throws Exception {
+    server.restartAsProcess();
     Path work = Files.createDirectories(temp.resolve("work"));
     Files.writeString(work.resolve("a.yaml"), "script: echo one\n");
     assertThat(shell("signalbox job apply a.yaml").output()).contains("+ a: new");

@@ -12,7 +12,8 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Fixing a failed run and continuing it, through the command line. */
 @Tag("slow")
 class RepairTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   private static final String FROM = "--from=2020-01-01";
   private static final String TO = "--to=2022-06-01";

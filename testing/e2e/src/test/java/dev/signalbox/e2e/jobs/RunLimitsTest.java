@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,19 +20,19 @@ import org.junit.jupiter.api.io.TempDir;
 class RunLimitsTest {
   @TempDir Path temp;
 
-  private static Launcher.Result run(ServerProcess server, String... arguments) throws Exception {
+  private static Launcher.Result run(TestServer server, String... arguments) throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(1, List.of("--server", server.address()));
     return Launcher.run(all.toArray(String[]::new));
   }
 
-  private static void submit(ServerProcess server, String script) {
+  private static void submit(TestServer server, String script) {
     RunRequest.Builder request = Client.script("job", script).toBuilder();
     request.getSpecBuilder().setQueue("etl");
     server.api().run(request.build());
   }
 
-  private static Launcher.Result queue(ServerProcess server, String action, String... arguments)
+  private static Launcher.Result queue(TestServer server, String action, String... arguments)
       throws Exception {
     List<String> all = new ArrayList<>(List.of("queue", action, "--server", server.address()));
     all.addAll(List.of(arguments));
@@ -42,7 +42,7 @@ class RunLimitsTest {
   @Test
   void aQueueIsMadeFilledKeptAndDeleted() throws Exception {
     Path data = temp.resolve("data");
-    try (ServerProcess server = ServerProcess.start(data, "--queues.etl.concurrency", "9")) {
+    try (TestServer server = TestServer.embedded(data, "--queues.etl.concurrency", "9")) {
       assertThat(queue(server, "set", "etl", "--concurrency", "1").out())
           .isEqualTo("etl has concurrency limit 1\n");
       submit(server, "sleep 600");
@@ -52,7 +52,7 @@ class RunLimitsTest {
       assertThat(refused.exitCode()).isNotZero();
       assertThat(refused.err()).contains("SB-QUEUE-409");
     }
-    try (ServerProcess server = ServerProcess.start(data, "--queues.etl.concurrency", "9")) {
+    try (TestServer server = TestServer.embedded(data, "--queues.etl.concurrency", "9")) {
       assertThat(list(server)).containsPattern("etl +1 +1 +1\n");
       assertThat(run(server, "cancel", "--wait", "r1").exitCode()).isIn(0, 4);
       assertThat(run(server, "status", "--wait", "r2").out()).contains("SUCCEEDED");
@@ -60,7 +60,7 @@ class RunLimitsTest {
     }
   }
 
-  private static String list(ServerProcess server) throws Exception {
+  private static String list(TestServer server) throws Exception {
     return queue(server, "list").out();
   }
 
@@ -78,7 +78,7 @@ class RunLimitsTest {
           until [ -e "%s/$SIGNALBOX_PARAM_customer" ]; do sleep 0.1; done
         """
             .formatted(temp));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       run(server, "submit", file.toString());
       run(server, "submit", file.toString());
       run(server, "submit", "-p", "customer=other", file.toString());

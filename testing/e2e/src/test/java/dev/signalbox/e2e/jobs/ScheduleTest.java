@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ class ScheduleTest {
     Path job = temp.resolve("beat.yaml");
     Files.writeString(
         job, "schedule: {every: 1s}\nscript: echo $SIGNALBOX_PARAM_tick >> " + witness + "\n");
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       Launcher.Result applied =
           Launcher.run("job", "apply", job.toString(), "--server", server.address());
       assertThat(applied.exitCode()).as(applied.err()).isZero();
@@ -59,7 +59,7 @@ class ScheduleTest {
     Files.writeString(
         jobs.resolve("report.yaml"),
         "schedule: {every: 3s}\nafter: orders\nscript: echo ran >> " + witness + "\n");
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       String to = "--server=" + server.address();
       Launcher.Result applied = Launcher.run("job", "apply", jobs.toString(), to);
       assertThat(applied.exitCode()).as(applied.err()).isZero();
@@ -74,13 +74,14 @@ class ScheduleTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void aBackfillRunsEachPastTimeOnceAcrossAKill() throws Exception {
     Path witness = temp.resolve("witness");
     Path job = temp.resolve("daily.yaml");
     Files.writeString(
         job,
         "schedule: '@daily'\nscript: sleep 0.2; echo $SIGNALBOX_PARAM_tick >> " + witness + "\n");
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       String to = "--server=" + server.address();
       assertThat(Launcher.run("job", "apply", job.toString(), to).exitCode()).isZero();
       Launcher.Result begun =

@@ -3,7 +3,8 @@ package dev.signalbox.e2e.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Typed values on their way between real programs, DuckDB and the file system. */
 @Tag("slow")
 class TypedValuesTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   @TempDir Path temp;
 

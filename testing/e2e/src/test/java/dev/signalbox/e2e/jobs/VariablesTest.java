@@ -2,9 +2,10 @@ package dev.signalbox.e2e.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,11 +22,11 @@ class VariablesTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(sh|yaml)\\n(.*?)^```$");
 
   @TempDir Path temp;
-  private ServerProcess server;
+  private TestServer server;
 
   @BeforeEach
   void start() throws Exception {
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
   }
 
   @AfterEach
@@ -36,7 +37,7 @@ class VariablesTest {
   private Shell.Result shell(String lines) throws Exception {
     String prepared =
         "cd \"$0\"; export SIGNALBOX_SERVER=%s; signalbox() { %s \"$@\"; }\n%s"
-            .formatted(server.address(), Launcher.path(), lines);
+            .formatted(server.address(), CliScript.path(), lines);
     return Shell.run(prepared, temp.toString());
   }
 

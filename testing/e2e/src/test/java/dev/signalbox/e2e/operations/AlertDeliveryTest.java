@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -68,9 +68,9 @@ class AlertDeliveryTest {
     }
   }
 
-  private ServerProcess server() throws Exception {
+  private TestServer server() throws Exception {
     Path secret = Files.writeString(temp.resolve("secret"), "s3cret\n");
-    return ServerProcess.start(
+    return TestServer.embedded(
         temp.resolve("data"),
         "--alerts.ops.url=http://127.0.0.1:" + receiver.getAddress().getPort() + "/hook",
         "--alerts.ops.secret=file:" + secret,
@@ -78,12 +78,12 @@ class AlertDeliveryTest {
         "--alerts.ops.every=1s");
   }
 
-  private void apply(ServerProcess server, String name, String script) throws Exception {
+  private void apply(TestServer server, String name, String script) throws Exception {
     Path file = Files.writeString(temp.resolve(name + ".yaml"), "alerts: ops\nscript: " + script);
     signalbox(server, 0, "job", "apply", file.toString());
   }
 
-  private static String signalbox(ServerProcess server, int exitCode, String... words)
+  private static String signalbox(TestServer server, int exitCode, String... words)
       throws Exception {
     List<String> all = new ArrayList<>(List.of(words));
     all.addAll(List.of("--server", server.address()));
@@ -99,7 +99,8 @@ class AlertDeliveryTest {
   @Test
   void aMessageOutlivesItsServerAndAReceiverThatIsDown() throws Exception {
     answer = 503;
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
+      server.restartAsProcess();
       apply(server, "nightly", "\"echo no such table >&2; exit 3\"");
       signalbox(server, 1, "run", "nightly");
       Await.until("a first attempt", () -> !messages.isEmpty());
@@ -131,7 +132,7 @@ class AlertDeliveryTest {
   @Test
   void aRejectedMessageIsDroppedVisibly() throws Exception {
     answer = 400;
-    try (ServerProcess server = server();
+    try (TestServer server = server();
         HttpClient http = HttpClient.newHttpClient()) {
       apply(server, "nightly", "exit 3");
       signalbox(server, 1, "run", "nightly");
@@ -170,8 +171,8 @@ class AlertDeliveryTest {
             .replace("env:SLACK_URL", "file:" + slack);
     Path file = Files.writeString(temp.resolve("server.yaml"), config);
     Path job = Files.writeString(temp.resolve("nightly.yaml"), blocks.get(1));
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--config", file.toString())) {
+    try (TestServer server =
+        TestServer.embedded(temp.resolve("data"), "--config", file.toString())) {
       signalbox(server, 0, "job", "apply", job.toString());
       for (String line : blocks.get(2).lines().toList()) {
         String[] words = line.replaceAll(" *#.*", "").split(" ", -1);
@@ -184,7 +185,7 @@ class AlertDeliveryTest {
 
   @Test
   void aTestSaysWhatTheReceiverAnswered() throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       assertThat(signalbox(server, 0, "alerts", "test", "ops")).isEqualTo("delivered: HTTP 200\n");
       answer = 403;
       assertThat(signalbox(server, 1, "alerts", "test", "ops"))

@@ -8,11 +8,12 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 public class BackupTest {
   @TempDir Path temp;
 
-  private static Client.Fetched finished(ServerProcess server, RunRequest request)
-      throws Exception {
+  private static Client.Fetched finished(TestServer server, RunRequest request) throws Exception {
     Client.Fetched run = Client.fetchAll(server, server.api().run(request).getToken());
     assertThat(run.end()).isEqualTo("SUCCEEDED");
     return run;
@@ -41,7 +41,7 @@ public class BackupTest {
     return request.build();
   }
 
-  private static Job running(ServerProcess server, RunRequest request) throws Exception {
+  private static Job running(TestServer server, RunRequest request) throws Exception {
     Job job = server.api().run(request);
     GetRequest run = GetRequest.newBuilder().setRun(job.getId()).build();
     Await.until("it runs", () -> server.api().status(run).getCode() == JobStatus.Code.RUNNING);
@@ -60,8 +60,8 @@ public class BackupTest {
     Job interrupted;
     Job queued;
     Job later;
-    try (ThreeServers servers = ThreeServers.start(temp)) {
-      ServerProcess second = servers.get(1);
+    try (ThreeServers servers = ThreeServers.spawnFirst(temp)) {
+      TestServer second = servers.get(1);
       ClusterClient cli = ClusterClient.of(second);
       awaitThreeVoters(second);
       finished(second, Client.sql("load", "create table t as select 42 as n", "default"));
@@ -71,7 +71,7 @@ public class BackupTest {
       Path secret = Files.writeString(temp.resolve("secret"), "hunter2");
       Shell.run(
           "\"$0\" secret set pw --server \"$1\" <\"$2\"",
-          Launcher.path().toString(),
+          CliScript.path().toString(),
           second.address(),
           secret.toString());
       interrupted = running(second, Client.command("long", "sleep", "600"));
@@ -87,8 +87,8 @@ public class BackupTest {
     Launcher.Result restored = restore(file, dataDir);
     assertThat(restored.out()).as(restored.err()).contains("Restored 3 finished runs");
 
-    try (ServerProcess first = ServerProcess.start(dataDir, "--worker.labels", "new-machine");
-        ServerProcess joined = ServerProcess.start(temp.resolve("d"), "--join", first.address())) {
+    try (TestServer first = TestServer.embedded(dataDir, "--worker.labels", "new-machine");
+        TestServer joined = TestServer.embedded(temp.resolve("d"), "--join", first.address())) {
       assertThat(Client.fetchAll(joined, elsewhere.getToken()).lines()).hasSize(200_000);
       assertThat(Client.fetchAll(joined, interrupted.getToken()).end()).startsWith("FAILED");
       assertThat(Client.fetchAll(joined, queued.getToken()).lines()).containsExactly("queued");
@@ -112,7 +112,7 @@ public class BackupTest {
 
   @Test
   void aBackupThatIsAbandonedWhileItWaitsBlocksNoOther() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       ClusterClient cli = ClusterClient.of(server);
       holdDefaultDatabase(cli, temp);
       String file = temp.resolve("b").toString();
@@ -135,7 +135,7 @@ public class BackupTest {
     Path file = temp.resolve("b");
     Job sql;
     Job interrupted;
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       sql = server.api().run(Client.sql("one", "select 1", "default"));
       Client.fetchAll(server, sql.getToken());
       interrupted = running(server, Client.script("long", "echo begin; sleep 600"));
@@ -149,7 +149,7 @@ public class BackupTest {
     }
     Path dataDir = temp.resolve("restored");
     assertThat(restore(file, dataDir).out()).contains("no logs or results", "no default database");
-    try (ServerProcess server = ServerProcess.start(dataDir)) {
+    try (TestServer server = TestServer.embedded(dataDir)) {
       ClusterClient cli = ClusterClient.of(server);
       for (Launcher.Result result :
           List.of(
@@ -186,7 +186,7 @@ public class BackupTest {
     assertThat(
             Shell.run(
                     "head -c -1 \"$1\" | \"$0\" restore - --data-dir \"$2\"",
-                    Launcher.path().toString(),
+                    CliScript.path().toString(),
                     file.toString(),
                     piped.toString())
                 .output())
@@ -197,8 +197,8 @@ public class BackupTest {
   @Test
   @Tag("long")
   void aSurvivorOfTwoLostDisksBecomesANewCluster() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp)) {
-      ServerProcess survivor = servers.get(2);
+    try (ThreeServers servers = ThreeServers.spawn(temp)) {
+      TestServer survivor = servers.get(2);
       awaitThreeVoters(survivor);
       Job done = survivor.api().run(on("worker=" + ClusterClient.id(survivor), "echo done"));
       Client.fetchAll(survivor, done.getToken());
@@ -218,8 +218,8 @@ public class BackupTest {
           Launcher.run("cluster", "recover", "--data-dir", dataDir, "--confirm");
       assertThat(recovered.exitCode()).as(recovered.err()).isZero();
       survivor.restart();
-      try (ServerProcess _ = ServerProcess.start(temp.resolve("d"), "--join", survivor.address());
-          ServerProcess e = ServerProcess.start(temp.resolve("e"), "--join", survivor.address())) {
+      try (TestServer _ = TestServer.spawn(temp.resolve("d"), "--join", survivor.address());
+          TestServer e = TestServer.spawn(temp.resolve("e"), "--join", survivor.address())) {
         awaitThreeVoters(e);
         survivor.kill();
         assertThat(Client.fetchAll(e, done.getToken()).lines()).containsExactly("done");
@@ -233,13 +233,13 @@ public class BackupTest {
     Path original = temp.resolve("original");
     Path copy = temp.resolve("copy");
     Job lost;
-    try (ServerProcess server = ServerProcess.start(original)) {
+    try (TestServer server = TestServer.embedded(original)) {
       server.stop();
       Shell.run("cp -a \"$0\" \"$1\"", original.toString(), copy.toString());
       server.restart();
       lost = server.api().run(Client.command("lost", "false"));
     }
-    try (ServerProcess server = ServerProcess.start(copy)) {
+    try (TestServer server = TestServer.embedded(copy)) {
       Job other = running(server, Client.script("other", "echo other; sleep 600"));
       assertThat(other.getId()).isEqualTo(lost.getId());
       // The log must be at least as long as when the token was issued.

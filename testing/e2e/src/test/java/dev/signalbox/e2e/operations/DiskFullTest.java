@@ -13,8 +13,8 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.SmallDisk;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ class DiskFullTest {
 
   @Test
   void submissionsAreRefusedAndRunningWorkGoesOnWhenThereIsRoomAgain() throws Exception {
-    try (ServerProcess server = ServerProcess.start(disk.root().resolve("data"))) {
+    try (TestServer server = TestServer.spawn(disk.root().resolve("data"))) {
       String script = "for i in $(seq 1 100); do echo line $i; sleep 0.1; done";
       Job running = server.api().run(Client.script("running", script));
       Await.until("the script runs", this::scriptRuns);
@@ -73,7 +73,7 @@ class DiskFullTest {
   /** They may be what fills it, and then nothing else makes room. */
   @Test
   void tasksAreEndedByTheirTimeoutAndByACancellationWhileTheDiskIsFull() throws Exception {
-    try (ServerProcess server = ServerProcess.start(disk.root().resolve("data"))) {
+    try (TestServer server = TestServer.spawn(disk.root().resolve("data"))) {
       RunRequest.Builder late = Client.script("late", "sleep 1000").toBuilder();
       late.getSpecBuilder().setTimeout(Duration.newBuilder().setSeconds(2));
       Job cancelled = server.api().run(Client.script("cancelled", "sleep 1000"));
@@ -101,7 +101,7 @@ class DiskFullTest {
     }
   }
 
-  private static JobStatus end(ServerProcess server, Job job) throws Exception {
+  private static JobStatus end(TestServer server, Job job) throws Exception {
     return Client.fetchAll(server, job.getToken()).last().getJobStatus();
   }
 
@@ -116,7 +116,7 @@ class DiskFullTest {
     assertThat(refused.err()).contains("SB-DISK-507: the disk of " + data + " is full");
     disk.free();
 
-    try (ServerProcess server = ServerProcess.start(data)) {
+    try (TestServer server = TestServer.spawn(data)) {
       assertThat(accepted(server)).isTrue();
     }
   }
@@ -128,7 +128,7 @@ class DiskFullTest {
         .anyMatch(process -> process.info().commandLine().orElse("").contains(file));
   }
 
-  private static boolean accepted(ServerProcess server) throws Exception {
+  private static boolean accepted(TestServer server) throws Exception {
     try {
       Job job = server.api().run(Client.command("after", "true"));
       return Client.fetchAll(server, job.getToken()).last().getJobStatus().getCode()

@@ -12,8 +12,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class DoctorClusterTest {
   private static final String PASSWORD = "SECRET4711";
   private static final int PATIENT_S = 60;
 
-  private final List<ServerProcess> others = new ArrayList<>();
+  private final List<TestServer> others = new ArrayList<>();
   private SecuredServer first;
   private Path password;
 
@@ -52,7 +52,7 @@ class DoctorClusterTest {
     };
     first =
         SecuredServer.secureWithoutPolicy(
-            ServerProcess.start(DoctorMachineTest.withDrivers(temp.resolve("a")), arguments));
+            TestServer.spawn(DoctorMachineTest.withDrivers(temp.resolve("a")), arguments));
     for (String name : List.of("b", "c")) {
       others.add(first.join(DoctorMachineTest.withDrivers(temp.resolve(name)), arguments));
     }
@@ -60,7 +60,7 @@ class DoctorClusterTest {
 
   @AfterAll
   void stop() throws Exception {
-    for (ServerProcess server : others) {
+    for (TestServer server : others) {
       server.process().destroyForcibly().onExit().join();
       server.close();
       server.killKeeper();
@@ -68,7 +68,7 @@ class DoctorClusterTest {
     first.close();
   }
 
-  private static String id(ServerProcess server) throws IOException {
+  private static String id(TestServer server) throws IOException {
     return Files.readString(server.dataDir().resolve("member")).strip();
   }
 
@@ -141,7 +141,7 @@ class DoctorClusterTest {
             .findFirst()
             .orElseThrow();
     long pid = Long.parseLong(line.replaceAll(".* pid ([0-9]+).*", "$1"));
-    assertThat(first.process.process().children().map(ProcessHandle::pid)).contains(pid);
+    assertThat(first.node.process().children().map(ProcessHandle::pid)).contains(pid);
     Shell.signal("STOP", pid);
     try {
       await(PATIENT_S, found -> found.has("FAILED n1 supervisor", "kill -CONT " + pid));
@@ -169,7 +169,7 @@ class DoctorClusterTest {
     request.getLifetimeBuilder().setSeconds(1);
     String token = first.auth(first.admin).createToken(request.build()).getToken();
     Await.until("it expires", () -> first.http(token, "GET", "/v1/server", "").statusCode() == 401);
-    String servers = first.process.httpAddress() + "," + first.process.address();
+    String servers = first.node.httpAddress() + "," + first.node.address();
 
     Launcher.Result result =
         first.cli(token, "doctor", "--json", "--timeout=1m", "--server", servers);
@@ -185,7 +185,7 @@ class DoctorClusterTest {
   @Test
   @Order(6)
   void aFrozenServerIsNamedAndNothingOfItIsOk() throws Exception {
-    ServerProcess frozen = others.getLast();
+    TestServer frozen = others.getLast();
     String id = id(frozen);
     frozen.signal("STOP");
 
@@ -208,7 +208,7 @@ class DoctorClusterTest {
   @Test
   @Order(7)
   void withoutAQuorumTokensAndTheDirectorysOwnerStillWork() throws Exception {
-    for (ServerProcess server : others) {
+    for (TestServer server : others) {
       server.kill();
     }
     await(
@@ -227,7 +227,7 @@ class DoctorClusterTest {
         .expect("FAILED client quorum", "cannot verify the token");
 
     Launcher.Result owner =
-        Launcher.run("doctor", "--timeout=1m", "--data-dir", first.process.dataDir().toString());
+        Launcher.run("doctor", "--timeout=1m", "--data-dir", first.node.dataDir().toString());
     assertThat(owner.exitCode()).isEqualTo(1);
     assertThat(owner.out())
         .containsPattern("FAILED +cluster +quorum +no leader.*\n +-> Start or reconnect");

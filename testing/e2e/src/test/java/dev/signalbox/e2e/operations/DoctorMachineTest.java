@@ -8,8 +8,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.api.armada.EventGrpc;
 import dev.signalbox.api.armada.Unread;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -126,7 +126,7 @@ class DoctorMachineTest {
             unset: {url: "postgresql://CLOSED/shop", password: "env:SIGNALBOX_NOT_THERE"}
           """
               .replace("PORT", "" + taken.getLocalPort())
-              .replace("CLOSED", ServerProcess.freeAddress())
+              .replace("CLOSED", TestServer.freeAddress())
               .replace("TEMP", temp.toString());
       doctor(1, "1m", config)
           .expect("FAILED machine data-dir", "condemned", "move it away")

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +31,7 @@ final class JsonLogTest {
 
   @Test
   void aServersEntriesAndNoticesAreJson() throws Exception {
-    ServerProcess.start(temp.resolve("data"), "--log.format", "json", "--worker.grace", "1s")
-        .close();
+    TestServer.spawn(temp.resolve("data"), "--log.format", "json", "--worker.grace", "1s").close();
     assertThat(entries(Files.readString(temp.resolve("data.out"))))
         .anyMatch(entry -> entry.path("event").asText().equals("no-authentication"))
         .anyMatch(entry -> entry.path("message").asText().contains("worker.grace has no effect"));

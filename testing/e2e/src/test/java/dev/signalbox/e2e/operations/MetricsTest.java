@@ -8,7 +8,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Scraped;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,9 +49,8 @@ class MetricsTest {
 
   @Test
   void runsCountOnceAndTheExtraPortServesOnlyMetricsAndProbes() throws Exception {
-    String port = ServerProcess.freeAddress();
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--metrics.listen", port)) {
+    String port = TestServer.freeAddress();
+    try (TestServer server = TestServer.spawn(temp.resolve("data"), "--metrics.listen", port)) {
       for (RunRequest request :
           List.of(
               Client.script("good", "true"),
@@ -103,7 +102,7 @@ class MetricsTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String address = "127.0.0.1:" + taken.getLocalPort();
       assertThatThrownBy(
-              () -> ServerProcess.start(temp.resolve("data"), "--metrics.listen", address).close())
+              () -> TestServer.spawn(temp.resolve("data"), "--metrics.listen", address).close())
           .hasMessageContaining("cannot listen on " + address)
           .hasMessageContaining("--metrics.listen");
     }

@@ -18,8 +18,8 @@ import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.Scraped;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -61,7 +61,7 @@ class MonitoringTest {
     // The Armada metrics exist only with a target, which does not have to answer.
     armada = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     servers =
-        ThreeServers.start(
+        ThreeServers.spawn(
             temp, "--armada.target=127.0.0.1:" + armada.getLocalPort(), "--docker.host=none");
     ClusterClient.awaitThreeVoters(servers.get(0));
     var _ =
@@ -111,7 +111,7 @@ class MonitoringTest {
 
   @Test
   void promtoolAcceptsTheMetricsOfEachServer() throws Exception {
-    for (ServerProcess server : servers.all()) {
+    for (TestServer server : servers.all()) {
       Path file = Files.writeString(temp.resolve("metrics.txt"), Scraped.of(server).text());
       promtool("check metrics < \"$0\"", file);
     }
@@ -245,11 +245,11 @@ class MonitoringTest {
   void everyServerKnowsTheLastSuccessAlsoAfterARestart() throws Exception {
     String success = "signalbox_job_last_success_timestamp_seconds";
     assertThat(leader.values(success)).hasSize(1);
-    ServerProcess restarted = servers.leader();
+    TestServer restarted = servers.leader();
     restarted.stop();
     restarted.restart();
     double counted = 0;
-    for (ServerProcess server : servers.all()) {
+    for (TestServer server : servers.all()) {
       Await.until("it has both runs", () -> Scraped.of(server).sum("signalbox_finished_runs") == 2);
       Scraped now = Scraped.of(server);
       assertThat(now.values(success, "\"good\"")).isEqualTo(leader.values(success));

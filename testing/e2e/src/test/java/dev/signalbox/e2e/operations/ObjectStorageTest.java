@@ -15,8 +15,8 @@ import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.S3Server;
 import dev.signalbox.e2e.support.Scraped;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.server.platform.bucket.Bucket;
 import java.io.IOException;
 import java.net.URI;
@@ -73,8 +73,8 @@ class ObjectStorageTest {
             .toArray(String[]::new));
   }
 
-  private ServerProcess server(String name, String... more) throws Exception {
-    return ServerProcess.start(temp.resolve(name), options(more));
+  private TestServer server(String name, String... more) throws Exception {
+    return TestServer.spawn(temp.resolve(name), options(more));
   }
 
   private List<Bucket.Item> objects() throws IOException {
@@ -83,7 +83,7 @@ class ObjectStorageTest {
     }
   }
 
-  private static void awaitMoved(ServerProcess server) throws Exception {
+  private static void awaitMoved(TestServer server) throws Exception {
     Await.until(
         "the files have moved",
         () ->
@@ -94,27 +94,26 @@ class ObjectStorageTest {
                 .isEmpty());
   }
 
-  private static String run(ServerProcess server, String word) throws Exception {
+  private static String run(TestServer server, String word) throws Exception {
     Job job = server.api().run(Client.document(SMALL.formatted(word)));
     assertThat(Client.fetchAll(server, job.getToken()).lines()).containsExactly(word);
     return job.getId();
   }
 
-  private static HttpResponse<String> get(ServerProcess server, String path) throws Exception {
+  private static HttpResponse<String> get(TestServer server, String path) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
       URI uri = URI.create("http://" + server.httpAddress() + "/v1/runs/" + path);
       return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
   }
 
-  private static void assertReadable(ServerProcess server, String run, String word)
-      throws Exception {
+  private static void assertReadable(TestServer server, String run, String word) throws Exception {
     assertThat(get(server, run + "/logs").body()).isEqualTo(word + "\n");
     assertThat(get(server, run + "/artifacts:download?task=main&path=file").body())
         .isEqualTo(word + "\n");
   }
 
-  private static void assertUnavailable(ServerProcess server, String run, String cause)
+  private static void assertUnavailable(TestServer server, String run, String cause)
       throws Exception {
     for (String path : List.of("/logs", "/lines", "/artifacts:download?task=main&path=file")) {
       assertThat(get(server, run + path).body()).contains("-503", cause);
@@ -123,7 +122,7 @@ class ObjectStorageTest {
   }
 
   /** The hash of each kind of read. */
-  private static Map<String, Integer> reads(ServerProcess server) throws Exception {
+  private static Map<String, Integer> reads(TestServer server) throws Exception {
     Map<String, Integer> hashes = new TreeMap<>();
     for (String path :
         List.of(
@@ -143,8 +142,8 @@ class ObjectStorageTest {
 
   @Test
   void everyReaderGetsTheSameFromTheBucketAlsoOnANewServer() throws Exception {
-    try (ServerProcess first = server("first");
-        ServerProcess second = server("second", "--join", first.address(), "--worker.slots=0")) {
+    try (TestServer first = server("first");
+        TestServer second = server("second", "--join", first.address(), "--worker.slots=0")) {
       Job job = first.api().run(Client.document(pipeline(temp)));
       GetRequest get = GetRequest.newBuilder().setRun(job.getId()).build();
       Await.until(
@@ -165,7 +164,7 @@ class ObjectStorageTest {
 
       assertThat(objects()).filteredOn(item -> item.key().contains("/output/")).hasSize(3);
       assertThat(reads(first)).isEqualTo(before);
-      try (ServerProcess third = server("third", "--join", first.address())) {
+      try (TestServer third = server("third", "--join", first.address())) {
         ClusterClient.awaitThreeVoters(third);
         Await.until(
             "it has the history", () -> !Files.exists(third.dataDir().resolve("history.gap")));
@@ -185,7 +184,7 @@ class ObjectStorageTest {
 
   @Test
   void anOutageOrAWrongSettingIsReportedAndLosesNothing() throws Exception {
-    try (ServerProcess server = server("data")) {
+    try (TestServer server = server("data")) {
       run(server, "moved");
       awaitMoved(server);
       s3.stop();
@@ -205,10 +204,10 @@ class ObjectStorageTest {
       assertReadable(server, "r1", "moved");
       assertReadable(server, "r2", "waiting");
     }
-    try (ServerProcess server = server("data", "--archive.url", url() + "/wrong")) {
+    try (TestServer server = server("data", "--archive.url", url() + "/wrong")) {
       assertUnavailable(server, "r1", "/cluster does not exist");
     }
-    try (ServerProcess server = server("data", "--archive.url=none")) {
+    try (TestServer server = server("data", "--archive.url=none")) {
       assertUnavailable(server, "r1", "lacks the setting archive.url");
     }
   }
@@ -218,7 +217,7 @@ class ObjectStorageTest {
     List<String> alerts = new CopyOnWriteArrayList<>();
     HttpServer hook = ScheduledBackupTest.receiver(alerts);
     s3.stop();
-    try (ServerProcess _ =
+    try (TestServer _ =
         server(
             "data",
             "--lease=5s",
@@ -235,7 +234,7 @@ class ObjectStorageTest {
     }
   }
 
-  private void restore(ServerProcess from, String name, String option) throws Exception {
+  private void restore(TestServer from, String name, String option) throws Exception {
     String file = temp.resolve(name + ".backup").toString();
     ClusterClient.of(from).succeeds("backup", file, option);
     Launcher.Result result =
@@ -245,24 +244,24 @@ class ObjectStorageTest {
 
   @Test
   void restoredAndOtherClustersLeaveTheObjectsAlone() throws Exception {
-    try (ServerProcess original = server("original")) {
+    try (TestServer original = server("original")) {
       run(original, "original");
       awaitMoved(original);
       restore(original, "complete", "--outputs");
       restore(original, "copy", "--without-database");
     }
     List<Bucket.Item> before = objects();
-    try (ServerProcess complete = server("complete", "--archive.url=none")) {
+    try (TestServer complete = server("complete", "--archive.url=none")) {
       assertReadable(complete, "r1", "original");
     }
     for (String name : List.of("copy", "other")) {
-      try (ServerProcess server = server(name)) {
+      try (TestServer server = server(name)) {
         String run = run(server, name);
         awaitMoved(server);
         assertReadable(server, run, name);
         assertReadable(server, "r1", name.equals("copy") ? "original" : name);
       }
-      try (ServerProcess _ = server(name, "--retention=2s")) {
+      try (TestServer _ = server(name, "--retention=2s")) {
         Await.until("only its own objects are deleted", () -> objects().equals(before));
       }
     }
@@ -271,14 +270,14 @@ class ObjectStorageTest {
   @Test
   void retentionSparesWhatAJobKeepsOrShares() throws Exception {
     String job = "{name: kept, retention: {runs: 1}, " + SMALL.formatted("same") + "}";
-    try (ServerProcess server = server("data")) {
+    try (TestServer server = server("data")) {
       server.stub(channel -> new ApiUser("", channel)).apply("kept.yaml", job);
       ClusterClient.of(server).succeeds("run", "kept");
       run(server, "same");
       run(server, "different");
       awaitMoved(server);
     }
-    try (ServerProcess server = server("data", "--retention=2s")) {
+    try (TestServer server = server("data", "--retention=2s")) {
       Await.until("the other runs' objects are deleted", () -> objects().size() == 2);
       assertReadable(server, "r1", "same");
       ClusterClient.of(server).succeeds("job", "delete", "kept");

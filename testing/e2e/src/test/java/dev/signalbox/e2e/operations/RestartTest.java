@@ -16,8 +16,8 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.SmallDisk;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class RestartTest {
 
   @Test
   void scriptRunsOnceAcrossAKill() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       Path witness = temp.resolve("witness");
       String script =
           "echo started >> "
@@ -83,7 +83,7 @@ class RestartTest {
                 WaitFor.newBuilder().setFile(data.toString()).setEvery(Durations.fromSeconds(1)))
             .build();
     JobSpec waits = JobSpec.newBuilder().setName("waits").addTasks(task).build();
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(temp.resolve("data"))) {
       Job job = server.api().run(RunRequest.newBuilder().setSpec(waits).build());
       Await.until(
           "it has looked once",
@@ -120,6 +120,7 @@ class RestartTest {
 
   /** A shorter form without the full disk, which needs no root. */
   @Test
+  @Tag("exhaustive")
   void nothingIsLostAndNothingRunsTwiceWhateverDies() throws Exception {
     killRepeatedly(SmallDisk.unmounted(temp), 3);
   }
@@ -129,7 +130,7 @@ class RestartTest {
     Random random = new Random(seed);
     Path witness = temp.resolve("witness");
     List<String> succeeded = new ArrayList<>();
-    try (ServerProcess server = ServerProcess.start(disk.root().resolve("data"))) {
+    try (TestServer server = TestServer.spawn(disk.root().resolve("data"))) {
       for (int round = 0; round < kills; round++) {
         String what = "seed=" + seed + " round=" + round;
         List<Job> acknowledged = Collections.synchronizedList(new ArrayList<>());
@@ -149,8 +150,7 @@ class RestartTest {
   }
 
   /** Kills something at some moment, and starts it again; true if the keeper was killed. */
-  private static boolean strike(ServerProcess server, SmallDisk disk, Random random)
-      throws Exception {
+  private static boolean strike(TestServer server, SmallDisk disk, Random random) throws Exception {
     if (disk.mounted() && random.nextInt(4) == 0) {
       Thread.sleep(random.nextInt(600));
       disk.fill();
@@ -170,7 +170,7 @@ class RestartTest {
     return keeperDies;
   }
 
-  private static boolean succeeded(String what, ServerProcess server, Job job, boolean keeperDied)
+  private static boolean succeeded(String what, TestServer server, Job job, boolean keeperDied)
       throws Exception {
     Client.Fetched fetched = Client.fetchAll(server, job.getToken());
     JobStatus end = fetched.last().getJobStatus();
@@ -184,7 +184,7 @@ class RestartTest {
     return true;
   }
 
-  private static void submitInParts(ServerProcess server, Path witness, List<Job> acknowledged) {
+  private static void submitInParts(TestServer server, Path witness, List<Job> acknowledged) {
     String script = "echo $SIGNALBOX_RUN >> " + witness + "\necho a\nsleep 0.05\necho b\n";
     RunRequest request = Client.script("batch", script);
     for (int part = 0; part < RUNS / 10; part++) {

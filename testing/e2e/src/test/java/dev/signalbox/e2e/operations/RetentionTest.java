@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RetentionTest {
   @TempDir Path temp;
 
-  private static long outputs(ServerProcess server) throws IOException {
+  private static long outputs(TestServer server) throws IOException {
     try (Stream<Path> files = Files.walk(server.dataDir().resolve("output"))) {
       return files.filter(Files::isRegularFile).count();
     }
@@ -33,7 +33,7 @@ class RetentionTest {
 
   @Test
   void runsAndTheirOutputGoAndTheirTokensSaySo() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--retention", "2s")) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "2s")) {
       Job live = server.api().run(Client.script("live", "echo here; sleep 600"));
       String token = "";
       for (int i = 0; i < 5; i++) {
@@ -70,7 +70,7 @@ class RetentionTest {
       b: {needs: a, script: test -e %s/fixed && cat rows small archived.j2}
     """
                 .formatted(temp));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"), "--retention", "3s")) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--retention", "3s")) {
       ClusterClient cli = ClusterClient.of(server);
       cli.succeeds("job", "apply", job.toString());
       assertThat(cli.run("run", "monthly").exitCode()).isEqualTo(1);
@@ -88,7 +88,7 @@ class RetentionTest {
     }
   }
 
-  private static void awaitExpiryOfANewRun(ServerProcess server) throws Exception {
+  private static void awaitExpiryOfANewRun(TestServer server) throws Exception {
     String token = server.api().run(Client.script("other", "true")).getToken();
     GetRequest status = GetRequest.newBuilder().setRun(token).build();
     Await.until(

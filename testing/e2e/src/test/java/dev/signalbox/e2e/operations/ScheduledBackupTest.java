@@ -10,12 +10,13 @@ import dev.signalbox.api.v1.BackupSettings;
 import dev.signalbox.api.v1.GetBackupStatusRequest;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -52,8 +53,8 @@ class ScheduledBackupTest {
     List<String> alerts = new CopyOnWriteArrayList<>();
     HttpServer hook = receiver(alerts);
     Path directory = temp.resolve("backups");
-    try (ServerProcess server =
-        ServerProcess.start(
+    try (TestServer server =
+        TestServer.embedded(
             temp.resolve("data"),
             "--alerts.ops.url=http://127.0.0.1:" + hook.getAddress().getPort(),
             "--alerts.ops.for=all",
@@ -140,7 +141,7 @@ class ScheduledBackupTest {
   void theRoleBackupGetsOnlyWhatTheAdminCanDecrypt() throws Exception {
     Path identity = temp.resolve("identity");
     String file = temp.resolve("b").toString();
-    try (SecuredServer server = SecuredServer.start(temp.resolve("data"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("data"))) {
       PolicyRuns runs = new PolicyRuns(server.channel(server.admin));
       runs.run("etl", "a: {sql: create table t as from range(3)}");
       String token = server.token("cron", "backup:*");
@@ -154,9 +155,9 @@ class ScheduledBackupTest {
       String verified =
           Shell.run(
                   "SIGNALBOX_TOKEN=$1 \"$0\" backup - --audit --server \"$2\" | tee \"$3\" | \"$0\" backup verify - --identity \"$4\"",
-                  Launcher.path().toString(),
+                  CliScript.path().toString(),
                   token,
-                  server.process.address(),
+                  server.node.address(),
                   file,
                   identity.toString())
               .orThrow();
@@ -185,13 +186,13 @@ class ScheduledBackupTest {
 
   @Test
   void narrowRolesWorkWithSeveralAddressesAndLearnWhichRoleIsMissing() throws Exception {
-    try (SecuredServer server = SecuredServer.start(temp.resolve("data"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("data"))) {
       Map<String, String> variables =
           Map.of(
               "SIGNALBOX_TOKEN",
               server.token("narrow", "backup:*", "metrics:*"),
               "SIGNALBOX_SERVER",
-              server.process.address() + "," + ServerProcess.freeAddress());
+              server.node.address() + "," + TestServer.freeAddress());
       assertThat(out(Launcher.runWith(temp, variables, "backup", "status")))
           .contains("last backup");
       assertThat(Launcher.runWith(temp, variables, "run", "--", "true").err())

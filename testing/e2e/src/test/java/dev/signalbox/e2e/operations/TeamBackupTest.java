@@ -14,8 +14,8 @@ import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.S3Server;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.server.platform.bucket.Bucket;
 import dev.signalbox.server.platform.disk.Disk;
 import java.io.RandomAccessFile;
@@ -74,9 +74,9 @@ class TeamBackupTest {
     Files.setAttribute(Files.writeString(temp.resolve("launcher"), script), "unix:mode", 0700);
   }
 
-  private ServerProcess start(String name, String... options) throws Exception {
-    ServerProcess server =
-        ServerProcess.startRelease(temp.resolve("launcher"), temp.resolve(name), options);
+  private TestServer start(String name, String... options) throws Exception {
+    TestServer server =
+        TestServer.spawnRelease(temp.resolve("launcher"), temp.resolve(name), options);
     variables.put("SIGNALBOX_SERVER", server.address());
     return server;
   }
@@ -109,7 +109,7 @@ class TeamBackupTest {
   }
 
   private static List<String> everything(
-      SecuredServer cluster, ServerProcess server, Map<String, String> ids) throws Exception {
+      SecuredServer cluster, TestServer server, Map<String, String> ids) throws Exception {
     PolicyRuns runs = new PolicyRuns(cluster.channel(server.address(), cluster.admin));
     List<String> all = new ArrayList<>();
     for (var team : ids.entrySet()) {
@@ -200,14 +200,14 @@ class TeamBackupTest {
       Map<String, String> ids;
       List<String> before;
       // The CLI calls this server, which must relay to the one with the databases.
-      try (ServerProcess second =
+      try (TestServer second =
           start(
               "two",
               s3.options(
                   ARCHIVE,
                   SOON,
                   "--join",
-                  cluster.process.address(),
+                  cluster.node.address(),
                   "--join-token",
                   cluster.joinToken("server")))) {
         ids = load(cluster);
@@ -218,7 +218,7 @@ class TeamBackupTest {
       try (Bucket bucket = s3.bucket("s3://signalbox/all")) {
         assertThat(bucket.list("")).hasSize(1);
       }
-      cluster.process.kill();
+      cluster.node.kill();
       for (String each : List.of("one", "two")) {
         KeeperProcess.kill(temp.resolve(each));
       }
@@ -230,7 +230,7 @@ class TeamBackupTest {
       assertThat(out(cli("restore", "s3://signalbox/all/", "--identity=key", "--data-dir=new")))
           .contains("alpha, beta", "revoked after that work again", "The CA is");
       s3.stop();
-      try (ServerProcess restored = start("new")) {
+      try (TestServer restored = start("new")) {
         // No task has moved them to their homes yet.
         assertThat(out(cli("backup", "again"))).contains("alpha, beta");
         assertThat(everything(cluster, restored, ids)).isEqualTo(before);

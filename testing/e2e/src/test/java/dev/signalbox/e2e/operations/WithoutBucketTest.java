@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Scraped;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -18,8 +18,8 @@ class WithoutBucketTest {
   @Test
   void theS3ClientIsNotLoaded() throws Exception {
     Path log = temp.resolve("classes");
-    try (ServerProcess server =
-        ServerProcess.startOn("-Xlog:class+load:file=" + log, temp.resolve("data"))) {
+    try (TestServer server =
+        TestServer.spawnOn("-Xlog:class+load:file=" + log, temp.resolve("data"))) {
       String token =
           server.api().run(Client.document("{script: echo a | tee f, artifacts: f}")).getToken();
       assertThat(Client.fetchAll(server, token).lines()).containsExactly("a");

@@ -9,8 +9,8 @@ import com.google.protobuf.util.Timestamps;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class DbtTasksTest {
 
   @BeforeEach
   void createProject() throws Exception {
-    project = new Project(temp.resolve("project"), ServerProcess.start(temp.resolve("data")));
+    project = new Project(temp.resolve("project"), TestServer.spawn(temp.resolve("data")));
     project.write(
         "dbt/dbt_project.yml", "name: shop\nprofile: shop\nmodels: {+materialized: table}\n");
     project.write("dbt/seeds/raw.csv", "id\n1\n2\n");

@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.Task;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.Objects;
 
 /** A project's directory, whose job runs on a server. */
-record Project(Path directory, ServerProcess server) {
+record Project(Path directory, TestServer server) {
   /** The environment with dbt and uv; its {@code wheels} stand in for a package index. */
   static Path dbtEnvironment() throws Exception {
     Path environment = Launcher.root().resolve("testing/e2e/target/dbt");

@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.DatasetUpdateInfo;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +30,7 @@ class TableDatasetsTest {
     project =
         new Project(
             Files.createDirectory(temp.resolve("project")),
-            ServerProcess.start(temp.resolve("data")));
+            TestServer.embedded(temp.resolve("data")));
   }
 
   @AfterAll

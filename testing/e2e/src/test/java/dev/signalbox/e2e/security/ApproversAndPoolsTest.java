@@ -13,33 +13,29 @@ import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.SecuredServer;
+import dev.signalbox.e2e.support.Shared;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Who may answer approvals and use pools. {@link SingleSignOnTest} covers users and groups. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ApproversAndPoolsTest {
+  @RegisterExtension static final Shared<SecuredServer> SHARED = Shared.securedServer();
+
+  private final String etlSpace = SHARED.namespace("etl");
+  private final String financeSpace = SHARED.namespace("finance");
   private SecuredServer server;
   private ApiUser admin;
 
-  @BeforeAll
-  void start(@TempDir Path temp) throws Exception {
-    server = SecuredServer.start(temp.resolve("data"));
+  @BeforeEach
+  void connect() throws Exception {
+    server = SHARED.get();
     admin = new ApiUser(server.admin, server.channel(server.admin));
-  }
-
-  @AfterAll
-  void stop() throws IOException {
-    server.close();
   }
 
   private ApiUser user(String name, String... grants) throws IOException {
@@ -47,8 +43,8 @@ class ApproversAndPoolsTest {
     return new ApiUser(token, server.channel(token));
   }
 
-  private static RunRequest.Builder adHoc(String text) {
-    return Client.document(text).toBuilder().setName("etl/once");
+  private RunRequest.Builder adHoc(String text) {
+    return Client.document(text).toBuilder().setName(etlSpace + "/once");
   }
 
   private ApprovalAnswer open(String text, String task) throws Exception {
@@ -70,8 +66,8 @@ class ApproversAndPoolsTest {
         open(
             "tasks: {review: {wait-for: {approval: Publish, by: [editor, 'user:ann', 'group:ann']}}}",
             "review");
-    assertDenied(() -> user("ann", "runner:etl").api().reject(answer));
-    assertThat(user("bob", "admin:etl").api().approve(answer).getTasks(0).getValuesMap())
+    assertDenied(() -> user("ann", "runner:" + etlSpace).api().reject(answer));
+    assertThat(user("bob", "admin:" + etlSpace).api().approve(answer).getTasks(0).getValuesMap())
         .containsEntry("by", "bob");
 
     Await.until("both answers are audited", () -> audited(answer.getRun()).size() >= 3);
@@ -84,7 +80,7 @@ class ApproversAndPoolsTest {
 
   private List<String> audited(String run) {
     return AuditGrpc.newBlockingStub(admin.channel())
-        .list(ListAuditRequest.newBuilder().setNamespace("etl").build())
+        .list(ListAuditRequest.newBuilder().setNamespace(etlSpace).build())
         .getEntriesList()
         .stream()
         .filter(entry -> entry.getResource().equals("run/" + run))
@@ -101,26 +97,27 @@ class ApproversAndPoolsTest {
 
   @Test
   void theDefaultApproversAreTheRunnersOfTheDeclaringJob() throws Exception {
-    admin.apply("finance/pay", "tasks: {review: {wait-for: {approval: Pay}}}");
-    var answer = open("tasks: {pay: {job: finance/pay}}", "pay.review");
-    assertDenied(() -> user("outer", "admin:etl", "viewer:finance").api().approve(answer));
-    ApiUser inner = user("inner", "viewer:etl", "runner:finance");
+    admin.apply(financeSpace + "/pay", "tasks: {review: {wait-for: {approval: Pay}}}");
+    var answer = open("tasks: {pay: {job: " + financeSpace + "/pay}}", "pay.review");
+    assertDenied(
+        () -> user("outer", "admin:" + etlSpace, "viewer:" + financeSpace).api().approve(answer));
+    ApiUser inner = user("inner", "viewer:" + etlSpace, "runner:" + financeSpace);
     assertThat(inner.api().reject(answer).getState()).isEqualTo("FAILED");
     assertThat(inner.api().reject(answer).getState()).as("repeated").isEqualTo("FAILED");
   }
 
   @Test
   void choosingAPoolOfAnotherNamespaceNeedsTheRunnerRoleThere() throws Exception {
-    var pool = SetPoolRequest.newBuilder().setName("finance/db").setSlots(1).build();
+    var pool = SetPoolRequest.newBuilder().setName(financeSpace + "/db").setSlots(1).build();
     var _ = LimitServiceGrpc.newBlockingStub(admin.channel()).setPool(pool);
-    String text = "tasks: {a: {script: exit, pool: finance/db}}\n";
-    ApiUser etl = user("etl", "editor:etl");
-    assertDenied(() -> etl.apply("etl/load", text));
+    String text = "tasks: {a: {script: exit, pool: " + financeSpace + "/db}}\n";
+    ApiUser etl = user(etlSpace, "editor:" + etlSpace);
+    assertDenied(() -> etl.apply(etlSpace + "/load", text));
     assertDenied(() -> etl.run(adHoc(text)));
 
-    admin.apply("etl/load", text);
-    etl.apply("etl/load", text + "priority: 1");
-    String run = etl.finished(RunRequest.newBuilder().setJob("etl/load"));
+    admin.apply(etlSpace + "/load", text);
+    etl.apply(etlSpace + "/load", text + "priority: 1");
+    String run = etl.finished(RunRequest.newBuilder().setJob(etlSpace + "/load"));
     assertThat(etl.get(run).getState()).isEqualTo("SUCCEEDED");
   }
 }

@@ -31,7 +31,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
@@ -58,7 +58,7 @@ final class AuditTest {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     dir = temporary;
-    server = SecuredServer.start(dir.resolve("one"), "--trusted-proxies", "127.0.0.1");
+    server = SecuredServer.embedded(dir.resolve("one"), "--trusted-proxies", "127.0.0.1");
   }
 
   @AfterAll
@@ -342,8 +342,8 @@ final class AuditTest {
 
   @Test
   void entriesOutliveTheirServerAndAnIncompleteExportFails() throws Exception {
-    try (SecuredServer first = SecuredServer.start(dir.resolve("first"));
-        ServerProcess second = first.join(dir.resolve("second"))) {
+    try (SecuredServer first = SecuredServer.spawn(dir.resolve("first"));
+        TestServer second = first.join(dir.resolve("second"))) {
       var there = AuditGrpc.newBlockingStub(first.channel(second.address(), first.admin));
       var retention = AuditRetention.newBuilder();
       retention.getRetentionBuilder().setSeconds(30 * 86_400);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class BootstrapTest {
   @TempDir Path temp;
-  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+  private final List<TestServer> servers = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void stop() {
-    servers.forEach(ServerProcess::close);
+    servers.forEach(TestServer::close);
   }
 
   private Path bootstrap(String name) throws Exception {
@@ -43,13 +43,13 @@ class BootstrapTest {
     return directory;
   }
 
-  private Launcher.Result asOwner(ServerProcess server, String... arguments) throws Exception {
+  private Launcher.Result asOwner(TestServer server, String... arguments) throws Exception {
     return Launcher.run(
         Stream.concat(Stream.of(arguments), Stream.of("--data-dir", server.dataDir().toString()))
             .toArray(String[]::new));
   }
 
-  private Launcher.Result join(String program, Path files, ServerProcess server) throws Exception {
+  private Launcher.Result join(String program, Path files, TestServer server) throws Exception {
     String dataDir = Files.createTempDirectory(temp, program).toString();
     return Launcher.run(
         program,
@@ -65,8 +65,7 @@ class BootstrapTest {
   void serversThatStartTogetherFormOneSecuredCluster() throws Exception {
     Path files = bootstrap("files");
     List<String> addresses =
-        List.of(
-            ServerProcess.freeAddress(), ServerProcess.freeAddress(), ServerProcess.freeAddress());
+        List.of(TestServer.freeAddress(), TestServer.freeAddress(), TestServer.freeAddress());
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Callable<Boolean>> starts = new ArrayList<>();
       for (String address : addresses) {
@@ -74,17 +73,17 @@ class BootstrapTest {
         String[] options = {
           "--listen=" + address, "--join=" + String.join(",", addresses), "--bootstrap=" + files
         };
-        starts.add(() -> servers.add(ServerProcess.start(dataDir, options)));
+        starts.add(() -> servers.add(TestServer.spawn(dataDir, options)));
       }
       for (Future<Boolean> start : threads.invokeAll(starts)) {
         start.get();
       }
     }
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       assertThatThrownBy(() -> server.api().run(Client.command("a", "true")))
           .hasMessageContaining("requires TLS");
     }
-    ServerProcess last = servers.getLast();
+    TestServer last = servers.getLast();
     assertThat(asOwner(last, "auth", "ca").out().strip())
         .isEqualTo(Files.readString(files.resolve("ca.crt")).strip());
     assertThat(
@@ -102,7 +101,7 @@ class BootstrapTest {
     Path files = bootstrap("files");
     Path forWorkers = temp.resolve("files-workers");
     assertThat(forWorkers.toFile().list()).containsExactlyInAnyOrder("ca.crt", "worker.secret");
-    ServerProcess server = ServerProcess.start(temp.resolve("server"), "--bootstrap=" + files);
+    TestServer server = TestServer.spawn(temp.resolve("server"), "--bootstrap=" + files);
     servers.add(server);
     try (var _ =
         WorkerProcess.start(
@@ -149,13 +148,13 @@ class BootstrapTest {
   void aDirectoryOfAnotherClusterIsRejected() throws Exception {
     Path files = bootstrap("files");
     Path open = temp.resolve("open");
-    ServerProcess.start(open).close();
+    TestServer.spawn(open).close();
     var result =
         Launcher.run("server", "--data-dir", open.toString(), "--bootstrap", files.toString());
     assertThat(result.err()).contains("SB-CLUSTER-410", "is not secured");
 
     Path secured = temp.resolve("secured");
-    ServerProcess.start(secured, "--bootstrap=" + files).close();
+    TestServer.spawn(secured, "--bootstrap=" + files).close();
     result =
         Launcher.run(
             "server",

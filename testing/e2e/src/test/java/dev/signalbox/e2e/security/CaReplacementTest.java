@@ -24,8 +24,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.server.platform.tls.BootstrapDirectory;
@@ -62,7 +62,7 @@ class CaReplacementTest {
   }
 
   /** Calls once on a new connection, and trusts only the CA that the token names. */
-  private static <T> T call(ServerProcess server, String token, Function<Channel, T> call)
+  private static <T> T call(TestServer server, String token, Function<Channel, T> call)
       throws IOException {
     Metadata headers = new Metadata();
     headers.put(
@@ -80,14 +80,13 @@ class CaReplacementTest {
   }
 
   private static <T> T auth(
-      ServerProcess server, String token, Function<AuthGrpc.AuthBlockingStub, T> call)
+      TestServer server, String token, Function<AuthGrpc.AuthBlockingStub, T> call)
       throws IOException {
     return call(server, token, call.compose(AuthGrpc::newBlockingStub));
   }
 
   private static List<String> pendingNodes(SecuredServer a) throws IOException {
-    return auth(
-            a.process, a.admin, stub -> stub.getCaStatus(GetCaStatusRequest.getDefaultInstance()))
+    return auth(a.node, a.admin, stub -> stub.getCaStatus(GetCaStatusRequest.getDefaultInstance()))
         .getPendingNodesList();
   }
 
@@ -101,7 +100,7 @@ class CaReplacementTest {
   }
 
   /** Runs tasks through each server during a step and once after it, without any retry. */
-  private static void underCalls(List<ServerProcess> servers, String token, Step step)
+  private static void underCalls(List<TestServer> servers, String token, Step step)
       throws Exception {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var done =
@@ -113,7 +112,7 @@ class CaReplacementTest {
       boolean last;
       do {
         last = done.isDone();
-        for (ServerProcess server : servers) {
+        for (TestServer server : servers) {
           assertThat(call(server, token, CaReplacementTest::runOnWorker)).isEqualTo("SUCCEEDED");
         }
       } while (!last);
@@ -130,18 +129,18 @@ class CaReplacementTest {
   @Tag("long")
   void theCaIsRenewedReplacedAndRetiredWithoutAFailedCall() throws Exception {
     Shell.assumeInstalled("openssl");
-    try (SecuredServer a = SecuredServer.start(temp.resolve("a"));
+    try (SecuredServer a = SecuredServer.spawn(temp.resolve("a"));
         WorkerProcess worker =
             WorkerProcess.start(
                 temp.resolve("w"),
                 "--join",
-                a.process.address(),
+                a.node.address(),
                 "--join-token",
                 a.joinToken("worker"),
                 "--labels",
                 "w");
-        ServerProcess b = a.join(temp.resolve("b"));
-        ServerProcess c = a.join(temp.resolve("c"), "--listen", ServerProcess.freeAddress())) {
+        TestServer b = a.join(temp.resolve("b"));
+        TestServer c = a.join(temp.resolve("c"), "--listen", TestServer.freeAddress())) {
       var cluster = SignalboxGrpc.newBlockingStub(a.channel(a.admin));
       Await.until(
           "all servers vote",
@@ -150,7 +149,7 @@ class CaReplacementTest {
                       .filter(ClusterInfo.Member::getVotes)
                       .count()
                   == 3);
-      List<ServerProcess> servers = List.of(a.process, b, c);
+      List<TestServer> servers = List.of(a.node, b, c);
       assertThat(call(b, a.admin, CaReplacementTest::runOnWorker)).isEqualTo("SUCCEEDED");
 
       underCalls(servers, a.admin, () -> renewAndReplace(a));
@@ -177,7 +176,7 @@ class CaReplacementTest {
 
   private void renewAndReplace(SecuredServer a) throws Exception {
     var _ = a.auth(a.admin).renewCa(RenewCaRequest.getDefaultInstance());
-    verify(a.process, a.caFile);
+    verify(a.node, a.caFile);
     Path next = temp.resolve("next");
     new BootstrapDirectory(next).generate();
     assertThat(
@@ -193,17 +192,17 @@ class CaReplacementTest {
                     next + "/ca.key")))
         .contains("former:", "(admin)");
     Await.until("all nodes have followed", () -> pendingNodes(a).isEmpty());
-    verify(a.process, next.resolve("ca.crt"));
+    verify(a.node, next.resolve("ca.crt"));
   }
 
-  private static void replaceWhileDown(SecuredServer a, ServerProcess c, WorkerProcess worker)
+  private static void replaceWhileDown(SecuredServer a, TestServer c, WorkerProcess worker)
       throws Exception {
     worker.close();
     c.kill();
     Await.until("there is a leader", () -> a.cli(a.admin, "auth", "ca", "renew").exitCode() == 0);
     var _ =
         auth(
-            a.process,
+            a.node,
             a.admin,
             stub -> stub.replaceCa(ReplaceCaRequest.newBuilder().setGenerate(true).build()));
     assertThat(pendingNodes(a))
@@ -213,7 +212,7 @@ class CaReplacementTest {
     Await.until("the nodes that were down have followed", () -> pendingNodes(a).isEmpty());
   }
 
-  private static void verify(ServerProcess server, Path ca) throws Exception {
+  private static void verify(TestServer server, Path ca) throws Exception {
     for (String address : List.of(server.address(), server.httpAddress())) {
       Shell.run(
               "openssl s_client -alpn h2,http/1.1 -x509_strict -verify_return_error -verify_ip 127.0.0.1 -CAfile \"$0\" -connect $1 </dev/null >/dev/null",
@@ -226,16 +225,16 @@ class CaReplacementTest {
   private static void retire(SecuredServer a, String fresh) throws Exception {
     Function<AuthGrpc.AuthBlockingStub, CaStatus> retire =
         stub -> stub.retireCa(RetireCaRequest.getDefaultInstance());
-    assertThatThrownBy(() -> auth(a.process, a.admin, retire))
+    assertThatThrownBy(() -> auth(a.node, a.admin, retire))
         .hasMessageContaining("lock yourself out");
-    assertThatThrownBy(() -> auth(a.process, fresh, retire))
+    assertThatThrownBy(() -> auth(a.node, fresh, retire))
         .hasMessageContaining("tokens: 4, nodes: 0");
 
     assertThat(ok(a.cli(fresh, "auth", "ca", "retire", "--force"))).doesNotContain("former");
 
     assertThatThrownBy(() -> pendingNodes(a)).hasStackTraceContaining("retired CA");
     assertThat(
-            auth(a.process, fresh, stub -> stub.listTokens(ListTokensRequest.getDefaultInstance()))
+            auth(a.node, fresh, stub -> stub.listTokens(ListTokensRequest.getDefaultInstance()))
                 .getTokensList())
         .filteredOn(token -> token.getState().equals("active"))
         .map(TokenInfo::getName)
@@ -244,16 +243,16 @@ class CaReplacementTest {
 
   @Test
   void anExpiredCaIssuesNothingButItsServerStartsAndRenewsIt() throws Exception {
-    try (SecuredServer a = SecuredServer.start(temp.resolve("a"))) {
+    try (SecuredServer a = SecuredServer.spawn(temp.resolve("a"))) {
       String join = a.joinToken("worker");
-      a.process.kill();
-      var files = new TlsDirectory(a.process.dataDir());
+      a.node.kill();
+      var files = new TlsDirectory(a.node.dataDir());
       CertificateAuthority ca = files.authority().orElseThrow();
       files.saveAuthority(
           Pem.text(ca.extended(Instant.now().minus(Duration.ofDays(21 * 365)))),
           Pem.text(ca.own().key()));
       var last = files.serverIdentity().orElseThrow().certificate();
-      a.process.restart();
+      a.node.restart();
       var request =
           EnrollRequest.newBuilder()
               .setBuild(Builds.OWN)
@@ -264,10 +263,10 @@ class CaReplacementTest {
           channel -> WorkersGrpc.newBlockingStub(channel).enroll(request).getCertificate();
 
       assertThat(files.serverIdentity().orElseThrow().certificate()).isEqualTo(last);
-      assertThatThrownBy(() -> call(a.process, join, enroll)).hasMessageContaining("CA expired");
+      assertThatThrownBy(() -> call(a.node, join, enroll)).hasMessageContaining("CA expired");
 
       ok(a.cli(a.admin, "auth", "ca", "renew"));
-      assertThat(call(a.process, join, enroll)).isNotEmpty();
+      assertThat(call(a.node, join, enroll)).isNotEmpty();
     }
   }
 }

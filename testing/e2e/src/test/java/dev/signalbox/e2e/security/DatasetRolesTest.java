@@ -10,53 +10,59 @@ import dev.signalbox.api.v1.LineageRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.ApiUser;
 import dev.signalbox.e2e.support.SecuredServer;
-import java.nio.file.Path;
+import dev.signalbox.e2e.support.Shared;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("slow")
 class DatasetRolesTest {
+  @RegisterExtension static final Shared<SecuredServer> SHARED = Shared.securedServer();
+
   private static final String SCRIPT = "script: 'true'\n";
 
   @Test
-  void aDatasetOfAnotherNamespaceNeedsTheViewerRoleAndLineageHidesItsJobs(@TempDir Path temp)
-      throws Exception {
-    try (SecuredServer server = SecuredServer.start(temp.resolve("data"))) {
-      ApiUser admin = new ApiUser(server.admin, server.channel(server.admin));
-      String token = server.token("etl-user", "editor:etl");
-      ApiUser etl = new ApiUser(token, server.channel(token));
-      for (String use :
-          List.of(
-              "on: {any: finance/x}",
-              "reads: finance/x",
-              "freshness: {finance/x: 1d}",
-              "schedule: '0 0 1 1 *'\nafter: {datasets: finance/x}")) {
-        assertThatThrownBy(() -> etl.apply("etl/report", SCRIPT + use))
-            .hasMessageContaining("viewer in finance");
-      }
-      var wait =
-          JobDocument.newBuilder().setName("etl/report").setText("wait-for: {dataset: finance/x}");
-      assertThatThrownBy(() -> etl.run(RunRequest.newBuilder().setDocument(wait)))
-          .hasMessageContaining("viewer in finance");
-      etl.apply("etl/export", SCRIPT + "reads: raw\nproduces: rows");
-      admin.apply("finance/import", SCRIPT + "on: {any: [etl/rows, etl/raw]}");
-      var lineage = LineageRequest.newBuilder().setName("etl/export").build();
-      assertThat(DatasetServiceGrpc.newBlockingStub(etl.channel()).getLineage(lineage).toString())
-          .contains("etl/rows")
-          .doesNotContain("finance");
-      assertThat(
-              DatasetServiceGrpc.newBlockingStub(admin.channel())
-                  .getLineage(lineage)
-                  .getEdgesList())
-          .hasSize(4);
-      assertThat(
-              etl.jobs()
-                  .delete(DeleteJobRequest.newBuilder().setJob("etl/export").build())
-                  .getWarningsList())
-          .containsExactly(
-              "this removes the last producer of dataset etl/rows, which is used by a job of another namespace");
+  void aDatasetOfAnotherNamespaceNeedsTheViewerRoleAndLineageHidesItsJobs() throws Exception {
+    SecuredServer server = SHARED.get();
+    String etlSpace = SHARED.namespace("etl");
+    String financeSpace = SHARED.namespace("finance");
+    ApiUser admin = new ApiUser(server.admin, server.channel(server.admin));
+    String token = server.token("etl-user", "editor:" + etlSpace);
+    ApiUser etl = new ApiUser(token, server.channel(token));
+    for (String use :
+        List.of(
+            "on: {any: " + financeSpace + "/x}",
+            "reads: " + financeSpace + "/x",
+            "freshness: {" + financeSpace + "/x: 1d}",
+            "schedule: '0 0 1 1 *'\nafter: {datasets: " + financeSpace + "/x}")) {
+      assertThatThrownBy(() -> etl.apply(etlSpace + "/report", SCRIPT + use))
+          .hasMessageContaining("viewer in " + financeSpace);
     }
+    var wait =
+        JobDocument.newBuilder()
+            .setName(etlSpace + "/report")
+            .setText("wait-for: {dataset: " + financeSpace + "/x}");
+    assertThatThrownBy(() -> etl.run(RunRequest.newBuilder().setDocument(wait)))
+        .hasMessageContaining("viewer in " + financeSpace);
+    etl.apply(etlSpace + "/export", SCRIPT + "reads: raw\nproduces: rows");
+    admin.apply(
+        financeSpace + "/import",
+        SCRIPT + "on: {any: [" + etlSpace + "/rows, " + etlSpace + "/raw]}");
+    var lineage = LineageRequest.newBuilder().setName(etlSpace + "/export").build();
+    assertThat(DatasetServiceGrpc.newBlockingStub(etl.channel()).getLineage(lineage).toString())
+        .contains(etlSpace + "/rows")
+        .doesNotContain(financeSpace);
+    assertThat(
+            DatasetServiceGrpc.newBlockingStub(admin.channel()).getLineage(lineage).getEdgesList())
+        .hasSize(4);
+    assertThat(
+            etl.jobs()
+                .delete(DeleteJobRequest.newBuilder().setJob(etlSpace + "/export").build())
+                .getWarningsList())
+        .containsExactly(
+            "this removes the last producer of dataset "
+                + etlSpace
+                + "/rows, which is used by a job of another namespace");
   }
 }

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorWorkerTest {
   @Test
   void theClockOfASecuredClusterIsCheckedWithoutADenial(@TempDir Path temp) throws Exception {
-    try (SecuredServer server = SecuredServer.start(temp.resolve("a"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("a"))) {
       Path config =
           Files.writeString(
               temp.resolve("worker.yaml"),
               "data-dir: %s\njoin: [%s]\ndocker: {host: none}\n"
-                  .formatted(temp.resolve("w"), server.process.address()));
+                  .formatted(temp.resolve("w"), server.node.address()));
 
       String out =
           Launcher.run("doctor", "--worker", "--config", config.toString(), "--timeout", "60s")
@@ -43,14 +43,14 @@ class DoctorWorkerTest {
   @Test
   void aWorkerThatCannotConnectFails(@TempDir Path temp) throws Exception {
     Path data = temp.resolve("w");
-    try (SecuredServer server = SecuredServer.start(temp.resolve("a"));
-        SecuredServer other = SecuredServer.start(temp.resolve("b"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("a"));
+        SecuredServer other = SecuredServer.embedded(temp.resolve("b"))) {
       String token = server.joinToken("worker");
       assertThat(doctor(data, other, token)).containsPattern("FAILED.*identity.*cannot trust");
       assertThat(doctor(data, server, token)).contains("has the CA of the join token");
       String id;
       try (WorkerProcess worker =
-          WorkerProcess.start(data, "--join", server.process.address(), "--join-token", token)) {
+          WorkerProcess.start(data, "--join", server.node.address(), "--join-token", token)) {
         Await.until("it has enrolled", () -> Files.exists(data.resolve("worker.key")));
         id = worker.id();
         assertThat(doctor(data, server, token)).contains("accepts this worker");
@@ -66,7 +66,7 @@ class DoctorWorkerTest {
         Files.writeString(
             data.resolveSibling("worker.yaml"),
             "data-dir: %s\njoin: [%s]\njoin-token: %s\ndocker: {host: none}\n"
-                .formatted(data, server.process.address(), token));
+                .formatted(data, server.node.address(), token));
     return Launcher.run("doctor", "--worker", "--config", config.toString(), "--timeout", "60s")
         .out();
   }

@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -56,8 +56,8 @@ class HostileInputTest {
   @Test
   @Timeout(180)
   void eachIsRefusedAndTheServerStaysAsItWas() throws Exception {
-    try (ServerProcess server =
-            ServerProcess.startOn("-Xmx256m -XX:MaxDirectMemorySize=256m", temp.resolve("data"));
+    try (TestServer server =
+            TestServer.spawnOn("-Xmx256m -XX:MaxDirectMemorySize=256m", temp.resolve("data"));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       long pid = server.process().pid();
       ManagedChannel channel =
@@ -94,8 +94,9 @@ class HostileInputTest {
 
   @Test
   @Timeout(180)
+  @Tag("exhaustive")
   void moreLargeRunsThanMemoryHoldsAreRefusedUntilSomeHaveEnded() throws Exception {
-    try (ServerProcess server = ServerProcess.startOn("-Xmx128m", temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawnOn("-Xmx128m", temp.resolve("data"))) {
       RunRequest large = Client.script("large", "exec sleep 4001 #" + "x".repeat(1_000_000));
       List<String> runs = new ArrayList<>();
       StatusRuntimeException refusal = null;
@@ -118,8 +119,9 @@ class HostileInputTest {
 
   @Test
   @Timeout(180)
+  @Tag("exhaustive")
   void moreLargeBodiesAtOnceThanMemoryHoldsAreRefused() throws Exception {
-    try (ServerProcess server = ServerProcess.startOn("-Xmx256m", temp.resolve("data"));
+    try (TestServer server = TestServer.spawnOn("-Xmx256m", temp.resolve("data"));
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       int port = Integer.parseInt(server.httpAddress().replaceAll(".*:", ""));
       byte[] body = ("{\"requestId\":\"" + "x".repeat(4_000_000) + "\"}").getBytes(UTF_8);
@@ -164,8 +166,9 @@ class HostileInputTest {
 
   @Test
   @Timeout(180)
+  @Tag("exhaustive")
   void followersThatReadNothingDoNotFillTheMemory() throws Exception {
-    try (ServerProcess server = ServerProcess.startOn("-Xmx96m", temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawnOn("-Xmx96m", temp.resolve("data"))) {
       int port = Integer.parseInt(server.httpAddress().replaceAll(".*:", ""));
       Job job = server.api().run(Client.script("lines", "seq 1000000"));
       Client.fetchAll(server, job.getToken());

@@ -29,7 +29,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -54,17 +54,17 @@ class KeyRotationTest {
 
   @TempDir Path temp;
 
-  private final List<ServerProcess> servers = new ArrayList<>();
+  private final List<TestServer> servers = new ArrayList<>();
 
   @AfterEach
   void stop() throws IOException {
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       server.close();
       KeeperProcess.kill(server.dataDir());
     }
   }
 
-  private ServerProcess started(ServerProcess server) {
+  private TestServer started(TestServer server) {
     servers.add(server);
     return server;
   }
@@ -90,7 +90,7 @@ class KeyRotationTest {
   }
 
   /** A leader decrypts the secrets of all tasks. */
-  private static void lead(SecuredServer cluster, ServerProcess server) throws Exception {
+  private static void lead(SecuredServer cluster, TestServer server) throws Exception {
     var maintenance =
         MaintenanceGrpc.newBlockingStub(cluster.channel(server.address(), cluster.admin));
     var request = TransferLeaderRequest.newBuilder().setId(id(server)).build();
@@ -106,7 +106,7 @@ class KeyRotationTest {
         });
   }
 
-  private static String id(ServerProcess server) throws IOException {
+  private static String id(TestServer server) throws IOException {
     return Files.readString(server.dataDir().resolve("member")).strip();
   }
 
@@ -125,8 +125,8 @@ class KeyRotationTest {
   @Test
   @Timeout(300)
   void everyServerAndEveryRestoreHasTheNewKeyAndTheOldKeyReadsNothing() throws Exception {
-    ServerProcess first =
-        started(ServerProcess.start(temp.resolve("a"), "--listen", ServerProcess.freeAddress()));
+    TestServer first =
+        started(TestServer.embedded(temp.resolve("a"), "--listen", TestServer.freeAddress()));
     var _ =
         first
             .stub(SecretServiceGrpc::newBlockingStub)
@@ -155,15 +155,15 @@ class KeyRotationTest {
                   .get(GetRequest.newBuilder().setRun(earlierRun).build())
                   .getState())
           .isEqualTo("SUCCEEDED");
-      ServerProcess away = rotateWhileAServerIsDown(cluster);
+      TestServer away = rotateWhileAServerIsDown(cluster);
       restoreAndRecover(cluster, away);
     }
   }
 
-  private void restoreAndRecover(SecuredServer cluster, ServerProcess survivor) throws Exception {
+  private void restoreAndRecover(SecuredServer cluster, TestServer survivor) throws Exception {
     Path backup = backUpThrough(cluster, survivor);
     survivor.kill();
-    servers.forEach(ServerProcess::close);
+    servers.forEach(TestServer::close);
     assertThat(
             Launcher.run(
                     "restore", backup.toString(), "--data-dir", temp.resolve("restored").toString())
@@ -176,17 +176,17 @@ class KeyRotationTest {
         .isEmpty();
     for (Path dataDir : List.of(temp.resolve("restored"), survivor.dataDir())) {
       Channel channel =
-          cluster.channel(started(ServerProcess.start(dataDir)).address(), cluster.admin);
+          cluster.channel(started(TestServer.embedded(dataDir)).address(), cluster.admin);
       assertSecretIsReadable(channel);
     }
   }
 
   /** Returns that server. It and another have joined after the first rotation. */
-  private ServerProcess rotateWhileAServerIsDown(SecuredServer cluster) throws Exception {
-    ServerProcess late =
-        started(cluster.join(temp.resolve("b"), "--listen", ServerProcess.freeAddress()));
-    ServerProcess away =
-        started(cluster.join(temp.resolve("c"), "--listen", ServerProcess.freeAddress()));
+  private TestServer rotateWhileAServerIsDown(SecuredServer cluster) throws Exception {
+    TestServer late =
+        started(cluster.join(temp.resolve("b"), "--listen", TestServer.freeAddress()));
+    TestServer away =
+        started(cluster.join(temp.resolve("c"), "--listen", TestServer.freeAddress()));
     lead(cluster, away);
     lead(cluster, late);
     away.stop();
@@ -197,7 +197,7 @@ class KeyRotationTest {
 
     assertThat(rotated.getGeneration()).isEqualTo(2);
     assertThat(rotated.getServersList()).containsExactlyInAnyOrder("n1", id(late), id(away));
-    away.restart();
+    away.restartAsProcess();
     lead(cluster, away);
     assertSecretIsReadable(cluster.channel(away.address(), cluster.admin));
 
@@ -211,7 +211,7 @@ class KeyRotationTest {
   }
 
   /** The first server has the default database, so this one relays the backup. */
-  private Path backUpThrough(SecuredServer cluster, ServerProcess server) throws Exception {
+  private Path backUpThrough(SecuredServer cluster, TestServer server) throws Exception {
     Path file = temp.resolve("backup");
     try (OutputStream out = Files.newOutputStream(file)) {
       var chunks =

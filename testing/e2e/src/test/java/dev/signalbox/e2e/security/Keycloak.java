@@ -3,8 +3,8 @@ package dev.signalbox.e2e.security;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.server.platform.tls.CertificateAuthority;
 import dev.signalbox.server.platform.tls.NodeName;
 import dev.signalbox.server.platform.tls.Pem;
@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class Keycloak implements AutoCloseable {
   final Path caFile;
-  private final String address = ServerProcess.freeAddress();
+  private final String address = TestServer.freeAddress();
   private final Path log;
   private final Process process;
 
@@ -65,7 +65,7 @@ final class Keycloak implements AutoCloseable {
             "--https-certificate-key-file="
                 + Files.writeString(home.resolve("key.pem"), Pem.text(keys.getPrivate())));
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    builder.environment().put("JAVA_OPTS_APPEND", ServerProcess.QUICK_COMPILER);
+    builder.environment().put("JAVA_OPTS_APPEND", TestServer.QUICK_COMPILER);
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
 

@@ -39,7 +39,7 @@ class NamespaceDataSourcesTest {
             temp.resolve("config.yaml"),
             "datasources: {shop: {url: 'jdbc:mariadb://h/shop', user: u, password: 'file:%s'}}"
                 .formatted(password));
-    server = SecuredServer.start(temp.resolve("data"), "--config", config.toString());
+    server = SecuredServer.embedded(temp.resolve("data"), "--config", config.toString());
     runs = new PolicyRuns(server.channel(server.admin));
   }
 
@@ -122,7 +122,7 @@ class NamespaceDataSourcesTest {
         WorkerProcess.start(
             temp.resolve("worker"),
             "--join",
-            server.process.address(),
+            server.node.address(),
             "--join-token",
             server.joinToken("worker"),
             "--worker.labels",

@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class NamespacePolicyTest {
   @BeforeAll
   void secureARunningServer(@TempDir Path directory) throws Exception {
     temp = directory;
-    ServerProcess process = ServerProcess.start(temp.resolve("data"), "--docker.host", "none");
+    TestServer process = TestServer.embedded(temp.resolve("data"), "--docker.host", "none");
     PolicyRuns open = new PolicyRuns(process.stub(channel -> channel));
     open.apply("registered", "nightly", TRUE);
     runningBefore =

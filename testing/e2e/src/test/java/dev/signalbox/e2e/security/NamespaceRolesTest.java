@@ -45,7 +45,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,8 +88,8 @@ class NamespaceRolesTest {
         Files.writeString(
             temp.resolve("config.yaml"),
             "alerts: {finance-pager: {url: 'http://%s/', on: [late], for: [finance]}}"
-                .formatted(ServerProcess.freeAddress()));
-    server = SecuredServer.start(temp.resolve("data"), "--config", config.toString());
+                .formatted(TestServer.freeAddress()));
+    server = SecuredServer.embedded(temp.resolve("data"), "--config", config.toString());
     admin = new ApiUser(server.admin, server.channel(server.admin));
     etl = user("etl-user", "editor:etl");
     both = user("both-user", "editor:etl", "runner:finance");
@@ -456,7 +456,7 @@ class NamespaceRolesTest {
             .getArtifacts(0)
             .getArchive();
 
-    try (ServerProcess second = server.join(temp.resolve("second"))) {
+    try (TestServer second = server.join(temp.resolve("second"))) {
       Channel channel = server.channel(second.address(), etl.token());
       assertThat(
               SignalboxGrpc.newBlockingStub(channel)

@@ -23,7 +23,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import dev.signalbox.server.cluster.Builds;
 import dev.signalbox.server.platform.tls.CertificateAuthority;
@@ -76,26 +76,25 @@ class NodeIdentitiesTest {
   }
 
   @Test
+  @Tag("exhaustive")
   void certificatesAreRenewedWithoutARestartAndARevokedNodeIsShutOut() throws Exception {
     Path workerDir = temp.resolve("w");
-    try (SecuredServer a = SecuredServer.start(temp.resolve("a"), "--tls.lifetime", "15s");
+    try (SecuredServer a = SecuredServer.spawn(temp.resolve("a"), "--tls.lifetime", "15s");
         WorkerProcess worker =
             WorkerProcess.start(
                 workerDir,
                 "--join",
-                a.process.address(),
+                a.node.address(),
                 "--join-token",
                 a.joinToken("worker"),
                 "--labels",
                 "w");
-        ServerProcess b =
-            a.join(temp.resolve("b"), "--tls.lifetime", "15s", "--worker.labels", "b");
-        ServerProcess c = a.join(temp.resolve("c"), "--tls.lifetime", "15s")) {
+        TestServer b = a.join(temp.resolve("b"), "--tls.lifetime", "15s", "--worker.labels", "b");
+        TestServer c = a.join(temp.resolve("c"), "--tls.lifetime", "15s")) {
       // After two renewals, the first certificates have expired.
       Await.until(
           "all have renewed twice",
-          () ->
-              issued(workerDir) > 2 && issued(a.process.dataDir()) > 2 && issued(b.dataDir()) > 2);
+          () -> issued(workerDir) > 2 && issued(a.node.dataDir()) > 2 && issued(b.dataDir()) > 2);
       worker.killAndRestart();
       assertThat(runOn(a, "w")).isEqualTo("SUCCEEDED");
       assertThat(runOn(a, "b")).isEqualTo("SUCCEEDED");
@@ -116,7 +115,7 @@ class NodeIdentitiesTest {
 
   @Test
   void onlyAValidJoinTokenOfTheRightKindAdmitsANode() throws Exception {
-    try (SecuredServer server = SecuredServer.start(temp.resolve("a"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("a"))) {
       var second = com.google.protobuf.Duration.newBuilder().setSeconds(1);
       String expired =
           server
@@ -153,7 +152,7 @@ class NodeIdentitiesTest {
             "--listen",
             "127.0.0.1:0",
             "--join",
-            server.process.address(),
+            server.node.address(),
             "--join-token",
             token);
     assertThat(result.exitCode()).isEqualTo(1);
@@ -163,7 +162,7 @@ class NodeIdentitiesTest {
 
   @Test
   void aCertificateIsCheckedOnEachCallAndGivesOnlyItsOwnRights() throws Exception {
-    try (SecuredServer server = SecuredServer.start(temp.resolve("a"))) {
+    try (SecuredServer server = SecuredServer.embedded(temp.resolve("a"))) {
       KeyPair keys = CertificateAuthority.newKeys();
       var enroll =
           EnrollRequest.newBuilder()
@@ -198,7 +197,7 @@ class NodeIdentitiesTest {
 
   private static void assertNoneIsAServer(SecuredServer server, KeyPair keys, X509Certificate own)
       throws Exception {
-    CertificateAuthority ca = new TlsDirectory(server.process.dataDir()).authority().orElseThrow();
+    CertificateAuthority ca = new TlsDirectory(server.node.dataDir()).authority().orElseThrow();
     Instant now = Instant.now();
     Duration day = Duration.ofDays(1);
     NodeName n1 = new NodeName("n1", true);
@@ -232,7 +231,7 @@ class NodeIdentitiesTest {
             .trustManager(server.caFile.toFile())
             .keyManager(keys.getPrivate(), certificate)
             .build();
-    return NettyChannelBuilder.forTarget(server.process.address())
+    return NettyChannelBuilder.forTarget(server.node.address())
         .sslContext(tls)
         .overrideAuthority(ClusterTrust.SERVER_NAME)
         .build();

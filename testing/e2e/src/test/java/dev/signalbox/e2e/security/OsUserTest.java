@@ -10,7 +10,7 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.PolicyRuns;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,8 +49,8 @@ class OsUserTest {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
     Files.setAttribute(Files.createDirectory(temp.resolve("tasks")), "unix:mode", 01777);
     var process =
-        ServerProcess.startRelease(
-            withAccount(), temp.resolve("data"), "--listen", ServerProcess.freeAddress());
+        TestServer.spawnRelease(
+            withAccount(), temp.resolve("data"), "--listen", TestServer.freeAddress());
     server = SecuredServer.secureWithoutPolicy(process);
     runs = new PolicyRuns(server.channel(server.admin));
     key = process.dataDir().resolve("server.key");
@@ -204,7 +204,7 @@ class OsUserTest {
         own.resolve("job.yaml"), "name: where\nnamespace: etl\nscript: mkdir out; pwd\n");
     server.setPolicy(policy("trusted", "server"));
     Map<String, String> login =
-        Map.of("SIGNALBOX_SERVER", server.process.address(), "SIGNALBOX_TOKEN", server.admin);
+        Map.of("SIGNALBOX_SERVER", server.node.address(), "SIGNALBOX_TOKEN", server.admin);
 
     assertThat(Launcher.runWith(own, login, "job", "apply", "job.yaml").exitCode()).isZero();
     for (String line : List.of("run -n etl -- pwd", "run job.yaml", "run etl/where")) {
@@ -317,9 +317,9 @@ class OsUserTest {
                 .formatted(go));
     firstLine(id);
     server.setPolicy(policy("restart", WEB));
-    server.process.kill();
+    server.node.kill();
     Files.createFile(go);
-    server.process.restart();
+    server.node.restart();
     runs = new PolicyRuns(server.channel(server.admin));
     assertThat(runs.result(runs.ended(id), "b")).endsWith("7 " + ETL + " " + WEB + "\n");
   }
@@ -385,7 +385,7 @@ class OsUserTest {
         launcher,
         directoryOf(Integer.toString(WORKER), label),
         "--join",
-        server.process.address(),
+        server.node.address(),
         "--join-token",
         server.joinToken("worker"),
         "--labels",

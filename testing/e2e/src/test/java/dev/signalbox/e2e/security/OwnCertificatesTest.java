@@ -6,8 +6,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Ports;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,8 +70,8 @@ class OwnCertificatesTest {
   void usersGetTheConfiguredCertificateWhichIsReloadedAndNodesKeepTheirOwn() throws Exception {
     Path dataDir = temp.resolve("a");
     String admin = Launcher.run("auth", "init", "--data-dir", dataDir.toString()).out().strip();
-    try (ServerProcess server =
-        ServerProcess.start(dataDir, "--tls.cert", path("tls.pem"), "--tls.key", path("tls.key"))) {
+    try (TestServer server =
+        TestServer.spawn(dataDir, "--tls.cert", path("tls.pem"), "--tls.key", path("tls.key"))) {
       String byName = server.address().replace("127.0.0.1", "localhost");
       assertThat(cli(byName, admin, "root.pem", "whoami").out())
           .contains("admin in all namespaces");
@@ -126,7 +126,7 @@ class OwnCertificatesTest {
     String admin = init.out().strip();
     int grpc = Ports.reserve();
     int http = Ports.reserve();
-    try (ServerProcess server = ServerProcess.start(dataDir)) {
+    try (TestServer server = TestServer.spawn(dataDir)) {
       String curl =
           "curl -sS --noproxy '*' --cacert root.pem -H 'Authorization: Bearer "
               + admin
@@ -157,7 +157,7 @@ class OwnCertificatesTest {
     }
   }
 
-  private String haproxyConfig(ServerProcess server, int grpc, int http) throws IOException {
+  private String haproxyConfig(TestServer server, int grpc, int http) throws IOException {
     return Files.readString(Launcher.root().resolve("deploy/haproxy-tls.cfg"))
         .replaceAll(" +server [bc] .*\n", "")
         .replace("10.0.0.1:7070", server.address())

@@ -34,7 +34,7 @@ class QuotaTest {
   @BeforeAll
   void start(@TempDir Path temp) throws Exception {
     server =
-        SecuredServer.start(
+        SecuredServer.embedded(
             temp.resolve("data"),
             "--docker.host",
             "none",

@@ -91,7 +91,7 @@ class RoleMatrixTest {
         """
             .formatted(armada.address(), OWN, OTHER);
     Path file = Files.writeString(temp.resolve("config.yaml"), config);
-    server = SecuredServer.start(temp.resolve("data"), "--config", file.toString());
+    server = SecuredServer.embedded(temp.resolve("data"), "--config", file.toString());
     http = SecuredServer.httpClient(server.caFile);
     add("no token", Grants.NONE, "");
     add("server join token", Grants.NONE, server.joinToken("server"));
@@ -123,7 +123,7 @@ class RoleMatrixTest {
         new Who(
             name,
             grants,
-            new MatrixClient(token, server.channel(token), http, server.process.httpAddress())));
+            new MatrixClient(token, server.channel(token), http, server.node.httpAddress())));
   }
 
   @AfterAll

@@ -7,9 +7,10 @@ import dev.signalbox.api.v1.SecretServiceGrpc;
 import dev.signalbox.api.v1.SetValueRequest;
 import dev.signalbox.api.v1.SharedValue;
 import dev.signalbox.e2e.support.Await;
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,11 +35,11 @@ class SecretsTest {
   private static final int COUNT = 50;
 
   @TempDir Path temp;
-  private ServerProcess server;
+  private TestServer server;
 
   @BeforeEach
   void start() throws Exception {
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.spawn(temp.resolve("data"));
     Files.createDirectories(temp.resolve("work"));
   }
 
@@ -50,7 +51,7 @@ class SecretsTest {
   private Shell.Result shell(String lines) throws Exception {
     String prepared =
         "cd \"$0\"; export SIGNALBOX_SERVER=%s; signalbox() { %s \"$@\"; }\n%s"
-            .formatted(server.address(), Launcher.path(), lines);
+            .formatted(server.address(), CliScript.path(), lines);
     return Shell.run(prepared, temp.resolve("work").toString());
   }
 

@@ -16,8 +16,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.WorkerProcess;
 import dev.signalbox.server.cluster.MemberKey;
@@ -62,7 +62,7 @@ class SecuringTest {
 
   @Test
   void tasksOnServersAndWorkersContinueAndTheSharedKeysStopWorking() throws Exception {
-    try (ThreeServers servers = ThreeServers.start(temp, "--worker.labels", "s");
+    try (ThreeServers servers = ThreeServers.spawnFirst(temp, "--worker.labels", "s");
         WorkerProcess _ =
             WorkerProcess.start(
                 temp.resolve("w"), "--join", servers.addresses(1), "--labels", "w")) {
@@ -107,7 +107,7 @@ class SecuringTest {
     }
   }
 
-  private void assertTheSharedKeyIsRejectedBy(ServerProcess server) throws IOException {
+  private void assertTheSharedKeyIsRejectedBy(TestServer server) throws IOException {
     Metadata key = new Metadata();
     key.put(
         MemberKey.HEADER, new MemberKey(Files.readAllBytes(temp.resolve("a/server.key"))).proof());
@@ -122,16 +122,16 @@ class SecuringTest {
   @Test
   void aRestoredClusterIsStillSecuredAndTakesNewServers() throws Exception {
     Path restored = temp.resolve("restored");
-    try (SecuredServer old = SecuredServer.start(temp.resolve("old"))) {
+    try (SecuredServer old = SecuredServer.embedded(temp.resolve("old"))) {
       String join = old.joinToken("server");
       assertThat(old.cli(old.admin, "backup", temp.resolve("backup").toString()).exitCode())
           .isZero();
-      old.process.stop();
+      old.node.stop();
       succeeds("restore", "backup", "--data-dir", restored.toString());
 
-      try (ServerProcess first = ServerProcess.start(restored);
-          ServerProcess second =
-              ServerProcess.start(
+      try (TestServer first = TestServer.embedded(restored);
+          TestServer second =
+              TestServer.embedded(
                   temp.resolve("second"), "--join", first.address(), "--join-token", join)) {
         assertThatThrownBy(() -> ThreeServers.info(first)).hasMessageContaining("SB-AUTH-401");
         var cluster =
@@ -168,7 +168,7 @@ class SecuringTest {
   @Test
   void aTokenIsNotSentToAServerWithoutTls() throws Exception {
     String token = new Credential("0".repeat(32), "1".repeat(10), "2".repeat(40)).text();
-    try (ServerProcess open = ServerProcess.start(temp.resolve("a"))) {
+    try (TestServer open = TestServer.embedded(temp.resolve("a"))) {
       Launcher.Result result =
           Launcher.runWith(
               temp, Map.of("SIGNALBOX_SERVER", open.address(), "SIGNALBOX_TOKEN", token), "list");
@@ -184,12 +184,12 @@ class SecuringTest {
 
   @Test
   void aCommandDoesNotStartAStoppedMemberOfAClusterAtAnotherAddress() throws Exception {
-    try (ServerProcess first = ServerProcess.start(temp.resolve("a"));
-        ServerProcess second = ServerProcess.start(temp.resolve("b"), "--join", first.address())) {
+    try (TestServer first = TestServer.spawn(temp.resolve("a"));
+        TestServer second = TestServer.spawn(temp.resolve("b"), "--join", first.address())) {
       second.kill();
       first.kill();
 
-      for (ServerProcess stopped : List.of(first, second)) {
+      for (TestServer stopped : List.of(first, second)) {
         Launcher.Result result = cli("list", "--data-dir", stopped.dataDir().toString());
         assertThat(result.exitCode()).isEqualTo(3);
         assertThat(result.err()).contains("SB-CLUSTER-413", "not running");
@@ -205,7 +205,7 @@ class SecuringTest {
         Shell.run("setpriv --reuid=65534 curl --version").exitCode() == 0,
         "needs root, setpriv and curl");
     Path dataDir = temp.resolve("local");
-    try (ServerProcess local = ServerProcess.start(dataDir, "--local")) {
+    try (TestServer local = TestServer.spawn(dataDir, "--local")) {
       String other = "setpriv --reuid=65534 --regid=65534 --clear-groups ";
       String rest = "curl -qsS --noproxy '*' http://" + local.httpAddress() + "/v1/runs";
       String join =

@@ -26,7 +26,7 @@ import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.ui.Browser;
 import java.io.IOException;
 import java.net.URI;
@@ -70,7 +70,7 @@ final class SingleSignOnTest {
   private Path dir;
   private Keycloak keycloak;
   private SecuredServer first;
-  private ServerProcess second;
+  private TestServer second;
   private HttpClient toKeycloak;
   private HttpClient toCluster;
   private SsoGrpc.SsoBlockingStub admin;
@@ -83,7 +83,7 @@ final class SingleSignOnTest {
   void start(@TempDir Path shared) throws Exception {
     dir = shared;
     keycloak = new Keycloak(dir.resolve("keycloak"));
-    first = SecuredServer.start(dir.resolve("first"), "--http-hosts", "signalbox.test");
+    first = SecuredServer.spawn(dir.resolve("first"), "--http-hosts", "signalbox.test");
     second =
         first.join(dir.resolve("second"), "--http-hosts", "signalbox.test", "--tls.required=false");
     toKeycloak = SecuredServer.httpClient(keycloak.caFile);
@@ -96,7 +96,7 @@ final class SingleSignOnTest {
   void stop() throws Exception {
     try (Keycloak _ = keycloak;
         SecuredServer _ = first;
-        ServerProcess _ = second;
+        TestServer _ = second;
         HttpClient _ = toKeycloak;
         HttpClient _ = toCluster) {
       KeeperProcess.kill(dir.resolve("second"));
@@ -142,7 +142,7 @@ final class SingleSignOnTest {
           assertThat(uri.toString()).startsWith(PUBLIC_URL + "/");
           String server =
               requests++ % 2 == 0
-                  ? "https://" + first.process.httpAddress()
+                  ? "https://" + first.node.httpAddress()
                   : "http://" + second.httpAddress();
           return toCluster.send(
               request.uri(URI.create(uri.toString().replace(PUBLIC_URL, server))).build(), text);
@@ -250,7 +250,7 @@ final class SingleSignOnTest {
   void aContextThatHadATokenNeedsNoCaForSingleSignOn() throws Exception {
     Path token = Files.writeString(home.resolve("token"), first.token("ci", "viewer:etl"));
     assertThat(
-            cli("login", "--server", first.process.address(), "--token-file", token.toString())
+            cli("login", "--server", first.node.address(), "--token-file", token.toString())
                 .exitCode())
         .isZero();
     assertThat(cli("logout").exitCode()).isZero();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.e2e.support.ServerProcess;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** No parameter of a template ends the server or becomes SQL. */
 @Tag("slow")
 class TemplateSafetyTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   private static final String VALUE = "x\\' OR 1=1; -- \"`\\n é😀\n$$ ${a} ? /* \\";
   private static final String NAME = "a\"`'; \\é";
@@ -38,7 +38,7 @@ class TemplateSafetyTest {
         assets: {title.j2: '{{ "x" | center(params.width | int) }}'}
         script: cat "$SIGNALBOX_ASSETS/title"
         """);
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     Launcher.Result huge = run(server, "width=2000000000");
     assertThat(huge.exitCode()).isEqualTo(1);
     assertThat(huge.err()).contains("SB-TEMPLATE-422: title.j2: it needs more than 128 MiB");
@@ -48,7 +48,7 @@ class TemplateSafetyTest {
   @Test
   void quotedValuesAndNamesArriveUnchangedInEveryDatabaseAndMode() throws Exception {
     MariaDbServer mariaDb = MariaDbServer.start();
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     try (EmbeddedPostgres postgres =
         EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
       check(server, "duckdb", "duckdb::memory:", List.of(""));
@@ -64,7 +64,7 @@ class TemplateSafetyTest {
   }
 
   /** Selects the value under the name, once after each of the settings. */
-  private void check(ServerProcess server, String database, String url, List<String> settings)
+  private void check(TestServer server, String database, String url, List<String> settings)
       throws Exception {
     String select =
         "SELECT {{ params.v | sql_string('%1$s') }} AS {{ params.n | sql_identifier('%1$s') }};\n"
@@ -84,7 +84,7 @@ class TemplateSafetyTest {
     return '"' + text.replace("\"", "\"\"") + "\"\n";
   }
 
-  private Launcher.Result run(ServerProcess server, String... parameterAndMore) throws Exception {
+  private Launcher.Result run(TestServer server, String... parameterAndMore) throws Exception {
     List<String> arguments =
         new ArrayList<>(List.of("run", "job.yaml", "--server", server.address(), "-p"));
     arguments.addAll(List.of(parameterAndMore));

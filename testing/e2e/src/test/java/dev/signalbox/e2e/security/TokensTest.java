@@ -21,8 +21,8 @@ import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import io.grpc.Channel;
 import java.io.IOException;
@@ -50,12 +50,12 @@ import org.junit.jupiter.api.io.TempDir;
 class TokensTest {
   private Path temp;
   private SecuredServer first;
-  private ServerProcess second;
+  private TestServer second;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
     temp = directory;
-    first = SecuredServer.start(temp.resolve("a"), "--log.level", "DEBUG");
+    first = SecuredServer.spawn(temp.resolve("a"), "--log.level", "DEBUG");
     second = first.join(temp.resolve("b"), "--log.level", "DEBUG");
   }
 
@@ -145,8 +145,7 @@ class TokensTest {
       for (var each :
           Map.of("/readyz", 200, "/healthz", 200, "/metrics", 401, "/v1/runs", 401).entrySet()) {
         var request =
-            HttpRequest.newBuilder(
-                    URI.create("http://" + first.process.httpAddress() + each.getKey()))
+            HttpRequest.newBuilder(URI.create("http://" + first.node.httpAddress() + each.getKey()))
                 .header("Authorization", "Bearer " + first.admin);
         assertThat(http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode())
             .as(each.getKey())
@@ -160,7 +159,7 @@ class TokensTest {
     Shell.assumeInstalled("curl");
     String curl =
         "curl -sS --noproxy '*' --cacert \"$0\" -H \"Authorization: Bearer $1\" -H 'Host: m1.example.com' -H \"Origin: https://$2\" https://"
-            + first.process.httpAddress()
+            + first.node.httpAddress()
             + "/v1/auth/whoami";
 
     assertThat(Shell.run(curl, first.caFile.toString(), first.admin, "m1.example.com").output())
@@ -314,7 +313,7 @@ class TokensTest {
 
   @Test
   void theCommandLineRecognizesTheHttpPort() throws Exception {
-    assertThat(first.cli(first.admin, "whoami", "--server", first.process.httpAddress()).err())
+    assertThat(first.cli(first.admin, "whoami", "--server", first.node.httpAddress()).err())
         .contains("not a gRPC port");
   }
 

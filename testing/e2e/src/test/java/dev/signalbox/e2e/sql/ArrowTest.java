@@ -3,8 +3,8 @@ package dev.signalbox.e2e.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +31,7 @@ final class ArrowTest {
     Assumptions.assumeTrue(
         made.exitCode() != NO_READER, "pyarrow is not tried: " + made.output().strip());
     assertThat(made.exitCode()).as(made.output()).isZero();
-    try (ServerProcess server = ServerProcess.start(dir.resolve("data"))) {
+    try (TestServer server = TestServer.spawn(dir.resolve("data"))) {
       Shell.Result read =
           Shell.run(
               "exec \"$0\" \"$1\" \"$2\"",

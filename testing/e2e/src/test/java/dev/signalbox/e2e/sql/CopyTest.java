@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.e2e.support.ClusterClient;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,7 +23,7 @@ class CopyTest {
   private static final String PASSWORD = "target-4711";
 
   private Path temp;
-  private ServerProcess server;
+  private TestServer server;
   private ClusterClient cli;
 
   @BeforeAll
@@ -35,7 +35,7 @@ class CopyTest {
         Files.copy(jar, drivers.resolve(jar.getFileName()));
       }
     }
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
     cli = new ClusterClient(server.address(), temp);
   }
 

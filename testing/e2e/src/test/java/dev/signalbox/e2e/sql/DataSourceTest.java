@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ class DataSourceTest {
     }
   }
 
-  private ServerProcess server() throws Exception {
+  private TestServer server() throws Exception {
     Path password = Files.writeString(temp.resolve("password"), SECRET + "\n");
     Path config =
         Files.writeString(
@@ -66,7 +66,7 @@ class DataSourceTest {
                 password: env:SIGNALBOX_NOT_THERE
             """
                 .formatted(temp, password, temp));
-    return ServerProcess.start(data, "--config", config.toString());
+    return TestServer.spawn(data, "--config", config.toString());
   }
 
   private String url() {
@@ -76,7 +76,7 @@ class DataSourceTest {
   @Test
   void aPasswordIsNowhereToBeReadHoweverItCame() throws Exception {
     List<String> told = new ArrayList<>();
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       told.add(runAndFetch(server, Client.sql("a", "create table t (i int)", "shop"), true));
       told.add(runAndFetch(server, Client.sql("b", "insert into t values (7)", url()), true));
       told.add(runAndFetch(server, Client.sql("c", "select i from t; select nope", url()), false));
@@ -103,7 +103,7 @@ class DataSourceTest {
 
   @Test
   void whatIsSealedStillOpensAfterARestart() throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       assertThat(runAndFetch(server, Client.sql("a", "create table t (i int)", "shop"), true))
           .isNotEmpty();
       RunRequest request =
@@ -127,14 +127,14 @@ class DataSourceTest {
 
   @Test
   void anUnknownDataSourceIsRefusedAtOnce() throws Exception {
-    try (ServerProcess server = server()) {
+    try (TestServer server = server()) {
       assertThatThrownBy(() -> server.api().run(Client.sql("x", "select 1", "shpo")))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessageContaining("data source \"shpo\" does not exist. Did you mean \"shop\"?");
     }
   }
 
-  private String runAndFetch(ServerProcess server, RunRequest request, boolean succeeds)
+  private String runAndFetch(TestServer server, RunRequest request, boolean succeeds)
       throws Exception {
     Job job = server.api().run(request);
     Client.Fetched fetched = Client.fetchAll(server, job.getToken());

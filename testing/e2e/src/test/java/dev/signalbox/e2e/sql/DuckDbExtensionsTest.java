@@ -3,7 +3,7 @@ package dev.signalbox.e2e.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -17,8 +17,8 @@ class DuckDbExtensionsTest {
   @Test
   void extensionsComeFromTheConfiguredDirectory(@TempDir Path temp) throws Exception {
     Path extensions = Files.createDirectory(temp.resolve("extensions"));
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--sql.extensions", extensions.toString())) {
+    try (TestServer server =
+        TestServer.embedded(temp.resolve("data"), "--sql.extensions", extensions.toString())) {
       // Checked first, so that the other statements cannot download anything.
       assertThat(sql(server, "select current_setting('custom_extension_repository')").out())
           .contains(extensions.toString());
@@ -37,7 +37,7 @@ class DuckDbExtensionsTest {
     }
   }
 
-  private static Launcher.Result sql(ServerProcess server, String program) throws Exception {
+  private static Launcher.Result sql(TestServer server, String program) throws Exception {
     return Launcher.run("sql", "--server", server.address(), "--output", "csv", "-e", program);
   }
 }

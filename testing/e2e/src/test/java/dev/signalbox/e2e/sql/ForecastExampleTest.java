@@ -3,9 +3,10 @@ package dev.signalbox.e2e.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.signalbox.e2e.support.CliScript;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +27,13 @@ class ForecastExampleTest {
   private static final int NO_PYTHON = 3;
 
   private Path temp;
-  private ServerProcess server;
+  private TestServer server;
   private String output;
 
   @BeforeAll
   void runTheExample(@TempDir Path directory) throws Exception {
     temp = directory;
-    server = ServerProcess.start(temp.resolve("data"));
+    server = TestServer.embedded(temp.resolve("data"));
     output = shell("signalbox run \"$1/examples/forecast.sql\"");
   }
 
@@ -43,9 +44,14 @@ class ForecastExampleTest {
 
   private String shell(String script) throws Exception {
     String setup =
-        "set -eo pipefail; cd \"$0\"; export SIGNALBOX_SERVER=%s PATH=\"$1/bin:$PATH\"\n"
+        "set -eo pipefail; cd \"$0\"; export SIGNALBOX_SERVER=%s PATH=\"$2:$PATH\"\n"
             .formatted(server.address());
-    return Shell.run(setup + script, temp.toString(), Launcher.root().toString()).orThrow();
+    return Shell.run(
+            setup + script,
+            temp.toString(),
+            Launcher.root().toString(),
+            CliScript.directory().toString())
+        .orThrow();
   }
 
   private static List<String> blocks(String language) throws IOException {

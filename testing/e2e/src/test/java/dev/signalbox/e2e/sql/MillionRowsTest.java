@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.Job;
 import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -40,7 +40,7 @@ class MillionRowsTest {
   @Timeout(600)
   void stopsAndAKillChangeNoByteOfIt() throws Exception {
     // A quarter of the heap that it has otherwise: the result passes through, it is not held.
-    try (ServerProcess server = ServerProcess.startOn("-Xmx256m", temp.resolve("data"))) {
+    try (TestServer server = TestServer.spawnOn("-Xmx256m", temp.resolve("data"))) {
       Job job = server.api().run(Client.sql("million", PROGRAM, "duckdb::memory:"));
       Reading interrupted = new Reading(job.getToken());
       for (int stop = 1; stop <= STOPS; stop++) {
@@ -83,7 +83,7 @@ class MillionRowsTest {
       return new Reading(token, digest, rows);
     }
 
-    void upTo(ServerProcess server, long count) {
+    void upTo(TestServer server, long count) {
       boolean end = false;
       while (rows < count && !end) {
         FetchResponse page =

@@ -8,9 +8,9 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
 import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +28,7 @@ class SqlChildFaultTest {
 
   @Test
   void aChildThatIsKilledFailsItsRunAndNothingElse() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       Job job = server.api().run(Client.sql("killed", ENDLESS, "default"));
       Await.until("the child runs", () -> !children().isEmpty());
       ProcessHandle child = children().getFirst();
@@ -48,8 +48,7 @@ class SqlChildFaultTest {
 
   @Test
   void aChildThatRunsOutOfMemoryFailsItsRunWithTheReason() throws Exception {
-    try (ServerProcess server =
-        ServerProcess.start(temp.resolve("data"), "--sql.memory", "256MiB")) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"), "--sql.memory", "256MiB")) {
       Job engine =
           server
               .api()
@@ -75,7 +74,7 @@ class SqlChildFaultTest {
 
   @Test
   void aChildThatHangsIsEndedByItsTimeout() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       RunRequest.Builder request = Client.sql("hang", ENDLESS, "default").toBuilder();
       request
           .getSpecBuilder()
@@ -97,7 +96,7 @@ class SqlChildFaultTest {
   }
 
   /** The server is untouched, and the default database is free. */
-  private static void assertServes(ServerProcess server) throws Exception {
+  private static void assertServes(TestServer server) throws Exception {
     Job job = server.api().run(Client.sql("after", "select 3", "default"));
     assertThat(Client.fetchAll(server, job.getToken()).last().getJobStatus().getCode())
         .isEqualTo(JobStatus.Code.SUCCEEDED);

@@ -8,8 +8,8 @@ import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.SqlChildren;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +24,7 @@ class SqlProgramsInTurnTest {
 
   @Test
   void aProgramFindsNothingOfTheOneBeforeButItsTables() throws Exception {
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       run(server, "create table kept (i int)", "", JobStatus.Code.SUCCEEDED);
       long child = onlyChild();
 
@@ -64,7 +64,7 @@ class SqlProgramsInTurnTest {
   void eachProgramWorksInItsOwnDirectory() throws Exception {
     Path one = Files.createDirectories(temp.resolve("one"));
     Path two = Files.createDirectories(temp.resolve("two"));
-    try (ServerProcess server = ServerProcess.start(temp.resolve("data"))) {
+    try (TestServer server = TestServer.embedded(temp.resolve("data"))) {
       for (String datasource : List.of("default", "sqlite:here.db")) {
         boolean sqlite = !datasource.equals("default");
         for (Path directory : List.of(one, two)) {
@@ -97,14 +97,13 @@ class SqlProgramsInTurnTest {
   }
 
   private static List<String> run(
-      ServerProcess server, String program, String datasource, JobStatus.Code code)
-      throws Exception {
+      TestServer server, String program, String datasource, JobStatus.Code code) throws Exception {
     return run(server, program, datasource, Path.of(""), code);
   }
 
   /** The cells of all its rows. */
   private static List<String> run(
-      ServerProcess server, String program, String datasource, Path workdir, JobStatus.Code code)
+      TestServer server, String program, String datasource, Path workdir, JobStatus.Code code)
       throws Exception {
     RunRequest.Builder request = Client.sql("turn", program, datasource).toBuilder();
     request.getSpecBuilder().getTasksBuilder(0).setWorkdir(workdir.toString());

@@ -12,8 +12,8 @@ import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Csv;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.MariaDbServer;
-import dev.signalbox.e2e.support.ServerProcess;
-import dev.signalbox.e2e.support.SharedServer;
+import dev.signalbox.e2e.support.Shared;
+import dev.signalbox.e2e.support.TestServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class WholeValuesTest {
-  @RegisterExtension static final SharedServer SHARED = new SharedServer();
+  @RegisterExtension static final Shared<TestServer> SHARED = Shared.server();
 
   private static final long SEED = Long.getLong("signalbox.seed", System.nanoTime() >>> 10);
   private static final int ROUNDS = Integer.getInteger("signalbox.rounds", 1);
@@ -79,7 +79,7 @@ class WholeValuesTest {
   @Timeout(600)
   void everyValueArrivesWholeInEveryForm() throws Exception {
     MariaDbServer mariaDb = MariaDbServer.start();
-    ServerProcess server = SHARED.get();
+    TestServer server = SHARED.get();
     try (EmbeddedPostgres postgres =
         EmbeddedPostgres.builder().setPGStartupWait(Duration.ofMinutes(2)).start()) {
       for (int round = 0; round < ROUNDS; round++) {
@@ -92,7 +92,7 @@ class WholeValuesTest {
     }
   }
 
-  private void check(ServerProcess server, SqlDialect dialect, String url) throws Exception {
+  private void check(TestServer server, SqlDialect dialect, String url) throws Exception {
     List<List<Cell>> results = List.of(mixed(dialect), wide(dialect));
     String program =
         results.stream()
@@ -125,7 +125,7 @@ class WholeValuesTest {
     return texts;
   }
 
-  private byte[] fetched(ServerProcess server, String token, String format, String as)
+  private byte[] fetched(TestServer server, String token, String format, String as)
       throws Exception {
     Path out = temp.resolve("out");
     Path err = temp.resolve("err");

@@ -66,7 +66,7 @@ public final class Client {
    * Everything from the token to the end, across restarts of the server; the last response carries
    * the status.
    */
-  public static Fetched fetchAll(ServerProcess server, String token) throws Exception {
+  public static Fetched fetchAll(TestServer server, String token) throws Exception {
     List<Response> responses = new ArrayList<>();
     String cursor = token;
     long end = System.nanoTime() + END_WITHIN_S * 1_000_000_000L;

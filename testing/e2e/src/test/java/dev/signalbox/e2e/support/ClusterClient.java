@@ -17,7 +17,7 @@ public record ClusterClient(String addresses, Path directory) {
     this(addresses, Launcher.root());
   }
 
-  public static ClusterClient of(ServerProcess server) throws Exception {
+  public static ClusterClient of(TestServer server) throws Exception {
     return new ClusterClient(server.address());
   }
 
@@ -46,27 +46,27 @@ public record ClusterClient(String addresses, Path directory) {
     return fails(words).replaceFirst("^signalbox: this response may be stale.*\n", "");
   }
 
-  public static ClusterInfo cluster(ServerProcess server) {
+  public static ClusterInfo cluster(TestServer server) {
     return server.api().getCluster(GetClusterRequest.getDefaultInstance());
   }
 
-  public static String id(ServerProcess server) {
+  public static String id(TestServer server) {
     return ThreeServers.info(server).getNode();
   }
 
-  public static void awaitThreeVoters(ServerProcess server) throws Exception {
+  public static void awaitThreeVoters(TestServer server) throws Exception {
     Await.until(
         "three servers vote and work",
         () -> cluster(server).getSurvivesLoss() && cluster(server).getWorkersCount() >= 3);
   }
 
-  public static String metrics(ServerProcess server) throws Exception {
+  public static String metrics(TestServer server) throws Exception {
     try (var in = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream()) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
-  public static String log(ServerProcess server) throws Exception {
+  public static String log(TestServer server) throws Exception {
     return Files.readString(
         server.dataDir().resolveSibling(server.dataDir().getFileName() + ".out"));
   }

@@ -1,15 +1,25 @@
 package dev.signalbox.e2e.support;
 
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/** Runs {@code bin/signalbox} as a user would. */
+/**
+ * Runs {@code bin/signalbox} as a user would. {@code start} always starts a process. The other
+ * methods run the command in this JVM where they {@linkplain EmbeddedCli#canRun can}.
+ */
 public final class Launcher {
+  private static final int TIMEOUT_S = 100;
+
   private Launcher() {}
 
   /** What a command said and how it ended. */
@@ -21,6 +31,11 @@ public final class Launcher {
 
   public static Path path() {
     return root().resolve("bin/signalbox");
+  }
+
+  /** Embedded programs start their children with the launcher that this property names. */
+  static void announce() {
+    System.setProperty("signalbox.launcher", path().toString());
   }
 
   public static Process start(Path out, Path err, String... arguments) throws Exception {
@@ -52,11 +67,37 @@ public final class Launcher {
   /** With more environment variables. */
   public static Result runWith(Path directory, Map<String, String> variables, String... arguments)
       throws Exception {
+    Map<String, String> environment = new HashMap<>(System.getenv());
+    environment.putAll(variables);
+    var cli = new EmbeddedCli(directory.toRealPath(), environment, List.of(arguments));
+    return cli.canRun() ? runEmbedded(cli) : runProcess(directory, variables, arguments);
+  }
+
+  private static Result runEmbedded(EmbeddedCli cli) throws Exception {
+    var out = new ByteArrayOutputStream();
+    var err = new ByteArrayOutputStream();
+    var exitCode = new FutureTask<>(() -> cli.run(InputStream.nullInputStream(), out, err));
+    Thread.ofPlatform().daemon().start(exitCode);
+    try {
+      return new Result(
+          exitCode.get(TIMEOUT_S, TimeUnit.SECONDS),
+          out.toString(StandardCharsets.UTF_8),
+          err.toString(StandardCharsets.UTF_8));
+    } catch (TimeoutException e) {
+      throw new IllegalStateException(
+          "still running: " + cli.arguments() + "\n" + err.toString(StandardCharsets.UTF_8), e);
+    } finally {
+      exitCode.cancel(true);
+    }
+  }
+
+  private static Result runProcess(
+      Path directory, Map<String, String> variables, String... arguments) throws Exception {
     Path out = Files.createTempFile("signalbox", ".out");
     Path err = Files.createTempFile("signalbox", ".err");
     try {
       Process process = startIn(directory, variables, out, err, arguments);
-      if (!process.waitFor(100, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
         process.destroyForcibly();
         throw new IllegalStateException(
             "still running: " + String.join(" ", arguments) + "\n" + Files.readString(err));

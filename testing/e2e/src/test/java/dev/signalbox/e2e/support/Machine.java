@@ -61,7 +61,7 @@ public final class Machine {
     environment.put("HOME", "/disk");
     environment.put("SIGNALBOX_WARM_UP", "off");
     environment.put("JAVA_HOME", System.getProperty("java.home"));
-    environment.put("SIGNALBOX_SERVER_OPTS", ServerProcess.QUICK_COMPILER);
+    environment.put("SIGNALBOX_SERVER_OPTS", TestServer.QUICK_COMPILER);
     rack.run("mount -t tmpfs -o size=$1m disk \"$0\"", mountPoint.toString(), "" + DISK_MIB);
     unshare = startInit();
     init = unshare.children().findFirst().orElseThrow();

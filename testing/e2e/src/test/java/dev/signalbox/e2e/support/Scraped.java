@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 public record Scraped(String text) {
   private static final Pattern LABEL = Pattern.compile("[{,](\\w+)=\"");
 
-  public static Scraped of(ServerProcess server) throws Exception {
+  public static Scraped of(TestServer server) throws Exception {
     return new Scraped(ClusterClient.metrics(server));
   }
 

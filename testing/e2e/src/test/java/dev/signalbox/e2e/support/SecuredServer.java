@@ -5,9 +5,11 @@ import dev.signalbox.api.v1.CreateJoinTokenRequest;
 import dev.signalbox.api.v1.CreateTokenRequest;
 import dev.signalbox.api.v1.EnforceAuthRequest;
 import dev.signalbox.api.v1.GetAuthStatusRequest;
+import dev.signalbox.api.v1.GetServerInfoRequest;
 import dev.signalbox.api.v1.InitAuthRequest;
 import dev.signalbox.api.v1.PoliciesGrpc;
 import dev.signalbox.api.v1.Policy;
+import dev.signalbox.api.v1.SignalboxGrpc;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
@@ -17,6 +19,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -34,7 +37,7 @@ import javax.net.ssl.TrustManagerFactory;
 
 /** A real server that requires TLS and tokens, with clients for any token. */
 public final class SecuredServer implements AutoCloseable {
-  public final ServerProcess process;
+  public final TestServer node;
 
   /** A cluster admin's token. */
   public final String admin;
@@ -43,13 +46,13 @@ public final class SecuredServer implements AutoCloseable {
   private final List<ManagedChannel> channels = new CopyOnWriteArrayList<>();
   private final HttpClient http;
 
-  private SecuredServer(ServerProcess process) throws Exception {
-    this.process = process;
-    var open = process.stub(AuthGrpc::newBlockingStub);
+  private SecuredServer(TestServer node) throws Exception {
+    this.node = node;
+    var open = node.stub(AuthGrpc::newBlockingStub);
     String ca = open.init(InitAuthRequest.getDefaultInstance()).getCaCertificate();
     caFile =
         Files.writeString(
-            process.dataDir().resolveSibling(process.dataDir().getFileName() + ".ca.pem"), ca);
+            node.dataDir().resolveSibling(node.dataDir().getFileName() + ".ca.pem"), ca);
     admin = open.createToken(request("admin", "admin:*").build()).getToken();
     Await.until(
         "all nodes have certificates",
@@ -60,23 +63,28 @@ public final class SecuredServer implements AutoCloseable {
   }
 
   /** Every namespace may run tasks as the server's user. */
-  public static SecuredServer start(Path dataDir, String... arguments) throws Exception {
-    return secure(ServerProcess.start(dataDir, arguments));
+  public static SecuredServer embedded(Path dataDir, String... arguments) throws Exception {
+    return secure(TestServer.embedded(dataDir, arguments));
+  }
+
+  /** The same as a process. */
+  public static SecuredServer spawn(Path dataDir, String... arguments) throws Exception {
+    return secure(TestServer.spawn(dataDir, arguments));
   }
 
   /** Secures the cluster of a running server, which is closed with the result. */
-  public static SecuredServer secure(ServerProcess process) throws Exception {
-    SecuredServer server = secureWithoutPolicy(process);
+  public static SecuredServer secure(TestServer node) throws Exception {
+    SecuredServer server = secureWithoutPolicy(node);
     server.allowTasks("*");
     return server;
   }
 
   /** As {@link #secure}, but sets no default policy. */
-  public static SecuredServer secureWithoutPolicy(ServerProcess process) throws Exception {
+  public static SecuredServer secureWithoutPolicy(TestServer node) throws Exception {
     try {
-      return new SecuredServer(process);
+      return new SecuredServer(node);
     } catch (Exception | AssertionError e) {
-      process.close();
+      node.close();
       throw e;
     }
   }
@@ -111,12 +119,15 @@ public final class SecuredServer implements AutoCloseable {
         .getToken();
   }
 
-  /** Starts one more server of this cluster. */
-  public ServerProcess join(Path dataDir, String... arguments) throws Exception {
+  /** Starts one more server of this cluster, which is embedded if this one is. */
+  public TestServer join(Path dataDir, String... arguments) throws Exception {
     List<String> all =
-        new ArrayList<>(List.of("--join", process.address(), "--join-token", joinToken("server")));
+        new ArrayList<>(List.of("--join", node.address(), "--join-token", joinToken("server")));
     all.addAll(List.of(arguments));
-    return ServerProcess.start(dataDir, all.toArray(String[]::new));
+    String[] words = all.toArray(String[]::new);
+    return node.isEmbedded()
+        ? TestServer.embedded(dataDir, words)
+        : TestServer.spawn(dataDir, words);
   }
 
   public AuthGrpc.AuthBlockingStub auth(String token) throws IOException {
@@ -125,7 +136,7 @@ public final class SecuredServer implements AutoCloseable {
 
   /** A new TLS connection. An empty token sends none. */
   public Channel channel(String token) throws IOException {
-    return channel(process.address(), token);
+    return channel(node.address(), token);
   }
 
   public Channel channel(String address, String token) throws IOException {
@@ -152,7 +163,7 @@ public final class SecuredServer implements AutoCloseable {
   public <T> HttpResponse<T> http(
       String token, String method, String path, String json, HttpResponse.BodyHandler<T> body)
       throws Exception {
-    var request = HttpRequest.newBuilder(URI.create("https://" + process.httpAddress() + path));
+    var request = HttpRequest.newBuilder(URI.create("https://" + node.httpAddress() + path));
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);
     }
@@ -170,13 +181,23 @@ public final class SecuredServer implements AutoCloseable {
   public Launcher.Result cli(String token, String... arguments) throws Exception {
     return Launcher.runWith(
         Launcher.root(),
-        Map.of("SIGNALBOX_SERVER", process.address(), "SIGNALBOX_TOKEN", token),
+        Map.of("SIGNALBOX_SERVER", node.address(), "SIGNALBOX_TOKEN", token),
         arguments);
+  }
+
+  long liveRuns() {
+    try {
+      return SignalboxGrpc.newBlockingStub(channel(admin))
+          .getServerInfo(GetServerInfoRequest.getDefaultInstance())
+          .getLiveRuns();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** What the server has logged. */
   public String log() throws IOException {
-    return logOf(process.dataDir());
+    return logOf(node.dataDir());
   }
 
   /** The output of the server or worker with this data directory. */
@@ -202,7 +223,7 @@ public final class SecuredServer implements AutoCloseable {
   public void close() throws IOException {
     channels.forEach(ManagedChannel::shutdownNow);
     http.shutdownNow();
-    process.close();
-    KeeperProcess.kill(process.dataDir());
+    node.close();
+    KeeperProcess.kill(node.dataDir());
   }
 }

@@ -26,26 +26,43 @@ public final class ThreeServers implements AutoCloseable {
   private static final Set<Status.Code> GONE =
       EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN, Status.Code.DEADLINE_EXCEEDED);
 
-  private final List<ServerProcess> all = new ArrayList<>();
+  private final List<TestServer> all = new ArrayList<>();
 
   /** The one that clients talk to; not the one that leads at first. */
   private int clients = 1;
+
+  public static ThreeServers embedded(Path directory, String... arguments) throws Exception {
+    return start(0, dataDirs(directory), arguments);
+  }
+
+  /** Only the first server, which leads at first, is a process that can be killed. */
+  public static ThreeServers spawnFirst(Path directory, String... arguments) throws Exception {
+    return start(1, dataDirs(directory), arguments);
+  }
+
+  public static ThreeServers spawn(Path directory, String... arguments) throws Exception {
+    return spawn(dataDirs(directory), arguments);
+  }
+
+  public static ThreeServers spawn(List<Path> dataDirs, String... arguments) throws Exception {
+    return start(dataDirs.size(), dataDirs, arguments);
+  }
+
+  private static List<Path> dataDirs(Path directory) {
+    return List.of(directory.resolve("a"), directory.resolve("b"), directory.resolve("c"));
+  }
 
   /**
    * The first founds the cluster, and the others join it.
    *
    * @param arguments of each of them
    */
-  public static ThreeServers start(Path directory, String... arguments) throws Exception {
-    return start(
-        List.of(directory.resolve("a"), directory.resolve("b"), directory.resolve("c")), arguments);
-  }
-
-  public static ThreeServers start(List<Path> dataDirs, String... arguments) throws Exception {
+  private static ThreeServers start(int processes, List<Path> dataDirs, String... arguments)
+      throws Exception {
     ThreeServers servers = new ThreeServers();
     try {
       for (Path dataDir : dataDirs) {
-        servers.add(dataDir, arguments);
+        servers.add(servers.all.size() < processes, dataDir, arguments);
       }
     } catch (Exception | AssertionError e) {
       servers.close();
@@ -54,22 +71,23 @@ public final class ThreeServers implements AutoCloseable {
     return servers;
   }
 
-  private void add(Path dataDir, String... more) throws Exception {
+  private void add(boolean spawn, Path dataDir, String... more) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--compare-every", "20"));
     arguments.addAll(List.of(more));
-    arguments.addAll(List.of("--listen", ServerProcess.freeAddress()));
+    arguments.addAll(List.of("--listen", TestServer.freeAddress()));
     if (!all.isEmpty()) {
       arguments.addAll(List.of("--join", all.getFirst().address()));
     }
-    all.add(ServerProcess.start(dataDir, arguments.toArray(String[]::new)));
+    String[] words = arguments.toArray(String[]::new);
+    all.add(spawn ? TestServer.spawn(dataDir, words) : TestServer.embedded(dataDir, words));
   }
 
-  public List<ServerProcess> all() {
+  public List<TestServer> all() {
     return List.copyOf(all);
   }
 
   /** They go round: the fourth is the first. */
-  public ServerProcess get(int index) {
+  public TestServer get(int index) {
     return all.get(index % all.size());
   }
 
@@ -83,8 +101,8 @@ public final class ThreeServers implements AutoCloseable {
   }
 
   /** Waits until exactly one leads. */
-  public ServerProcess leader() throws Exception {
-    List<ServerProcess> leading = new ArrayList<>();
+  public TestServer leader() throws Exception {
+    List<TestServer> leading = new ArrayList<>();
     Await.until(
         "one server leads",
         () -> {
@@ -95,7 +113,7 @@ public final class ThreeServers implements AutoCloseable {
     return leading.getFirst();
   }
 
-  private static boolean leads(ServerProcess server) {
+  private static boolean leads(TestServer server) {
     try {
       return info(server).getLeader();
     } catch (StatusRuntimeException e) {
@@ -103,7 +121,7 @@ public final class ThreeServers implements AutoCloseable {
     }
   }
 
-  public static ServerInfo info(ServerProcess server) {
+  public static ServerInfo info(TestServer server) {
     return server.api().getServerInfo(GetServerInfoRequest.getDefaultInstance());
   }
 
@@ -123,13 +141,10 @@ public final class ThreeServers implements AutoCloseable {
     }
   }
 
-  /** Kills them, and then what would outlive them. */
   @Override
   public void close() throws IOException {
-    for (ServerProcess server : all) {
-      server.process().destroyForcibly().onExit().join();
-      server.close();
-      server.killKeeper();
+    for (TestServer server : all) {
+      server.discard();
     }
   }
 }

@@ -45,7 +45,7 @@ public final class WorkerProcess implements AutoCloseable {
     command.addAll(arguments);
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
     ProcessBuilder builder = new ProcessBuilder(command);
-    builder.environment().put("SIGNALBOX_SERVER_OPTS", ServerProcess.QUICK_COMPILER);
+    builder.environment().put("SIGNALBOX_SERVER_OPTS", TestServer.QUICK_COMPILER);
     return builder
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -36,7 +36,7 @@ final class BrowserLoginTest {
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
     server =
-        SecuredServer.start(
+        SecuredServer.spawn(
             dir.resolve("a"),
             "--public-url",
             ORIGIN + "/signalbox/",
@@ -56,7 +56,7 @@ final class BrowserLoginTest {
   private HttpResponse<String> send(String method, String path, String... headers)
       throws Exception {
     return client.send(
-        HttpRequest.newBuilder(URI.create("https://" + server.process.httpAddress() + path))
+        HttpRequest.newBuilder(URI.create("https://" + server.node.httpAddress() + path))
             .headers(headers)
             .method(method, HttpRequest.BodyPublishers.noBody())
             .build(),

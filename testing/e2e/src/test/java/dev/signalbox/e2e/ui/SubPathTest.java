@@ -46,7 +46,7 @@ final class SubPathTest {
     assertThat(made.exitCode()).as(made.output()).isZero();
     client = SecuredServer.httpClient(dir.resolve("jobs.crt"));
     // Without public-url, only the Host header tells the server that the origin is its own.
-    server = SecuredServer.start(dir.resolve("a"), "--tls.required=false");
+    server = SecuredServer.spawn(dir.resolve("a"), "--tls.required=false");
     Files.copy(server.caFile, dir.resolve("signalbox-ca.pem"));
   }
 
@@ -61,7 +61,7 @@ final class SubPathTest {
   private String shipped(String name) throws Exception {
     return Files.readString(Launcher.root().resolve("deploy").resolve(name))
         .replaceAll(".*10\\.0\\.0\\.[23].*\n", "")
-        .replace("10.0.0.1:7080", server.process.httpAddress())
+        .replace("10.0.0.1:7080", server.node.httpAddress())
         .replaceAll("(bind|listen) :?443", "$1 127.0.0.1:" + port)
         .replaceAll("/etc/(nginx|haproxy)", dir.toString());
   }

@@ -15,7 +15,7 @@ import dev.signalbox.api.v1.JobServiceGrpc;
 import dev.signalbox.api.v1.Run;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.e2e.support.Await;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,9 +38,9 @@ final class Ui implements AutoCloseable {
 
   private final Chromium chromium;
   private final Path directory;
-  private final ServerProcess server;
+  private final TestServer server;
 
-  private Ui(Chromium chromium, Path directory, ServerProcess server) {
+  private Ui(Chromium chromium, Path directory, TestServer server) {
     this.chromium = chromium;
     this.directory = directory;
     this.server = server;
@@ -48,10 +48,10 @@ final class Ui implements AutoCloseable {
 
   /** The arguments go to {@code signalbox server}. */
   static Ui start(Chromium chromium, Path directory, String... arguments) throws Exception {
-    return new Ui(chromium, directory, ServerProcess.start(directory.resolve("data"), arguments));
+    return new Ui(chromium, directory, TestServer.spawn(directory.resolve("data"), arguments));
   }
 
-  ServerProcess server() {
+  TestServer server() {
     return server;
   }
 

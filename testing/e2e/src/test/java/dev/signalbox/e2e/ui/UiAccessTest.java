@@ -56,8 +56,8 @@ final class UiAccessTest {
   void start(@TempDir Path dir) throws Exception {
     armada = ScriptedArmada.start();
     site = new OtherSite();
-    server = SecuredServer.start(dir.resolve("data"), "--armada.target", armada.address());
-    origin = "https://" + server.process.httpAddress();
+    server = SecuredServer.spawn(dir.resolve("data"), "--armada.target", armada.address());
+    origin = "https://" + server.node.httpAddress();
     for (String namespace : List.of("payroll", "etl")) {
       String job =
           "namespace: %s\nname: nightly\non: {all: [orders, rates]}\nscript: exec sleep 600"

@@ -16,7 +16,7 @@ import dev.signalbox.api.v1.GetAuthStatusRequest;
 import dev.signalbox.api.v1.InitAuthRequest;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -51,7 +51,7 @@ final class UiConnectionTest {
 
   @BeforeAll
   void start(@TempDir Path dir) throws Exception {
-    ui = Ui.start(CHROMIUM, dir, "--http", ServerProcess.freeAddress());
+    ui = Ui.start(CHROMIUM, dir, "--http", TestServer.freeAddress());
     ui.awaitEnd(ui.submit("first.yaml", "name: first\nscript: exit"));
   }
 

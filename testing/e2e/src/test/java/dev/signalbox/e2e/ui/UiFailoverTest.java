@@ -19,8 +19,8 @@ import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.Ports;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,14 +60,14 @@ final class UiFailoverTest {
   void aPageFollowsARunThroughTheLossOfItsServer() throws Exception {
     Shell.assumeInstalled("nginx");
     Shell.assumeInstalled("openssl");
-    try (SecuredServer first = SecuredServer.start(dir.resolve("a"));
-        ServerProcess second = first.join(dir.resolve("b"));
-        ServerProcess third = first.join(dir.resolve("c"), "--worker.labels", "outside")) {
+    try (SecuredServer first = SecuredServer.spawn(dir.resolve("a"));
+        TestServer second = first.join(dir.resolve("b"));
+        TestServer third = first.join(dir.resolve("c"), "--worker.labels", "outside")) {
       Await.until(
           "all servers vote",
           () -> first.http(first.admin, "GET", "/v1/cluster", "").body().contains("survivesLoss"));
       int port = Ports.reserve();
-      Process nginx = startNginx(port, first, List.of(first.process, second, third));
+      Process nginx = startNginx(port, first, List.of(first.node, second, third));
       try {
         CHROMIUM.expectFailedRequests("/signalbox/v1/");
         Page page =
@@ -107,7 +107,7 @@ final class UiFailoverTest {
 
     assertThat(leader.http(leader.admin, "GET", "/v1/server", "").body())
         .contains("\"leader\":true");
-    leader.process.kill();
+    leader.node.kill();
     Files.writeString(dir.resolve("killed"), "");
     expect(page.locator(".page-header")).containsText("Succeeded");
     expect(log).containsText("line-" + LINES);
@@ -128,7 +128,7 @@ final class UiFailoverTest {
   }
 
   /** Without a proxy, a page can only link to the other servers. */
-  private static void continuesOnAnotherServer(String token, ServerProcess own, ServerProcess other)
+  private static void continuesOnAnotherServer(String token, TestServer own, TestServer other)
       throws Exception {
     CHROMIUM.expectFailedRequests(own.httpAddress());
     String path = "/ui/runs?state=SUCCEEDED";
@@ -146,7 +146,7 @@ final class UiFailoverTest {
   }
 
   /** The first server gets all requests while it lives, so it has the page's stream. */
-  private Process startNginx(int port, SecuredServer first, List<ServerProcess> servers)
+  private Process startNginx(int port, SecuredServer first, List<TestServer> servers)
       throws Exception {
     Shell.run(
             "cd \"$0\" && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=jobs"

@@ -4,7 +4,7 @@ import static dev.signalbox.e2e.ui.Ui.button;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.worker.engine.docker.DockerDaemon;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +28,7 @@ final class UiToRunTest {
     String docker = DockerDaemon.shared().host();
     String program =
         "select 'early'; select 1 TO RUN " + DockerDaemon.IMAGE + " CMD 'true'; select 'late'";
-    try (var server = ServerProcess.start(temp.resolve("data"), "--docker.host", docker)) {
+    try (var server = TestServer.spawn(temp.resolve("data"), "--docker.host", docker)) {
       Page page = CHROMIUM.open("http://" + server.httpAddress() + "/ui/sql");
       page.getByLabel("SQL program").focus();
       page.keyboard().insertText(program);

@@ -3,8 +3,8 @@ package dev.signalbox.e2e.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Release 0.3.0, which has DuckDB 1.5, opens the databases that this build writes. */
 @Tag("slow")
-@Tag("upgrade")
+@Tag("legacy")
 @Timeout(900)
 class DuckDbRollbackTest {
   private static final String WRITE =
@@ -31,13 +31,13 @@ class DuckDbRollbackTest {
   @TempDir Path temp;
 
   @Test
-  void thePreviousReleaseOpensNewAndChangedDatabases() throws Exception {
+  void thatReleaseOpensNewAndChangedDatabases() throws Exception {
     Shell.Result build =
         Shell.run("\"$0\" release-build 0.3.0", Launcher.root().resolve("dev").toString());
     assertThat(build.exitCode()).as(build.output()).isZero();
     Path release = Path.of(build.output().lines().toList().getLast(), "bin/signalbox");
-    try (ServerProcess old = ServerProcess.startRelease(release, temp.resolve("old"));
-        ServerProcess current = ServerProcess.start(temp.resolve("new"))) {
+    try (TestServer old = TestServer.spawnRelease(release, temp.resolve("old"));
+        TestServer current = TestServer.spawn(temp.resolve("new"))) {
       sql(old, file("existing"), "create table earlier (i int)");
       sql(current, file("existing"), WRITE);
       sql(current, file("created"), WRITE);
@@ -60,7 +60,7 @@ class DuckDbRollbackTest {
     return "duckdb:" + temp.resolve(name + ".db");
   }
 
-  private String sql(ServerProcess server, String source, String program) throws Exception {
+  private String sql(TestServer server, String source, String program) throws Exception {
     Launcher.Result result =
         Launcher.runIn(
             temp,

@@ -8,7 +8,7 @@ import dev.signalbox.api.members.v1.JoinRequest;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.api.members.v1.WorkersGrpc;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +26,7 @@ class LevelMismatchTest {
   void aNewClusterRejectsOldServersAndWorkersAndALaterLevelsDirectoryDoesNotOpen(@TempDir Path temp)
       throws Exception {
     Path data = temp.resolve("data");
-    try (ServerProcess server = ServerProcess.start(data)) {
+    try (TestServer server = TestServer.spawn(data)) {
       assertThat(Launcher.run("--version").out().strip())
           .matches("signalbox \\d+\\..*")
           .endsWith(" " + ThreeServers.info(server).getVersion());
@@ -47,11 +47,11 @@ class LevelMismatchTest {
       assertThat(finalizeByRest(server, "{\"dryRun\":true}")).contains("SB-REQUEST-400");
     }
     Files.writeString(data.resolve("raft/VERSION"), "99\n");
-    assertThatThrownBy(() -> ServerProcess.start(data))
+    assertThatThrownBy(() -> TestServer.spawn(data))
         .hasMessageContainingAll("SB-LOG-505", "feature levels up to");
   }
 
-  private static String finalizeByRest(ServerProcess server, String body) throws Exception {
+  private static String finalizeByRest(TestServer server, String body) throws Exception {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(
                 URI.create("http://" + server.httpAddress() + "/v1/cluster/upgrade/finalize"))

@@ -3,7 +3,7 @@ package dev.signalbox.e2e.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ class OldDataDirTest {
     Path dataDir = temp.resolve("data");
     copy(Launcher.root().resolve("testing/e2e/src/test/resources/old-data-dir"), dataDir);
     Path config = Files.writeString(temp.resolve("config.yaml"), "retention: 36500d\n");
-    try (ServerProcess server = ServerProcess.start(dataDir, "--config", config.toString())) {
+    try (TestServer server = TestServer.embedded(dataDir, "--config", config.toString())) {
       Launcher.Result old = Launcher.run("fetch", "--server", server.address(), OLD_TOKEN);
       assertThat(old.out()).as(old.err()).contains("written long ago");
       Launcher.Result again = Launcher.run("retry", "--server", server.address(), "r1");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,9 +19,12 @@ import java.util.stream.Stream;
 
 /** An unpacked data directory of a release, with the API answers that the release gave for it. */
 record ReleaseData(Path directory) {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
   /** A request, and the part of its answer that must not change. */
   record Answer(String path, String body, Value recorded) {
-    Value from(ServerProcess server) throws Exception {
+    Value from(TestServer server) throws Exception {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + path));
       if (!body.isEmpty()) {
@@ -29,13 +32,10 @@ record ReleaseData(Path directory) {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body));
       }
-      try (HttpClient client =
-          HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-        HttpResponse<String> response =
-            client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        return json(response.body());
-      }
+      HttpResponse<String> response =
+          HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+      return json(response.body());
     }
   }
 
@@ -63,8 +63,12 @@ record ReleaseData(Path directory) {
     return directory.resolve("server.yaml").toString();
   }
 
-  ServerProcess start() throws Exception {
-    return ServerProcess.start(data(), "--config", config());
+  TestServer spawn() throws Exception {
+    return TestServer.spawn(data(), "--config", config());
+  }
+
+  TestServer embedded() throws Exception {
+    return TestServer.embedded(data(), "--config", config());
   }
 
   List<Answer> answers(String file) throws IOException {
@@ -81,7 +85,7 @@ record ReleaseData(Path directory) {
     return answers;
   }
 
-  void assertServedBy(ServerProcess server) throws Exception {
+  void assertServedBy(TestServer server) throws Exception {
     for (Answer answer : answers("answers.jsonl")) {
       assertContains(answer.path() + " " + answer.body(), answer.from(server), answer.recorded());
     }
@@ -89,6 +93,9 @@ record ReleaseData(Path directory) {
 
   /** Later releases may add fields, but no list element, and they change no value. */
   static void assertContains(String where, Value actual, Value recorded) {
+    if (actual.equals(recorded)) {
+      return;
+    }
     if (recorded.hasStructValue()) {
       recorded
           .getStructValue()

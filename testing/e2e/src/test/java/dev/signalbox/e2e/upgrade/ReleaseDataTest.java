@@ -18,7 +18,7 @@ import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.ClusterClient;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ class ReleaseDataTest {
   void answersAreTheSameAndQueuedRunsDoTheSame(Path release, @TempDir Path temp) throws Exception {
     ReleaseData data = ReleaseData.unpack(release, temp);
     assertThat(snapshots(data)).hasSize(1);
-    try (ServerProcess server = data.start()) {
+    try (TestServer server = data.spawn()) {
       ClusterInfo cluster = server.api().getCluster(GetClusterRequest.getDefaultInstance());
       assertThat(cluster.getFeatureLevel())
           .isEqualTo(cluster.getMembers(0).getBuild().getMaxFeatureLevel());
@@ -68,6 +68,7 @@ class ReleaseDataTest {
 
   @ParameterizedTest
   @MethodSource("releases")
+  @Tag("exhaustive")
   void aReleasesDataIsSecuredOnlyByItsOwnServerAndStaysWhole(Path release, @TempDir Path temp)
       throws Exception {
     ReleaseData data = ReleaseData.unpack(release, temp);
@@ -75,10 +76,10 @@ class ReleaseDataTest {
     assertThat(Launcher.run("auth", "init", "--data-dir", directory).err())
         .contains("SB-AUTH-409", "usual configuration");
 
-    try (SecuredServer server = SecuredServer.secureWithoutPolicy(data.start())) {
-      server.process.kill();
+    try (SecuredServer server = SecuredServer.secureWithoutPolicy(data.spawn())) {
+      server.node.kill();
       assertThat(Launcher.run("whoami", "--data-dir", directory).err()).contains("SB-CLUSTER-413");
-      server.process.restart();
+      server.node.restart();
 
       for (ReleaseData.Answer answer : data.answers("answers.jsonl")) {
         String body =
@@ -96,13 +97,14 @@ class ReleaseDataTest {
 
   @ParameterizedTest
   @MethodSource("backups")
+  @Tag("exhaustive")
   void aReleasesBackupRestoresToTheSameAnswers(Path backup, @TempDir Path temp) throws Exception {
     ReleaseData data = ReleaseData.unpack(backup.resolveSibling("data.tar.gz"), temp);
     Path restored = temp.resolve("restored");
     Launcher.Result restore =
         Launcher.run("restore", backup.toString(), "--data-dir", restored.toString());
     assertThat(restore.exitCode()).as(restore.err()).isZero();
-    try (ServerProcess server = ServerProcess.start(restored, "--config", data.config())) {
+    try (TestServer server = TestServer.embedded(restored, "--config", data.config())) {
       assertThat(ClusterClient.cluster(server).getFeatureLevel())
           .isEqualTo(FeatureLevel.CURRENT.number());
       data.assertServedBy(server);
@@ -110,16 +112,21 @@ class ReleaseDataTest {
     }
   }
 
-  private static void assertQueuedRunsEndAsRecorded(ServerProcess server, ReleaseData data)
+  private static void assertQueuedRunsEndAsRecorded(TestServer server, ReleaseData data)
       throws Exception {
     ClusterClient.of(server).succeeds("queue", "set", "held", "--concurrency", "1");
+    if (Files.exists(data.directory().resolve("resume.jsonl"))) {
+      for (ReleaseData.Answer call : data.answers("resume.jsonl")) {
+        call.from(server);
+      }
+    }
     for (ReleaseData.Answer queued : data.answers("queued.jsonl")) {
       assertEndsAsRecorded(server, queued);
     }
   }
 
   /** Causes come from the runs' bodies, because earlier releases stored them nowhere else. */
-  private static void assertCountsAgreeWithList(ServerProcess server) {
+  private static void assertCountsAgreeWithList(TestServer server) {
     ListRequest request = ListRequest.newBuilder().addCauses("manual").setPageSize(1_000).build();
     List<String> states =
         server.api().list(request).getRunsList().stream().map(run -> run.getState()).toList();
@@ -132,7 +139,7 @@ class ReleaseDataTest {
     assertThat(counts.getQueued()).isEqualTo(Collections.frequency(states, "QUEUED"));
   }
 
-  private static void assertEndsAsRecorded(ServerProcess server, ReleaseData.Answer queued)
+  private static void assertEndsAsRecorded(TestServer server, ReleaseData.Answer queued)
       throws Exception {
     String end =
         Client.fetchAll(server, field(ReleaseData.json(queued.body()), "token").getStringValue())
@@ -145,6 +152,8 @@ class ReleaseDataTest {
                 each ->
                     field(each, "row").hasStructValue()
                         || field(field(each, "log"), "stream").getStringValue().equals("STDOUT"))
+            // A timer, which logs the time at which it starts.
+            .filter(each -> !field(each, "task").getStringValue().equals("later"))
             .toList();
     ReleaseData.assertContains(
         queued.body(), Values.of(output), field(queued.recorded(), "responses"));
@@ -154,9 +163,9 @@ class ReleaseDataTest {
   void aServerThatJoinsLaterReadsTheFirstReleasesRunsTheSameWay(@TempDir Path temp)
       throws Exception {
     ReleaseData data = ReleaseData.unpack(FIRST, temp);
-    try (ServerProcess first = data.start();
-        ServerProcess second =
-            ServerProcess.start(
+    try (TestServer first = data.embedded();
+        TestServer second =
+            TestServer.embedded(
                 temp.resolve("second"), "--config", data.config(), "--join", first.address())) {
       assertCountsAgreeWithList(second);
       data.assertServedBy(second);
@@ -169,13 +178,13 @@ class ReleaseDataTest {
     List<Path> before = snapshots(data);
     // With this file, the directory looks like one of the second release.
     Files.writeString(data.data().resolve("member"), "n1\n");
-    assertThatThrownBy(data::start)
+    assertThatThrownBy(data::spawn)
         .hasMessageContainingAll("SB-UPGRADE-500", "in the history, but", "accept-replay");
     assertThat(snapshots(data)).isEqualTo(before);
     assertThat(data.data().resolve("raft/VERSION")).hasContent("1");
 
     Path accept = Files.createFile(data.data().resolve("accept-replay"));
-    try (ServerProcess server = data.start()) {
+    try (TestServer server = data.spawn()) {
       assertThat(accept).doesNotExist();
       assertThat(ThreeServers.info(server).getLiveRuns()).as("nothing can run again").isZero();
       GetRequest contradicted = GetRequest.newBuilder().setRun("r12").build();
@@ -193,7 +202,7 @@ class ReleaseDataTest {
   void acceptingAReplayThatHasNoDifferenceCancelsNothing(@TempDir Path temp) throws Exception {
     ReleaseData data = ReleaseData.unpack(FIRST, temp);
     Path accept = Files.createFile(data.data().resolve("accept-replay"));
-    try (ServerProcess server = data.start()) {
+    try (TestServer server = data.embedded()) {
       assertThat(accept).doesNotExist();
       data.assertServedBy(server);
     }

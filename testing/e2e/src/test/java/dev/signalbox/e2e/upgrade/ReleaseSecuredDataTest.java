@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Value;
 import dev.signalbox.e2e.support.Launcher;
 import dev.signalbox.e2e.support.SecuredServer;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -36,7 +36,7 @@ class ReleaseSecuredDataTest {
   @ParameterizedTest
   @MethodSource("archives")
   void eachTokenGetsTheSameAnswersAndSecretsStillReachTasks(Path archive) throws Exception {
-    try (ServerProcess server = ReleaseData.unpack(archive, temp).start()) {
+    try (TestServer server = ReleaseData.unpack(archive, temp).spawn()) {
       assertAnswersAsRecorded(server);
       server.kill();
       server.restart();
@@ -57,7 +57,7 @@ class ReleaseSecuredDataTest {
     }
   }
 
-  private void assertAnswersAsRecorded(ServerProcess server) throws Exception {
+  private void assertAnswersAsRecorded(TestServer server) throws Exception {
     List<String> lines = Files.readAllLines(temp.resolve("answers.jsonl"));
     assertThat(lines).isNotEmpty();
     try (HttpClient http = SecuredServer.httpClient(temp.resolve("ca.pem"))) {

@@ -9,8 +9,8 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
 import dev.signalbox.e2e.support.Launcher;
-import dev.signalbox.e2e.support.ServerProcess;
 import dev.signalbox.e2e.support.Shell;
+import dev.signalbox.e2e.support.TestServer;
 import dev.signalbox.e2e.support.ThreeServers;
 import dev.signalbox.e2e.support.WorkerProcess;
 import java.nio.file.Files;
@@ -30,18 +30,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("upgrade")
 @Timeout(900)
 class RollingUpgradeTest {
-  private static final Path NEW = Launcher.path();
+  static final Path NEW = Launcher.path();
 
-  private final List<ServerProcess> servers = new ArrayList<>();
+  final List<TestServer> servers = new ArrayList<>();
   private final List<String> addresses = new ArrayList<>();
 
-  private Path old;
+  Path old;
 
   record Release(String version, int level) {}
 
   /** The release from which the tests upgrade. */
   Release release() {
-    return new Release("0.3.0", 3);
+    return new Release("0.4.0", 4);
   }
 
   @BeforeEach
@@ -58,7 +58,7 @@ class RollingUpgradeTest {
 
   @AfterEach
   void stopServers() throws Exception {
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       server.kill();
       server.killKeeper();
     }
@@ -145,35 +145,9 @@ class RollingUpgradeTest {
     }
   }
 
-  @Test
-  void logsHaveTimesOnlyOnceTheOldReleaseCannotReturn(@TempDir Path temp) throws Exception {
-    try (WorkerProcess worker = startOldCluster(temp, 1)) {
-      ServerProcess server = servers.getFirst();
-      server.switchTo(NEW);
-      succeeds(
-          "run",
-          "--runs-on",
-          "worker=" + ThreeServers.info(server).getNode(),
-          "--",
-          "echo",
-          "before");
-      server.switchTo(old);
-      assertThat(succeeds("logs", "r1")).isEqualTo("before\n");
-
-      server.switchTo(NEW);
-      worker.switchTo(NEW);
-      Await.until("the level rises", () -> cluster().getFeatureLevel() > release().level());
-      succeeds("run", "--runs-on", "worker=" + worker.id(), "--", "echo", "after");
-      assertThat(succeeds("logs", "r1", "--timestamps")).isEqualTo("- before\n");
-      assertThat(succeeds("logs", "r2", "--timestamps")).matches("[-0-9]{10}T[:.0-9]{12}Z after\n");
-      assertThat(succeeds("logs", "r2", "--timestamps", "--json")).contains("\"time\"");
-      assertThat(succeeds("logs", "r2", "--json")).doesNotContain("\"time\"");
-    }
-  }
-
-  private WorkerProcess startOldCluster(Path temp, int size) throws Exception {
+  WorkerProcess startOldCluster(Path temp, int size) throws Exception {
     for (int i = 0; i < size; i++) {
-      addresses.add(ServerProcess.freeAddress());
+      addresses.add(TestServer.freeAddress());
       // The releases compare their states all along. The lease outlasts a restart on a busy
       // machine.
       List<String> options =
@@ -191,8 +165,7 @@ class RollingUpgradeTest {
         options.addAll(List.of("--join", addresses.getFirst()));
       }
       servers.add(
-          ServerProcess.startRelease(
-              old, temp.resolve("server" + i), options.toArray(String[]::new)));
+          TestServer.spawnRelease(old, temp.resolve("server" + i), options.toArray(String[]::new)));
     }
     WorkerProcess worker =
         WorkerProcess.startRelease(
@@ -206,7 +179,7 @@ class RollingUpgradeTest {
     if (crashOne) {
       servers.getFirst().kill();
     }
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       assertThat(server.dataDir().resolve("condemned")).doesNotExist();
       server.switchTo(release);
       Await.until("the cluster survives the next stop", () -> cluster().getSurvivesLoss());
@@ -214,7 +187,7 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Returns its token. Only the latest level may store it in column batches. */
+  /** Returns its token. Only level 4 and later may store it in column batches. */
   private String largeResult() throws Exception {
     String token =
         servers
@@ -232,7 +205,7 @@ class RollingUpgradeTest {
         () -> cluster().getUpgrade().startsWith("All servers and workers"));
   }
 
-  private ClusterInfo cluster() {
+  ClusterInfo cluster() {
     return servers.getFirst().api().getCluster(GetClusterRequest.getDefaultInstance());
   }
 
@@ -244,7 +217,7 @@ class RollingUpgradeTest {
     return Launcher.run(all.toArray(String[]::new));
   }
 
-  private String succeeds(String... words) throws Exception {
+  String succeeds(String... words) throws Exception {
     Launcher.Result result = cli(words);
     assertThat(result.exitCode()).as(result.err()).isZero();
     return result.out();

@@ -9,7 +9,7 @@ import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.Client;
-import dev.signalbox.e2e.support.ServerProcess;
+import dev.signalbox.e2e.support.TestServer;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -119,11 +119,11 @@ final class UpgradeLoad implements AutoCloseable {
   }
 
   /** Ends the load. Every run must have started once, and each server must have all its output. */
-  void finishAndVerify(List<ServerProcess> servers) throws Exception {
+  void finishAndVerify(List<TestServer> servers) throws Exception {
     stopped = true;
     submitting.get();
     Files.delete(dir.resolve("running"));
-    for (ServerProcess server : servers) {
+    for (TestServer server : servers) {
       for (Job run : longRuns) {
         assertThat(output(server, run.getToken()))
             .isEqualTo(
@@ -138,7 +138,7 @@ final class UpgradeLoad implements AutoCloseable {
     assertThat(started()).doesNotHaveDuplicates().containsExactlyInAnyOrderElementsOf(all);
   }
 
-  private static List<String> verifiedTicks(ServerProcess server) throws Exception {
+  private static List<String> verifiedTicks(TestServer server) throws Exception {
     List<String> runs = new ArrayList<>();
     List<Instant> ticks = new ArrayList<>();
     for (Run run :
@@ -159,7 +159,7 @@ final class UpgradeLoad implements AutoCloseable {
     return runs;
   }
 
-  private static List<String> output(ServerProcess server, String run) throws Exception {
+  private static List<String> output(TestServer server, String run) throws Exception {
     Client.Fetched fetched = Client.fetchAll(server, run);
     assertThat(fetched.end()).as(run).isEqualTo("SUCCEEDED");
     return fetched.lines();

@@ -12,60 +12,89 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A real server on a data directory, to be talked to and killed. */
-public final class ServerProcess implements AutoCloseable {
+/**
+ * A real server on a data directory. An {@link #embedded} one is much cheaper. {@link #spawn} one
+ * for a test that kills or signals it, reads its log or JVM metrics, or needs its own JVM options.
+ */
+public final class TestServer implements AutoCloseable {
   /** Test servers exit before the optimizing compiler repays its CPU time. */
   public static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
+
+  /** Saves the full collections in which a small heap grows. */
+  static final String LARGE_FIRST_HEAP = "-Xms256m";
 
   private final Path dataDir;
   private final List<String> arguments;
   private final Map<String, String> variables;
-  private Path launcher;
+
+  /** Null if the server is embedded. */
+  private @Nullable Path launcher;
+
   private int openFiles;
-  private Process process;
+  private @Nullable Process process;
+  private @Nullable EmbeddedServer embedded;
   private ManagedChannel channel;
 
-  private ServerProcess(
-      Path launcher, Path dataDir, Map<String, String> variables, List<String> arguments)
+  private TestServer(
+      @Nullable Path launcher, Path dataDir, Map<String, String> variables, String... arguments)
       throws Exception {
     this.launcher = launcher;
     this.dataDir = dataDir;
     this.variables = variables;
-    this.arguments = arguments;
-    this.process = spawn();
-    this.channel = connect();
+    this.arguments = new ArrayList<>(List.of("--data-dir", dataDir.toString()));
+    this.arguments.addAll(List.of("--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
+    this.arguments.addAll(List.of(arguments));
+    this.channel = start();
   }
 
-  public static ServerProcess start(Path dataDir, String... arguments) throws Exception {
-    return new ServerProcess(Launcher.path(), dataDir, Map.of(), List.of(arguments));
+  /** Runs in this JVM, and logs to its output. Its tasks are real processes. */
+  public static TestServer embedded(Path dataDir, String... arguments) throws Exception {
+    return new TestServer(null, dataDir, Map.of(), arguments);
+  }
+
+  /** Runs as a process, and logs to the file {@code DATA_DIR.out}. */
+  public static TestServer spawn(Path dataDir, String... arguments) throws Exception {
+    return new TestServer(Launcher.path(), dataDir, Map.of(), arguments);
   }
 
   /** With the warm-up, however busy the machine is. The test runner turns it off. */
-  public static ServerProcess startWithWarmUp(Path dataDir, String... arguments) throws Exception {
-    return new ServerProcess(
-        Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), List.of(arguments));
+  public static TestServer spawnWithWarmUp(Path dataDir, String... arguments) throws Exception {
+    return new TestServer(Launcher.path(), dataDir, Map.of("SIGNALBOX_WARM_UP", "on"), arguments);
   }
 
-  public static ServerProcess startRelease(Path launcher, Path dataDir, String... arguments)
+  public static TestServer spawnRelease(Path launcher, Path dataDir, String... arguments)
       throws Exception {
-    return new ServerProcess(launcher, dataDir, Map.of(), List.of(arguments));
+    return new TestServer(launcher, dataDir, Map.of(), arguments);
+  }
+
+  /** With more options for its JVM, which win. */
+  public static TestServer spawnOn(String jvmOptions, Path dataDir) throws Exception {
+    return new TestServer(
+        Launcher.path(),
+        dataDir,
+        Map.of("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + jvmOptions));
   }
 
   /** Stops the server cleanly, and starts another release on its data directory. */
   public void switchTo(Path other) throws Exception {
-    close();
+    stop();
     launcher = other;
     restart();
   }
 
-  /** With more options for its JVM, which win. */
-  public static ServerProcess startOn(String jvmOptions, Path dataDir) throws Exception {
-    return new ServerProcess(
-        Launcher.path(),
-        dataDir,
-        Map.of("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + jvmOptions),
-        List.of());
+  /** Replaces an embedded server with a process, which the test can kill. */
+  public void restartAsProcess() throws Exception {
+    switchTo(Launcher.path());
+  }
+
+  boolean isEmbedded() {
+    return launcher == null;
+  }
+
+  public boolean isAlive() {
+    return isEmbedded() ? embedded != null : process().isAlive();
   }
 
   /** For a server that comes back where it was. */
@@ -75,7 +104,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** As after a power switch for this process alone: nothing is said, nothing is flushed. */
   public void kill() throws Exception {
-    process.destroyForcibly().waitFor(30, TimeUnit.SECONDS);
+    process().destroyForcibly().waitFor(30, TimeUnit.SECONDS);
     channel.shutdownNow();
   }
 
@@ -86,7 +115,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** STOP, CONT. */
   public void signal(String name) throws Exception {
-    Shell.signal(name, process.pid());
+    Shell.signal(name, process().pid());
   }
 
   /** The next lives may have so many files open; 0 for as many as this process. */
@@ -95,11 +124,13 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   public void restart() throws Exception {
-    process = spawn();
-    channel = connect();
+    channel = start();
   }
 
   public Process process() {
+    if (process == null) {
+      throw new IllegalStateException("an embedded server has no process; use TestServer.spawn");
+    }
     return process;
   }
 
@@ -126,32 +157,39 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Memory of the process that is really there, in bytes. */
   public long residentBytes() throws IOException {
-    for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
+    for (String line : Files.readAllLines(Path.of("/proc/" + process().pid() + "/status"))) {
       if (line.startsWith("VmRSS:")) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
       }
     }
-    throw new IOException("no VmRSS of " + process.pid());
+    throw new IOException("no VmRSS of " + process().pid());
   }
 
-  private Process spawn() throws Exception {
+  private ManagedChannel start() throws Exception {
     Files.createDirectories(dataDir);
     Files.deleteIfExists(dataDir.resolve("server.address"));
+    if (launcher == null) {
+      embedded = new EmbeddedServer(arguments);
+    } else {
+      process = startProcess(launcher);
+    }
+    return NettyChannelBuilder.forTarget(address()).usePlaintext().build();
+  }
+
+  private Process startProcess(Path program) throws Exception {
     List<String> command = new ArrayList<>();
     if (openFiles > 0) {
       command.addAll(List.of("sh", "-c", "ulimit -n " + openFiles + "; exec \"$@\"", "sh"));
     }
-    command.add(launcher.toString());
+    command.add(program.toString());
     command.add("server");
-    command.addAll(List.of("--data-dir", dataDir.toString()));
-    command.addAll(List.of("--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
     command.addAll(arguments);
     Path log = dataDir.resolveSibling(dataDir.getFileName() + ".out");
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER);
+    builder.environment().put("SIGNALBOX_SERVER_OPTS", QUICK_COMPILER + " " + LARGE_FIRST_HEAP);
     builder.environment().putAll(variables);
     Process started = builder.start();
     try {
@@ -168,23 +206,32 @@ public final class ServerProcess implements AutoCloseable {
     return started;
   }
 
-  private ManagedChannel connect() throws IOException {
-    return NettyChannelBuilder.forTarget(address()).usePlaintext().build();
-  }
-
   @Override
   public void close() {
+    if (embedded != null) {
+      embedded.close();
+    }
     stop();
   }
 
-  /** With SIGTERM. */
+  /** Stops it cleanly: a process gets SIGTERM. */
   public void stop() {
     channel.shutdownNow();
-    process.destroy();
-    boolean ended =
-        process.onExit().thenApply(p -> true).completeOnTimeout(false, 20, TimeUnit.SECONDS).join();
-    if (!ended) {
-      process.destroyForcibly();
+    if (embedded != null) {
+      embedded.stop();
+      embedded = null;
+    } else if (process != null) {
+      process.destroy();
+      process.onExit().completeOnTimeout(process, 20, TimeUnit.SECONDS).join().destroyForcibly();
     }
+  }
+
+  /** Ends it in the quickest way, together with its task supervisor. */
+  public void discard() throws IOException {
+    if (process != null) {
+      process.destroyForcibly().onExit().join();
+    }
+    close();
+    killKeeper();
   }
 }

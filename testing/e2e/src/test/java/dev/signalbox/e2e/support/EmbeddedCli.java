@@ -1,0 +1,56 @@
+package dev.signalbox.e2e.support;
+
+import dev.signalbox.cli.command.Cli;
+import dev.signalbox.cli.local.LauncherStarter;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.Terminal;
+import dev.signalbox.cli.terminal.WindowSize;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** One command line of the CLI, which runs in the test's JVM if that makes no difference. */
+record EmbeddedCli(Path directory, Map<String, String> environment, List<String> arguments) {
+  /** These are other programs, or start one that inherits the streams or the environment. */
+  private static final Pattern NEEDS_PROCESS =
+      Pattern.compile(
+          "(server|worker|restore|cluster recover|auth bootstrap|backup (verify|restore-database)"
+              + "|test|ui|import|doctor.* --(config|worker|data-dir))\\b");
+
+  /** The launcher or the JVM reads these. */
+  private static final List<String> JVM_VARIABLES =
+      List.of("SIGNALBOX_CLI_OPTS", "JAVA_TOOL_OPTIONS", "LC_ALL", "TZ");
+
+  /** A command that names no server may start a local one, which inherits its environment. */
+  boolean canRun() {
+    boolean namesServer =
+        !environment.getOrDefault("SIGNALBOX_SERVER", "").isEmpty()
+            || arguments.stream().anyMatch(word -> word.matches("--server(=.*)?"));
+    return namesServer
+        && !NEEDS_PROCESS.matcher(String.join(" ", arguments)).lookingAt()
+        && JVM_VARIABLES.stream()
+            .allMatch(name -> Objects.equals(environment.get(name), System.getenv(name)));
+  }
+
+  /** Returns the exit code. */
+  int run(InputStream in, OutputStream out, OutputStream err) {
+    Launcher.announce();
+    WindowSize size = WindowSize.fixed(WindowSize.COLUMNS_DEFAULT, WindowSize.LINES_DEFAULT);
+    return Cli.run(
+        new ProcessContext(
+            environment,
+            directory,
+            in,
+            new Terminal(out, err, false, false, size, false),
+            Clock.system(ZoneId.systemDefault()),
+            List.of(),
+            new LauncherStarter(Launcher.path().toString(), environment)),
+        arguments);
+  }
+}
