@@ -8,10 +8,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Starts and supervises one test JVM. */
 record Fork(TestModule module, BatchQueue queue, Options options, boolean strict) {
-  private static final int SHUTDOWN_SECONDS = 60;
+  static final int SHUTDOWN_SECONDS = 60;
+
+  /** These would point a test's programs at the developer's own servers, daemons or accounts. */
+  private static final Pattern FOREIGN_VARIABLES =
+      Pattern.compile(
+          "SIGNALBOX_(?!TEST_|JAVA_HOME|JDK_|REBUILD).*|(DOCKER|AWS|GIT|KUBERNETES)_.*|KUBECONFIG|PG[A-Z]+"
+              + "|XDG_(DATA|STATE)_HOME|JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|NO_COLOR|COLUMNS");
 
   /**
    * JUnit's timeout cannot end a test that ignores interrupts. Two suites have tests whose own
@@ -29,8 +36,13 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
     Path results = Files.createFile(queue.directory().resolve(number + Result.EXTENSION));
     Path temp = temporaryDirectory();
     ProcessBuilder builder = new ProcessBuilder(command(temp, results));
-    // The developer's own logins must not redirect a test's commands.
+    builder.environment().keySet().removeIf(FOREIGN_VARIABLES.asMatchPredicate());
+    // Nor must the developer's saved logins and Docker contexts.
+    builder.environment().put("DOCKER_CONFIG", temp.resolve("docker").toString());
     builder.environment().put("XDG_CONFIG_HOME", temp.resolve("config").toString());
+    // As the launcher does, for the programs that are embedded in a test and for their children.
+    builder.environment().put("LC_ALL", "C.UTF-8");
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     // Hundreds of servers would each spend seconds of CPU on it. WarmUpTest turns it on.
     builder.environment().put("SIGNALBOX_WARM_UP", "off");
     Process process =
@@ -46,13 +58,7 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
           exited
               ? "exited with code " + process.exitValue()
               : "finished no test in " + stallMinutes() + " minutes";
-      new Result(
-              Result.Kind.FAILED,
-              Suite.DEFAULT,
-              module.name(),
-              0,
-              "The test JVM " + problem + "; see " + log)
-          .appendTo(results);
+      Result.failureOf(module, "The test JVM " + problem + "; see " + log).appendTo(results);
     }
     // A failed test may have left a mount below it.
     new ProcessBuilder("rm", "-rf", "--one-file-system", temp.toString())
@@ -94,12 +100,24 @@ record Fork(TestModule module, BatchQueue queue, Options options, boolean strict
   }
 
   private List<String> command(Path temp, Path results) throws IOException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
         new ArrayList<>(
             List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                java,
+                "-Xmx16m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Subreaper.class.getName(),
+                java,
                 "-ea",
-                "-Xmx1g",
+                // A full collection pauses embedded servers for longer than their election timeout.
+                "-Xms1g",
+                "-Xmx2g",
+                "-XX:MetaspaceSize=512m",
                 "-XX:+UseSerialGC",
                 // Only the simulator computes long enough to repay the optimizing compiler.
                 "-XX:TieredStopAtLevel=" + (module.name().equals("sim") ? 4 : 1),

@@ -22,12 +22,7 @@ public final class ForkMain {
               e.printStackTrace();
               System.exit(1);
             });
-    ProcessHandle.current()
-        .parent()
-        .ifPresent(
-            runner -> {
-              var _ = runner.onExit().thenRun(() -> System.exit(1));
-            });
+    ProcessTree.exitWithParent();
     var writer =
         new ResultWriter(arguments[0], Path.of(arguments[2]), Boolean.parseBoolean(arguments[3]));
     drain(new BatchQueue(Path.of(arguments[1])), writer);

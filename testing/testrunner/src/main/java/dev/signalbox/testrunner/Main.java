@@ -43,13 +43,18 @@ public final class Main {
       }
       reports = reports.resolve(options.reportName());
       delete(reports);
-      Scheduler scheduler = new Scheduler(reports, options, strict, out);
-      for (var each : selected.entrySet()) {
-        scheduler.add(each.getKey(), each.getValue());
+      Files.createDirectories(reports);
+      if (options.selectsWholeSuites()) {
+        new Result(
+                Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, ReferenceWorkload.measureMs(), "")
+            .appendTo(reports.resolve("reference" + Result.EXTENSION));
       }
-      scheduler.run();
+      new Scheduler(reports, options, strict, out).run(selected);
     }
     Summary summary = new Summary(Result.readAll(reports), leftToAll);
+    Files.write(
+        root.resolve("target/test-reports/times.txt"),
+        new Times(summary.results()).classes().toList());
     summary.print(out);
     return summary.succeeded();
   }

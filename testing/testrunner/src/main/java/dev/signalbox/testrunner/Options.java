@@ -76,6 +76,10 @@ record Options(
         : suites.stream().map(Suite::tag).collect(Collectors.joining("-"));
   }
 
+  boolean selectsWholeSuites() {
+    return module.isEmpty() && !fast;
+  }
+
   boolean includes(TestModule candidate) {
     return (module.isEmpty() || module.equals(candidate.name()))
         && !(fast && candidate.name().equals(TestModule.END_TO_END));

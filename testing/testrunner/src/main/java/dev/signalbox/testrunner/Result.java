@@ -14,16 +14,23 @@ import java.util.stream.Stream;
  * One line of a report file.
  *
  * @param name the module, the class and, for a single test, the method
- * @param detail a stack trace, the reason for a skip, or the CPU time of a class
+ * @param cpuMs of a class, with all the processes that it started
+ * @param detail a stack trace, or the reason for a skip
  */
-record Result(Kind kind, Suite suite, String name, long elapsedMs, String detail) {
+record Result(Kind kind, Suite suite, String name, long elapsedMs, long cpuMs, String detail) {
   static final String EXTENSION = ".results";
 
   enum Kind {
     PASSED,
     FAILED,
     SKIPPED,
-    CLASS_TIME
+    CLASS_TIME,
+    REFERENCE_TIME
+  }
+
+  /** A failure that belongs to no single test. */
+  static Result failureOf(TestModule module, String detail) {
+    return new Result(Kind.FAILED, Suite.DEFAULT, module.name(), 0, 0, detail);
   }
 
   void appendTo(Path file) {
@@ -34,6 +41,7 @@ record Result(Kind kind, Suite suite, String name, long elapsedMs, String detail
             suite.name(),
             name,
             Long.toString(elapsedMs),
+            Long.toString(cpuMs),
             detail.replace("\\", "\\\\").replace("\n", "\\n").replace("\r", "\\r"));
     try {
       Files.write(
@@ -58,12 +66,13 @@ record Result(Kind kind, Suite suite, String name, long elapsedMs, String detail
   }
 
   private static Result parse(String line) {
-    String[] fields = line.split("\t", 5);
+    String[] fields = line.split("\t", 6);
     return new Result(
         Kind.valueOf(fields[0]),
         Suite.valueOf(fields[1]),
         fields[2],
         Long.parseLong(fields[3]),
-        fields[4].translateEscapes());
+        Long.parseLong(fields[4]),
+        fields[5].translateEscapes());
   }
 }

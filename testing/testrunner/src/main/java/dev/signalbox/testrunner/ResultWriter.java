@@ -1,29 +1,27 @@
 package dev.signalbox.testrunner;
 
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 
 /** Writes each result as soon as it is known, so that a crash of the JVM loses none. */
 final class ResultWriter implements TestExecutionListener {
-  private static final int CLOCK_TICKS_PER_SECOND = 100;
-
-  private record Start(long ns, long cpuTicks) {}
+  private record Start(long ns, long cpuMs) {}
 
   private final Map<String, Start> starts = new ConcurrentHashMap<>();
   private final String module;
   private final Path file;
   private final boolean strict;
   private volatile boolean complete = true;
+
+  /** Of the latest test, whose method may have a tag that its class lacks. */
+  private volatile Suite suite = Suite.DEFAULT;
 
   ResultWriter(String module, Path file, boolean strict) {
     this.module = module;
@@ -39,14 +37,15 @@ final class ResultWriter implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier test) {
     System.out.println("== " + test.getUniqueId());
+    suite = TestCase.of(module, test).suite();
     if (test.getUniqueIdObject().getSegments().size() == 2) {
-      starts.put(test.getUniqueId(), new Start(System.nanoTime(), cpuTicks()));
+      starts.put(test.getUniqueId(), new Start(System.nanoTime(), ProcessTree.cpuMs()));
     }
   }
 
   @Override
   public void executionSkipped(TestIdentifier test, String reason) {
-    write(Result.Kind.SKIPPED, test, 0, reason);
+    write(Result.Kind.SKIPPED, test, reason);
   }
 
   @Override
@@ -54,7 +53,7 @@ final class ResultWriter implements TestExecutionListener {
     switch (result.getStatus()) {
       case SUCCESSFUL -> {
         if (test.isTest()) {
-          write(Result.Kind.PASSED, test, 0, "");
+          write(Result.Kind.PASSED, test, "");
         }
       }
       case ABORTED -> aborted(test, result.getThrowable().map(Throwable::getMessage).orElse(""));
@@ -62,50 +61,51 @@ final class ResultWriter implements TestExecutionListener {
         StringWriter trace = new StringWriter().append(test.getDisplayName()).append(": ");
         result.getThrowable().ifPresent(e -> e.printStackTrace(new PrintWriter(trace)));
         System.out.println(trace);
-        write(Result.Kind.FAILED, test, 0, trace.toString());
+        write(Result.Kind.FAILED, test, trace.toString());
       }
     }
     Start start = starts.remove(test.getUniqueId());
     if (start != null) {
-      String cpu = (cpuTicks() - start.cpuTicks()) / CLOCK_TICKS_PER_SECOND + " s CPU";
-      write(Result.Kind.CLASS_TIME, test, (System.nanoTime() - start.ns()) / 1_000_000, cpu);
+      append(() -> classTime(test, start));
     }
   }
 
   private void aborted(TestIdentifier test, String reason) {
-    if (strict && TestCase.of(module, test).suite() != Suite.ARGO) {
+    if (strict) {
       write(
           Result.Kind.FAILED,
           test,
-          0,
           "SIGNALBOX_TEST_STRICT=1 and a prerequisite is missing: " + reason);
     } else {
-      write(Result.Kind.SKIPPED, test, 0, reason);
+      write(Result.Kind.SKIPPED, test, reason);
     }
   }
 
-  private synchronized void write(
-      Result.Kind kind, TestIdentifier id, long elapsedMs, String detail) {
+  private void write(Result.Kind kind, TestIdentifier id, String detail) {
+    append(
+        () -> {
+          TestCase test = TestCase.of(module, id);
+          String name = test.classLabel() + (test.method().isEmpty() ? "" : "#" + test.method());
+          return new Result(kind, test.suite(), name, 0, 0, detail);
+        });
+  }
+
+  private Result classTime(TestIdentifier testClass, Start start) {
+    return new Result(
+        Result.Kind.CLASS_TIME,
+        suite,
+        TestCase.of(module, testClass).classLabel(),
+        (System.nanoTime() - start.ns()) / 1_000_000,
+        ProcessTree.cpuMs() - start.cpuMs(),
+        "");
+  }
+
+  private synchronized void append(Supplier<Result> result) {
     try {
-      TestCase test = TestCase.of(module, id);
-      String name = test.classLabel() + (test.method().isEmpty() ? "" : "#" + test.method());
-      new Result(kind, test.suite(), name, elapsedMs, detail).appendTo(file);
+      result.get().appendTo(file);
     } catch (RuntimeException e) {
       complete = false;
       throw e;
-    }
-  }
-
-  /** Of this JVM and the children that it has waited for: fields 14 to 17 in proc_pid_stat(5). */
-  private static long cpuTicks() {
-    try {
-      return Stream.of(Files.readString(Path.of("/proc/self/stat")).split(" ", -1))
-          .skip(13)
-          .limit(4)
-          .mapToLong(Long::parseLong)
-          .sum();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -12,13 +12,11 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Decides which test JVMs run at the same time. */
 final class Scheduler {
-  private final List<Fork> parallel = new ArrayList<>();
-  private final List<Fork> serial = new ArrayList<>();
   private final Path reports;
   private final Options options;
   private final boolean strict;
@@ -31,53 +29,48 @@ final class Scheduler {
     this.out = out;
   }
 
-  void add(TestModule module, List<TestCase> tests) throws IOException {
-    // One batch, so that its classes share a daemon and a cluster.
-    List<TestCase> containers =
-        tests.stream().filter(test -> test.suite().usesContainers()).toList();
-    if (!containers.isEmpty()) {
-      serial.add(fork(module, "-containers", List.of(containers)));
+  void run(Map<TestModule, List<TestCase>> selected) throws Exception {
+    for (Stage stage : Stage.values()) {
+      List<Fork> forks = new ArrayList<>();
+      for (var each : selected.entrySet()) {
+        List<List<TestCase>> batches = batches(stage, each.getValue());
+        if (!batches.isEmpty()) {
+          Path directory = reports.resolve(each.getKey().name() + stage.reportSuffix());
+          forks.add(
+              new Fork(each.getKey(), BatchQueue.create(directory, batches), options, strict));
+        }
+      }
+      run(forks, stage.isSerial() ? 1 : options.forks());
     }
+  }
+
+  private static List<List<TestCase>> batches(Stage stage, List<TestCase> all) {
     // The order of the suites puts the longest classes first.
-    Map<String, List<TestCase>> classes =
-        tests.stream()
-            .filter(test -> !test.suite().usesContainers())
+    List<TestCase> tests =
+        all.stream()
+            .filter(test -> test.suite().stage() == stage)
             .sorted(Comparator.comparing(TestCase::suite))
-            .collect(
-                Collectors.groupingBy(
-                    TestCase::className, LinkedHashMap::new, Collectors.toList()));
-    if (!classes.isEmpty()) {
-      parallel.add(fork(module, "", List.copyOf(classes.values())));
-    }
+            .toList();
+    // Container classes are one batch, so that they share a daemon and a cluster.
+    Function<TestCase, String> batch =
+        test -> stage == Stage.CONTAINERS ? "" : test.suite() + " " + test.className();
+    return List.copyOf(
+        tests.stream()
+            .collect(Collectors.groupingBy(batch, LinkedHashMap::new, Collectors.toList()))
+            .values());
   }
 
-  private Fork fork(TestModule module, String suffix, List<List<TestCase>> batches)
-      throws IOException {
-    return new Fork(
-        module,
-        BatchQueue.create(reports.resolve(module.name() + suffix), batches),
-        options,
-        strict);
-  }
-
-  void run() throws Exception {
+  private void run(List<Fork> forks, int slots) throws Exception {
     List<Future<?>> running = new ArrayList<>();
-    try (ExecutorService pool = Executors.newFixedThreadPool(options.forks());
-        ExecutorService lane = Executors.newSingleThreadExecutor()) {
-      serial.forEach(fork -> running.add(submit(lane, fork, running.size())));
-      startOrder().forEach(fork -> running.add(submit(pool, fork, running.size())));
+    try (ExecutorService pool = Executors.newFixedThreadPool(slots)) {
+      startOrder(forks, slots).forEach(fork -> running.add(submit(pool, fork, running.size())));
     }
     for (Future<?> each : running) {
       each.get();
     }
-    for (Fork fork : Stream.concat(serial.stream(), parallel.stream()).toList()) {
+    for (Fork fork : forks) {
       for (Path batch : fork.queue().unfinished()) {
-        new Result(
-                Result.Kind.FAILED,
-                Suite.DEFAULT,
-                fork.module().name(),
-                0,
-                "These tests did not finish: " + batch)
+        Result.failureOf(fork.module(), "These tests did not finish: " + batch)
             .appendTo(reports.resolve("unfinished" + Result.EXTENSION));
       }
     }
@@ -87,16 +80,16 @@ final class Scheduler {
    * End-to-end tests get all slots but one, which works through the other modules. A slot that
    * becomes free at the end joins a module that has classes left.
    */
-  private List<Fork> startOrder() throws IOException {
+  private static List<Fork> startOrder(List<Fork> forks, int slots) throws IOException {
     List<Fork> order = new ArrayList<>();
     List<Fork> joiners = new ArrayList<>();
-    for (Fork fork : parallel) {
+    for (Fork fork : forks) {
       int classes = fork.queue().waiting();
       if (classes > 1) {
         joiners.add(fork);
       }
       if (fork.module().name().equals(TestModule.END_TO_END)) {
-        order.addAll(0, Collections.nCopies(Math.clamp(options.forks() - 1L, 1, classes), fork));
+        order.addAll(0, Collections.nCopies(Math.clamp(slots - 1L, 1, classes), fork));
       } else {
         order.add(fork);
       }

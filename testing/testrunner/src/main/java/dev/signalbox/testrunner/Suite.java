@@ -6,32 +6,37 @@ import java.util.stream.Stream;
 
 /** Each test belongs to exactly one suite: the first of these that it has as a JUnit tag. */
 enum Suite {
-  ARGO("needs root, Kubernetes and the programs of a real Argo"),
-  KUBERNETES("needs root and the programs of Kubernetes"),
-  DOCKER("needs root and Docker"),
-  PACKAGES("needs root, builds the packages and installs them"),
-  LEGACY("builds a release before the previous one from git history"),
-  UPGRADE("builds the previous release from git history"),
-  AIRFLOW("installs Airflow"),
-  PYTHON("needs Python and installs packages"),
-  S3("needs SeaweedFS, and root for its chaos test"),
-  MACHINES("needs root, to make separate machines of namespaces"),
-  CHAOS("needs root, and keeps two cores busy"),
-  PLANTS("needs root, and runs the chaos test once for each planted bug"),
-  PROXY("needs HAProxy, nginx and Chromium"),
-  DATABASES("needs MySQL 8 and PgBouncer"),
-  WAREHOUSES("needs Trino, Spark and ClickHouse's engine"),
-  DBT("needs root and Python, and installs dbt"),
-  KEYCLOAK("downloads and starts Keycloak"),
-  MONITORING("needs promtool"),
-  BROWSER("needs Chromium"),
-  ROOT("needs root, to mount disks and trace processes"),
-  LONG("takes long"),
-  DEFAULT("needs only a JDK");
+  ARGO(Stage.CONTAINERS, 9_999, "needs root, Kubernetes and the programs of a real Argo"),
+  KUBERNETES(Stage.CONTAINERS, 9_999, "needs root and the programs of Kubernetes"),
+  DOCKER(Stage.CONTAINERS, 9_999, "needs root and Docker"),
+  PACKAGES(Stage.SHARED, 9_999, "needs root, builds the packages and installs them"),
+  LEGACY(Stage.SHARED, 9_999, "builds a release before the previous one from git history"),
+  UPGRADE(Stage.SHARED, 9_999, "builds the previous release from git history"),
+  AIRFLOW(Stage.ALONE, 9_999, "installs Airflow"),
+  PYTHON(Stage.SHARED, 9_999, "needs Python and installs packages"),
+  S3(Stage.ALONE, 9_999, "needs SeaweedFS, and root for its chaos test"),
+  MACHINES(Stage.SHARED, 9_999, "needs root, to make separate machines of namespaces"),
+  CHAOS(Stage.ALONE, 9_999, "needs root, and keeps two cores busy"),
+  PLANTS(Stage.ALONE, 9_999, "needs root, and runs the chaos test once for each planted bug"),
+  PROXY(Stage.BROWSERS, 9_999, "needs HAProxy, nginx and Chromium"),
+  DATABASES(Stage.SHARED, 9_999, "needs MySQL 8 and PgBouncer"),
+  WAREHOUSES(Stage.SHARED, 9_999, "needs Trino, Spark and ClickHouse's engine"),
+  DBT(Stage.SHARED, 9_999, "needs root and Python, and installs dbt"),
+  KEYCLOAK(Stage.SHARED, 9_999, "downloads and starts Keycloak"),
+  MONITORING(Stage.SHARED, 9_999, "needs promtool"),
+  BROWSER(Stage.BROWSERS, 9_999, "needs Chromium"),
+  ROOT(Stage.SHARED, 9_999, "needs root, to mount disks and trace processes"),
+  LONG(Stage.SHARED, 9_999, "takes long"),
+  EXHAUSTIVE(Stage.SHARED, 9_999, "more cases of what the default suite samples"),
+  DEFAULT(Stage.SHARED, 9_999, "needs only a JDK");
 
+  private final Stage stage;
+  private final int budget;
   private final String description;
 
-  Suite(String description) {
+  Suite(Stage stage, int budget, String description) {
+    this.stage = stage;
+    this.budget = budget;
     this.description = description;
   }
 
@@ -59,8 +64,12 @@ enum Suite {
     return description;
   }
 
-  /** These run in one JVM at a time, because a machine can have only one test cluster. */
-  boolean usesContainers() {
-    return this == ARGO || this == KUBERNETES || this == DOCKER;
+  Stage stage() {
+    return stage;
+  }
+
+  /** The CPU time that the suite may take, in multiples of the {@link ReferenceWorkload}. */
+  int budget() {
+    return budget;
   }
 }

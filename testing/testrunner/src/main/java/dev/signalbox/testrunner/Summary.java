@@ -1,7 +1,6 @@
 package dev.signalbox.testrunner;
 
 import java.io.PrintStream;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,16 +15,12 @@ record Summary(List<Result> results, List<TestCase> leftToAll) {
   }
 
   void print(PrintStream out) {
+    Times times = new Times(results);
     section(
         out,
-        "Slowest classes:",
-        of(Result.Kind.CLASS_TIME).stream()
-            .sorted(Comparator.comparingLong(Result::elapsedMs).reversed())
-            .limit(SLOWEST)
-            .map(
-                time ->
-                    "%4d s  %s (%s)"
-                        .formatted(time.elapsedMs() / 1000, time.name(), time.detail())));
+        "Slowest classes; all are in target/test-reports/times.txt:",
+        times.classes().limit(SLOWEST));
+    section(out, "Suites and their budgets, in units of a reference workload:", times.suites());
     section(
         out,
         "Left to ./dev test --all:",

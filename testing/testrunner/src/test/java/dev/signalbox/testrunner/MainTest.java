@@ -81,17 +81,58 @@ final class MainTest {
   }
 
   @Test
-  void strictModeAllowsOnlyArgoToBeMissing() throws Exception {
+  void strictModeFailsEverySuiteThatLacksAPrerequisite() throws Exception {
+    sample("ATest", "@Test @Tag(\"argo\") void a() { Assumptions.abort(\"no Argo\"); }");
+    assertThat(run(false, "--all")).isTrue();
+    assertThat(printed())
+        .contains("DID NOT RUN:\n  argo suite, e2e ATest#a: no Argo")
+        .endsWith("\n0 passed, 0 failed\n");
+    assertThat(run(true, "--all")).isFalse();
+    assertThat(printed()).endsWith("\n0 passed, 1 failed\n");
+  }
+
+  @Test
+  void browsersStartOnlyAfterPodsAndMachinesHaveEnded() throws Exception {
+    String notes =
+        """
+        @Test @Tag("%1$s") void %1$s() throws Exception {
+          try (var out = new java.io.FileWriter("order", true)) { out.write("%1$s "); }
+        }""";
+    sample("ATest", notes.formatted("browser"));
+    sample("BTest", notes.formatted("kubernetes") + notes.formatted("machines"));
+    assertThat(run(false, "--all", "--forks", "3")).isTrue();
+    assertThat(root.resolve("e2e/order")).hasContent("machines kubernetes browser ");
+  }
+
+  @Test
+  void theTimeOfAClassIncludesProcessesThatItOrphans() throws Exception {
+    // The orphan is killed when it has used two seconds of CPU. Its end closes the pipe to cat.
     sample(
         "ATest",
-        "@Test @Tag(\"argo\") void a() { Assumptions.abort(\"no Argo\"); }"
-            + " @Test @Tag(\"docker\") void b() { Assumptions.abort(\"no Docker\"); }");
-    assertThat(run(false, "e2e", "ATest#b")).isTrue();
-    assertThat(printed()).contains("DID NOT RUN:\n  docker suite, e2e ATest#b: no Docker");
-    assertThat(run(true, "--all")).isFalse();
-    assertThat(printed())
-        .contains("argo suite, e2e ATest#a: no Argo")
-        .endsWith("\n0 passed, 1 failed\n");
+        """
+        @Test void a() throws Exception {
+          new ProcessBuilder("bash", "-c", "(ulimit -t 2; while :; do :; done &) | cat").start().waitFor();
+        }""");
+    assertThat(run(false, "e2e")).isTrue();
+    assertThat(Result.readAll(root.resolve("target/test-reports")))
+        .filteredOn(result -> result.kind() == Result.Kind.CLASS_TIME)
+        .singleElement()
+        .satisfies(time -> assertThat(time.cpuMs()).isGreaterThan(1_900));
+  }
+
+  @Test
+  void aSuiteOverItsBudgetIsReportedAndStillPasses() throws Exception {
+    Path file = Files.createDirectories(root.resolve("target/test-reports")).resolve("0.results");
+    new Result(Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, 100, "").appendTo(file);
+    for (Suite suite : List.of(Suite.ROOT, Suite.LONG)) {
+      long cpuMs = (suite.budget() + (suite == Suite.LONG ? 1 : 0)) * 100L;
+      new Result(Result.Kind.CLASS_TIME, suite, "e2e ATest", 0, cpuMs, "").appendTo(file);
+    }
+    assertThat(run(false, "--summary")).isTrue();
+    assertThat(printed().lines().filter(line -> line.endsWith("OVER BUDGET")))
+        .singleElement()
+        .asString()
+        .startsWith("  long ");
   }
 
   @Test

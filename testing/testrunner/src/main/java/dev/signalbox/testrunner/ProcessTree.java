@@ -1,0 +1,48 @@
+package dev.signalbox.testrunner;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The processes of one test JVM: its {@link Subreaper}, and all that descends from it. */
+final class ProcessTree {
+  private static final int MS_PER_CLOCK_TICK = 10;
+
+  private ProcessTree() {}
+
+  /** Ends this JVM when its parent is gone. */
+  static void exitWithParent() {
+    ProcessHandle.current()
+        .parent()
+        .ifPresent(
+            parent -> {
+              var _ = parent.onExit().thenRun(() -> System.exit(1));
+            });
+  }
+
+  /** The CPU time of all its processes so far, including those that have ended. */
+  static long cpuMs() {
+    ProcessHandle root = ProcessHandle.current().parent().orElse(ProcessHandle.current());
+    return Stream.concat(Stream.of(root), root.descendants()).mapToLong(ProcessTree::cpuMs).sum();
+  }
+
+  /** Of a process and the children that it has reaped: fields 14 to 17 in proc_pid_stat(5). */
+  private static long cpuMs(ProcessHandle process) {
+    try {
+      String stat =
+          Files.readString(
+              Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1);
+      // The second field is the program's name, which can contain anything.
+      return MS_PER_CLOCK_TICK
+          * Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
+              .skip(11)
+              .limit(4)
+              .mapToLong(Long::parseLong)
+              .sum();
+    } catch (IOException e) {
+      return 0; // It has just ended, so the next reading finds its time in its parent.
+    }
+  }
+}
