@@ -65,53 +65,93 @@ install_promtool() (
 )
 
 # A virtual environment records its own path, so each is created by its path in the cache.
-install_python_environments() {
-  local python directory
-  # Tasks of other OS users need the system's Python.
-  /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
+link_python_environments() {
+  local python
   python=$(python3 -c 'import sys; print(sys.executable, sys.version)')
-  directory=$(link_to_cache testing/e2e/target/python "$python" testing/e2e/python/make-{clients,arrow-reader,reference})
-  retry testing/e2e/python/make-clients "$directory"
-  retry testing/e2e/python/make-arrow-reader "$directory/arrow"
-  retry testing/e2e/python/make-reference "$directory/reference"
-  directory=$(link_to_cache testing/e2e/target/pytest "$python" python/testing/{make-environment,requirements.txt})
-  retry python/testing/make-environment "$directory"
-  # Lint checks the provider's types against Airflow 3.
-  directory=$(link_to_cache testing/e2e/target/airflow "$python" testing/e2e/python/make-armada-operators python/airflow-provider/make-environment)
-  retry python/airflow-provider/make-environment "$directory/3"
-  retry testing/checks/python --install
-  retry ./dev docs --install
+  python_clients=$(link_to_cache testing/e2e/target/python "$python" testing/e2e/python/make-{clients,arrow-reader,reference})
+  python_pytest=$(link_to_cache testing/e2e/target/pytest "$python" python/testing/{make-environment,requirements.txt})
+  python_airflow=$(link_to_cache testing/e2e/target/airflow "$python" testing/e2e/python/make-armada-operators python/airflow-provider/make-environment)
+  python_dbt=$(link_to_cache testing/e2e/target/dbt "$python" testing/e2e/python/make-dbt)
 }
 
-install_test_prerequisites() {
-  install_commands ip:iproute2 ps:procps strace:strace shellcheck:shellcheck haproxy:haproxy nginx:nginx-light \
+install_common_prerequisites() {
+  install_commands ip:iproute2 ps:procps strace:strace haproxy:haproxy nginx:nginx-light \
     mount:mount unshare:util-linux openssl:openssl script:bsdutils
   [[ -d /usr/share/zoneinfo ]] || packages tzdata
   dpkg -s libgomp1 &>/dev/null || packages libgomp1
-  install_python_environments
-  install_web_tools
+  # Tasks of other OS users need the system's Python.
+  /usr/bin/python3 -c 'import ensurepip, venv' 2>/dev/null || packages python3-venv
+  link_python_environments
+}
+
+install_history_checker() {
   command -v go >/dev/null || conda_packages "$go" go
   retry testing/e2e/linearizability/build
 }
 
-# What --full needs in addition.
-install_full_prerequisites() {
+install_docker() {
   install_commands dockerd:docker.io busybox:busybox-static docker-registry:docker-registry iptables:iptables \
-    pgbouncer:pgbouncer podman:podman catatonit:catatonit chromium:chromium groff:groff-base zsh:zsh fish:fish \
-    debootstrap:debootstrap systemd-nspawn:systemd-container
-  [[ -d /usr/share/fonts/truetype/liberation ]] || packages fonts-liberation
+    podman:podman catatonit:catatonit
   # Newer distributions have the client in a separate package.
   install_commands docker:docker-cli
+}
+
+install_part_readme() {
+  install_commands shellcheck:shellcheck
+  # Lint checks the types of the Python packages against their dependencies.
+  retry python/testing/make-environment "$python_pytest"
+  retry python/airflow-provider/make-environment "$python_airflow/3"
+  retry testing/checks/python --install
+  retry ./dev docs --install
+  install_web_tools
+  install_history_checker
+}
+
+install_part_guards() {
+  retry testing/e2e/python/make-clients "$python_clients"
+  retry testing/e2e/python/make-arrow-reader "$python_clients/arrow"
+  retry testing/e2e/python/make-reference "$python_clients/reference"
+  retry python/testing/make-environment "$python_pytest"
+  install_history_checker
+}
+
+install_part_faults() {
+  [[ -x $s3/bin/weed ]] || conda_packages "$s3" seaweedfs=4.18
+  install_history_checker
+}
+
+install_part_releases() {
+  install_docker
+  install_commands groff:groff-base zsh:zsh fish:fish debootstrap:debootstrap systemd-nspawn:systemd-container
+  retry testing/e2e/systemd/make-root /opt/signalbox-debian
+}
+
+install_part_integrations() {
+  install_commands pgbouncer:pgbouncer
+  # Debian has only MariaDB, which also installs a mysqld.
+  [[ -x $mysql/bin/mysqld ]] || conda_packages "$mysql" mysql-server=8.4
+  retry testing/e2e/python/make-dbt "$python_dbt"
+  retry testing/e2e/keycloak/fetch
+  JAVA_HOME=$JDK retry testing/warehouses/install
+  command -v promtool >/dev/null || retry install_promtool
+}
+
+install_part_airflow() {
+  retry python/airflow-provider/make-environment "$python_airflow/3"
+  retry testing/e2e/python/make-armada-operators "$python_airflow"
+}
+
+install_part_containers() {
+  install_docker
   [[ -d /usr/lib/cni ]] || packages containernetworking-plugins
   type kubelet coredns helm docker-compose &>/dev/null ||
     conda_packages "$kubernetes" kubernetes-server kubernetes-node kubernetes-client etcd coredns kubernetes-helm=4 docker-compose
-  # Debian has only MariaDB, which also installs a mysqld.
-  [[ -x $mysql/bin/mysqld ]] || conda_packages "$mysql" mysql-server=8.4
-  [[ -x $s3/bin/weed ]] || conda_packages "$s3" seaweedfs=4.18
-  retry testing/e2e/python/make-armada-operators "$(realpath testing/e2e/target/airflow)"
-  retry testing/e2e/python/make-dbt "$(link_to_cache testing/e2e/target/dbt "$(python3 -VV)" testing/e2e/python/make-dbt)"
-  retry testing/e2e/keycloak/fetch
-  JAVA_HOME=$JDK retry testing/warehouses/install
-  retry testing/e2e/systemd/make-root /opt/signalbox-debian
-  command -v promtool >/dev/null || retry install_promtool
 }
+
+install_part_browser() {
+  install_docker
+  install_commands chromium:chromium
+  [[ -d /usr/share/fonts/truetype/liberation ]] || packages fonts-liberation
+}
+
+install_part_argo() { install_part_containers; }

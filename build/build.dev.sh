@@ -12,10 +12,29 @@ do_clean() {
   rm -rf target ./*/target {lib,testing}/*/target
 }
 
-do_build() { # [--first-use]
+do_build() { # [--first-use | --lint]
   find_jdk || return 2
   build_lock
-  if [[ ${1-} == --first-use ]]; then build_on_demand; else build_all; fi
+  case ${1-} in
+    --first-use) build_on_demand ;;
+    --lint) build_linted ;;
+    *) build_all -Pplain ;;
+  esac
+}
+
+# Compiles everything with Error Prone, and gives the classes to ./dev lint as files that have passed.
+build_linted() {
+  local target status=0
+  rm -rf target/linted {.,lib,testing}/*/target/{classes,test-classes,lint}
+  # A module that fails has no classes, so the next lint continues with it.
+  # This compile is long enough to repay the optimizing compiler.
+  MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" build_all || status=1
+  for target in {.,lib,testing}/*/target; do
+    mkdir "$target/lint" &&
+      find "$target" -maxdepth 1 \( -name '*classes' -o -name generated-sources -o -name protobuf-maven-plugin \) -exec cp -a {} "$target/lint" \; || return 1
+  done
+  touch target/linted
+  return $status
 }
 
 # For bin/signalbox: only the programs, because a user is waiting. Standard output belongs to the user's command.
@@ -74,10 +93,10 @@ build_progress() { # LOG
   done >"$1"
 }
 
-build_all() {
+build_all() { # [MAVEN ARGS...]
   # Chained by hand: bash ignores `set -e` in whatever is called as a condition, as this is.
   rm -f target/built && touch target/building || return 1
-  build_begin && build_with_tests package && dist_assemble && sources_commit "$root/target/sources.next" || return 1
+  build_begin && build_with_tests package "$@" && dist_assemble && sources_commit "$root/target/sources.next" || return 1
   aot_is_made || do_aot || true
   mv target/building target/built
   warn_of_old_servers
@@ -97,7 +116,7 @@ build_if_stale() {
 
 # Also writes each module's class path for the test runner.
 build_with_tests() { # PHASE [MAVEN ARGS...]
-  maven_warnings -T1C -Pplain -DskipTests "$@" dependency:build-classpath -Dmdep.outputFile=target/test-class-path
+  maven_warnings -T1C -DskipTests "$@" dependency:build-classpath -Dmdep.outputFile=target/test-class-path
 }
 
 # target/built has the time at which the last complete build started. Deleting a source file changes the time of its directory.

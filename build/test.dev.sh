@@ -13,20 +13,24 @@ run_tests() { # ARGS...
 
 do_test() { # ARGS...
   build_is_current || { say "building…" && (do_build); } || return 1
-  run_tests "$@"
+  run_tests "-Dsignalbox.test.launcher=$root/bin/signalbox" "$@"
 }
 
 do_check() {
   local lint status=0
   mkdir -p target
+  lint_first_build || return 1
   do_lint >target/lint.log 2>&1 &
   lint=$!
-  { build_is_current || (build_lock && build_with_tests process-test-classes); } && run_tests --fast || status=1
+  { build_is_current || (build_lock && build_with_tests process-test-classes -Pplain); } && run_tests --fast || status=1
   wait "$lint" || { cat target/lint.log && say "Lint failed." && status=1; }
   [[ $status -ne 0 ]] || grep '^The web UI was not checked' target/lint.log >&2 || true
   say "checked in $SECONDS s"
   return "$status"
 }
+
+# Without earlier results, lint has to compile every file. That also serves as the build.
+lint_first_build() { [[ -f target/linted ]] || (do_build --lint); }
 
 do_lint() {
   local script
@@ -34,7 +38,8 @@ do_lint() {
     bash -n "$script"
   done
   maven_warnings spotless:check || { echo "The format check failed. Run ./dev fmt to fix it." && return 1; }
-  maven_warnings -T1C -Plint test-compile
+  lint_first_build
+  [[ target/linted -nt target/built ]] && build_is_current || maven_warnings -T1C -Plint test-compile
   testing/checks/run
   lint_web
 }

@@ -17,9 +17,39 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  test:
+  parts:
     runs-on: ubuntu-24.04
-    timeout-minutes: 330
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+
+      # The part argo needs a runner that has Argo's programs. The variable ARGO_RUNNER has its label.
+      - id: list
+        env:
+          FULL: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+          ARGO_RUNNER: ${{ vars.ARGO_RUNNER }}
+        run: |
+          names=$(.ci/run --list | cut -d ' ' -f 1)
+          if [[ $FULL != true ]]; then
+            names=$(grep -xE 'readme|guards' <<<"$names")
+          elif [[ -z $ARGO_RUNNER ]]; then
+            names=$(grep -vx argo <<<"$names")
+            echo "::warning::NOT RUN: the part argo, because ARGO_RUNNER is not set"
+          fi
+          echo "names=$(jq -cRn '[inputs]' <<<"$names")" >>"$GITHUB_OUTPUT"
+
+  test:
+    needs: parts
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ${{ matrix.part == 'argo' && vars.ARGO_RUNNER || 'ubuntu-24.04' }}
+    timeout-minutes: 100
     steps:
       - uses: actions/checkout@v5
         with:
@@ -37,21 +67,14 @@ jobs:
         with:
           init-shell: none
 
-      # The step timeouts are below the job's, so that the reports of a hung run are uploaded.
-      - name: .ci/run
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: .ci/run
+      # The step's timeout is below the job's, so that the reports of a hung run are uploaded.
+      - run: .ci/run --full ${{ matrix.part }}
         timeout-minutes: 90
-
-      - name: .ci/run --full
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/run --full
-        timeout-minutes: 300
 
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports-${{ github.run_attempt }}
+          name: test-reports-${{ matrix.part }}-${{ github.run_attempt }}
           path: target/test-reports
           if-no-files-found: ignore
           retention-days: 14
