@@ -109,8 +109,9 @@ final class MariaDb extends JdbcDatabase {
   private void allowOtherCharsets() {
     try (Statement set = connection().createStatement()) {
       set.execute(
-          "set session_track_system_variables = trim(both ',' from replace(concat(',',"
-              + " @@session_track_system_variables, ','), ',character_set_client,', ','))");
+          "set session_track_system_variables = trim(both ',' from replace(replace("
+              + "concat(',', @@session_track_system_variables, ','),"
+              + " ',character_set_client,', ','), ',character_set_results,', ','))");
     } catch (SQLException e) {
       // A server without this variable reports nothing. If the connection is lost, the program's
       // own statement fails next.
