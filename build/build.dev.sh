@@ -25,7 +25,8 @@ do_build() { # [--first-use | --lint]
 # Compiles everything with Error Prone, and gives the classes to ./dev lint as files that have passed.
 build_linted() {
   local target status=0
-  rm -rf target/linted {.,lib,testing}/*/target/{classes,test-classes,lint}
+  # With its markers, Maven would not unpack the web libraries into the classes again.
+  rm -rf target/linted {.,lib,testing}/*/target/{classes,test-classes,lint,dependency-maven-plugin-markers}
   # A module that fails has no classes, so the next lint continues with it.
   # This compile is long enough to repay the optimizing compiler.
   MAVEN_OPTS="${MAVEN_OPTS-} -XX:TieredStopAtLevel=4" build_all || status=1
