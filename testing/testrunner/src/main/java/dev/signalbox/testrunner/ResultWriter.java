@@ -37,7 +37,10 @@ final class ResultWriter implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier test) {
     System.out.println("== " + test.getUniqueId());
-    suite = TestCase.of(module, test).suite();
+    // A dynamic test has no tags, so it stays in the suite of its factory.
+    if (!test.getUniqueIdObject().getLastSegment().getType().startsWith("dynamic-")) {
+      suite = TestCase.of(module, test).suite();
+    }
     if (test.getUniqueIdObject().getSegments().size() == 2) {
       starts.put(test.getUniqueId(), new Start(System.nanoTime(), ProcessTree.cpuMs()));
     }

@@ -121,6 +121,15 @@ final class MainTest {
   }
 
   @Test
+  void theTimeOfDynamicTestsCountsForTheSuiteOfTheirFactory() throws Exception {
+    sample(
+        "ATest",
+        "@TestFactory @Tag(\"python\") DynamicTest a() { return DynamicTest.dynamicTest(\"b\", () -> {}); }");
+    assertThat(run(false, "--only", "python", "e2e")).isTrue();
+    assertThat(printed()).contains("e2e ATest (python)");
+  }
+
+  @Test
   void aSuiteOverItsBudgetIsReportedAndStillPasses() throws Exception {
     Path file = Files.createDirectories(root.resolve("target/test-reports")).resolve("0.results");
     new Result(Result.Kind.REFERENCE_TIME, Suite.DEFAULT, "", 0, 100, "").appendTo(file);
