@@ -10,6 +10,7 @@
   <modules>
     <module>core</module>
     <module>api</module>
+    <module>lib/rows</module>
     <module>lib/arrow</module>
     <module>lib/files</module>
     <module>lib/wire</module>
@@ -138,6 +139,7 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version><scope>test</scope></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version><scope>test</scope></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><version>${project.version}</version></dependency>

@@ -6,6 +6,7 @@
   <name>Signalbox server: node, log, history, output, worker, gRPC, web</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId></dependency>

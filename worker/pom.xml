@@ -6,6 +6,7 @@
   <name>Signalbox worker: takes attempts, runs them with an engine, reports what became of them</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-files</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- What Docker daemons say. -->

@@ -10,6 +10,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId></dependency>
     <dependency><groupId>org.apache.arrow</groupId><artifactId>arrow-format</artifactId></dependency>
     <dependency><groupId>com.google.flatbuffers</groupId><artifactId>flatbuffers-java</artifactId></dependency>

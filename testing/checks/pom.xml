@@ -7,6 +7,7 @@
   <dependencies>
     <!-- All modules, so that this one comes last and sees everything. -->
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-armada</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-arrow</artifactId><scope>test</scope></dependency>

@@ -6,6 +6,7 @@
   <name>Signalbox fuzz: our parsers under Jazzer; tests only</name>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-sql</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>

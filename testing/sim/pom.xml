@@ -10,6 +10,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-core</artifactId></dependency>
+    <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-rows</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-jobfile</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-worker</artifactId></dependency>
     <dependency><groupId>dev.signalbox</groupId><artifactId>signalbox-server</artifactId></dependency>

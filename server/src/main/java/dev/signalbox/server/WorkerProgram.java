@@ -1,7 +1,7 @@
 package dev.signalbox.server;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.WorkerId;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.server.cluster.WorkerCredentials;

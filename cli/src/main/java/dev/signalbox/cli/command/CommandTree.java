@@ -28,7 +28,7 @@ import dev.signalbox.cli.command.dataset.LineageCommand;
 import dev.signalbox.cli.command.doctor.DoctorCommand;
 import dev.signalbox.cli.command.job.BackfillCommand;
 import dev.signalbox.cli.command.job.EventCommand;
-import dev.signalbox.cli.command.job.ImportCommand;
+import dev.signalbox.cli.command.importer.ImportCommand;
 import dev.signalbox.cli.command.job.JobCommand;
 import dev.signalbox.cli.command.job.NewProjectCommand;
 import dev.signalbox.cli.command.job.NextCommand;

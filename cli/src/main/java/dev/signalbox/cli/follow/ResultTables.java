@@ -9,7 +9,7 @@ import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Times;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

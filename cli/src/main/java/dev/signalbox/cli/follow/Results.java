@@ -2,7 +2,7 @@ package dev.signalbox.cli.follow;
 
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.api.v1.Response;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.signalbox.cli.rows;
 
 import dev.signalbox.api.v1.Column;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.wire.CsvRows;
 import java.io.OutputStream;
 import java.util.List;

@@ -1,11 +1,12 @@
 package dev.signalbox.cli.rows;
 
+import dev.signalbox.core.text.JsonString;
 import dev.signalbox.api.v1.Column;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.JsonText;
-import dev.signalbox.core.output.RowVisitor;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.RowVisitor;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.wire.BatchedOutput;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -124,7 +125,7 @@ final class JsonFormat implements RowFormat, RowVisitor {
       return;
     }
     value("\"");
-    out.slices(offset, count, (at, length, into) -> JsonText.escape(utf8, at, length, into));
+    out.slices(offset, count, (at, length, into) -> JsonString.escape(utf8, at, length, into));
     out.put('"');
   }
 
@@ -146,7 +147,7 @@ final class JsonFormat implements RowFormat, RowVisitor {
   /** As it stands before each value. */
   private static String key(String name) {
     StringBuilder key = new StringBuilder();
-    JsonText.quote(name, key);
+    JsonString.quote(name, key);
     return key.append(':').toString();
   }
 

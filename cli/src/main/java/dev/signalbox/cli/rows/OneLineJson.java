@@ -1,11 +1,12 @@
 package dev.signalbox.cli.rows;
 
+import dev.signalbox.core.text.JsonString;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
-import dev.signalbox.core.output.JsonText;
+import dev.signalbox.rows.output.JsonText;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -38,7 +39,7 @@ final class OneLineJson {
       throw new UncheckedIOException(e);
     }
     StringBuilder text = new StringBuilder();
-    JsonText.quote(document, text);
+    JsonString.quote(document, text);
     return text.toString();
   }
 }

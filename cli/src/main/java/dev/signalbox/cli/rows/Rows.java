@@ -3,8 +3,8 @@ package dev.signalbox.cli.rows;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.arrow.ApiValues;
 import dev.signalbox.arrow.PackedBytes;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.Value;
 import java.util.List;
 
 /** Rows as they come from the API, packed or one by one. */

@@ -1,6 +1,6 @@
 package dev.signalbox.cli.text;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.util.HexFormat;
 import java.util.stream.Collectors;
 

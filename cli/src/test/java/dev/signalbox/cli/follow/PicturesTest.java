@@ -13,7 +13,7 @@ import dev.signalbox.cli.rows.Format;
 import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.cli.terminal.Terminal;
 import dev.signalbox.cli.terminal.WindowSize;
-import dev.signalbox.core.output.Picture;
+import dev.signalbox.rows.output.Picture;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

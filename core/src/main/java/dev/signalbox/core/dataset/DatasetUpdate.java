@@ -1,8 +1,8 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.text.JsonString;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.output.JsonText;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -61,8 +61,8 @@ public record DatasetUpdate(Announcement content, long number, long timeMs, Prod
     StringBuilder json = new StringBuilder();
     texts.forEach(
         (name, text) -> {
-          JsonText.quote(name, json.append(json.isEmpty() ? "" : ","));
-          JsonText.quote(text, json.append(':'));
+          JsonString.quote(name, json.append(json.isEmpty() ? "" : ","));
+          JsonString.quote(text, json.append(':'));
         });
     return json.toString();
   }

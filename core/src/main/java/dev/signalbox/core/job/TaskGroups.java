@@ -1,6 +1,5 @@
 package dev.signalbox.core.job;
 
-import dev.signalbox.core.sql.RunStage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -48,7 +48,7 @@ public final class Placement {
   private Placement() {}
 
   /** What one of these workers takes next, if anything. */
-  public static Optional<Choice> next(Lines lines, List<WorkerId> workers) {
+  public static Optional<Choice> next(ReadyQueues lines, List<WorkerId> workers) {
     List<WorkerSlots> able = new ArrayList<>(workers.size());
     for (WorkerId id : workers) {
       lines.worker(id).filter(lines::takesTasks).ifPresent(able::add);
@@ -64,7 +64,7 @@ public final class Placement {
    * The same as {@link #next} with all other workers, sorted by id. For a task that takes a slot it
    * reads only the workers that rank above the chosen one.
    */
-  public static Optional<Choice> nextExcept(Lines lines, Set<WorkerId> excluded) {
+  public static Optional<Choice> nextExcept(ReadyQueues lines, Set<WorkerId> excluded) {
     Predicate<WorkerSlots> able =
         worker -> !excluded.contains(worker.id()) && lines.takesTasks(worker);
     return choose(
@@ -75,7 +75,7 @@ public final class Placement {
                 : best(lines.workers().stream().filter(able).toList(), demand, suitable));
   }
 
-  private static Optional<Choice> choose(Lines lines, Workers able) {
+  private static Optional<Choice> choose(ReadyQueues lines, Workers able) {
     Namespaces namespaces = lines.namespaces();
     Candidate first = null;
     for (Candidate each : candidates(lines, able)) {
@@ -91,7 +91,7 @@ public final class Placement {
   }
 
   /** Of each queue that has room the next run, and the next task of each namespace. */
-  private static Collection<Candidate> candidates(Lines lines, Workers able) {
+  private static Collection<Candidate> candidates(ReadyQueues lines, Workers able) {
     TreeMap<Demand.Line, Candidate> next = new TreeMap<>();
     for (Candidate one : withinPools(lines, heads(lines, able))) {
       Demand.Line want = one.line().begun() ? one.line() : new Demand.Line(one.line().queue(), "");
@@ -101,7 +101,7 @@ public final class Placement {
   }
 
   /** The first task of each line that nothing but the other tasks in its pool can delay. */
-  private static List<Candidate> heads(Lines lines, Workers able) {
+  private static List<Candidate> heads(ReadyQueues lines, Workers able) {
     List<Candidate> heads = new ArrayList<>(2);
     for (Demand demand : lines.demands()) {
       WorkerSlots worker =
@@ -130,7 +130,7 @@ public final class Placement {
 
   /** The worker for one line of a demand. Usually that is the best one for the whole demand. */
   private static @Nullable WorkerSlots forNamespace(
-      Lines lines, Workers able, Demand demand, Demand.Line line, WorkerSlots best) {
+      ReadyQueues lines, Workers able, Demand demand, Demand.Line line, WorkerSlots best) {
     if (lines.quotas().lacksForTask(line.namespace(), demand.asked()).isPresent()) {
       return null;
     }
@@ -154,7 +154,7 @@ public final class Placement {
    * Only the first task of a pool may take its slots, so that light tasks cannot starve a heavy
    * one.
    */
-  private static List<Candidate> withinPools(Lines lines, List<Candidate> heads) {
+  private static List<Candidate> withinPools(ReadyQueues lines, List<Candidate> heads) {
     if (lines.pools().sizes().isEmpty()) {
       return heads;
     }
@@ -180,7 +180,7 @@ public final class Placement {
   }
 
   /** The next task that takes no slot. */
-  private static Optional<Choice> waits(Lines lines, Workers able) {
+  private static Optional<Choice> waits(ReadyQueues lines, Workers able) {
     Choice next = null;
     for (Demand demand : lines.demands()) {
       WorkerSlots worker = demand.takesSlots() ? null : able.best(demand, demand::metBy);

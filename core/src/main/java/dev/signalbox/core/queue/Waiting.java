@@ -24,14 +24,14 @@ record Waiting(QueuePosition place, Demand.Line line, Map<Requirements, QueuePos
 
   private static Map<Requirements, QueuePosition> beginnings(Run run) {
     if (run.tasks().size() == 1) {
-      return Map.of(Requirements.of(run, 0), Lines.position(run, 0));
+      return Map.of(Requirements.of(run, 0), ReadyQueues.position(run, 0));
     }
     TreeMap<Requirements, QueuePosition> beginnings = new TreeMap<>();
     for (int task = 0; task < run.tasks().size(); task++) {
       if (mayComeFirst(run, task)) {
         beginnings.merge(
             Requirements.of(run, task),
-            Lines.position(run, task),
+            ReadyQueues.position(run, task),
             (a, b) -> a.compareTo(b) <= 0 ? a : b);
       }
     }

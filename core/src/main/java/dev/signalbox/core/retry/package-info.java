@@ -1,3 +1,6 @@
-/** Delays between retries of the program's own calls. Must not know any other package. */
+/**
+ * Plans retries: which tasks run again, and which results are reused. The log stores only the plan.
+ * Must not know queues or the state machine.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.retry;

@@ -74,7 +74,7 @@ public final class Approvals {
   }
 
   /** Whether the task is an approval, or would get one when it is expanded. */
-  static boolean isOrContains(TaskSpec task, JobRegistry jobs) {
+  public static boolean isOrContains(TaskSpec task, JobRegistry jobs) {
     return isOrContains(task, jobs, new TreeSet<>());
   }
 

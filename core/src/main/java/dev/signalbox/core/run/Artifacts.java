@@ -40,7 +40,7 @@ public final class Artifacts {
   }
 
   /** All that can reach a task, whichever sources it names, shallowest first. */
-  static List<Artifact> upstreamOf(Run run, int task) {
+  public static List<Artifact> upstreamOf(Run run, int task) {
     Artifacts walk = new Artifacts(run);
     if (run.spec().tasks().hasArtifacts() || walk.readsNameOfFile(run.taskSpec(task))) {
       walk.visitUpstream(List.of(task), false);
@@ -147,7 +147,7 @@ public final class Artifacts {
     return task.workdir().isEmpty() && Engines.isProgram(task) && !Engines.isInContainer(task);
   }
 
-  static Set<String> outputsReadBy(TaskSpec reader) {
+  public static Set<String> outputsReadBy(TaskSpec reader) {
     Set<String> references = new TreeSet<>(Parameters.references(reader));
     if (reader.action() instanceof Action.Sql sql && sql.text().contains("'tasks.")) {
       OUTPUT_IN_SQL.matcher(sql.text()).results().forEach(each -> references.add(each.group(1)));

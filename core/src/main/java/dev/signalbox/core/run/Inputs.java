@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * What a task of a run may read. A task of a job within the run reads the parameters of that job,
  * and names other tasks as that job does.
  */
-final class Inputs {
+public final class Inputs {
   private static final String OF_TASKS = "tasks.";
 
   private Inputs() {}
@@ -120,7 +120,7 @@ final class Inputs {
   }
 
   /** What a task finds of those before it, by the names that they have in the run. */
-  static Map<String, String> handedOn(Run run, TaskSpec reader) {
+  public static Map<String, String> handedOn(Run run, TaskSpec reader) {
     Map<String, String> all = new TreeMap<>(run.submission().effectiveParams());
     all.keySet().removeIf(name -> !Parameters.isOfTask(name));
     Set<String> asked = Parameters.references(reader);

@@ -68,7 +68,7 @@ public record Origin(
         version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets, facts);
   }
 
-  Origin withFacts(Map<String, String> others) {
+  public Origin withFacts(Map<String, String> others) {
     return new Origin(
         version,
         retried,

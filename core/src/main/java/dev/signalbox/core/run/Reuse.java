@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Blob;
@@ -8,7 +9,6 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
-import dev.signalbox.core.sql.ContainerOrder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,11 +58,11 @@ public final class Reuse {
       values = Bounds.copy(values);
     }
 
-    static Result of(Kind kind, String item) {
+    public static Result of(Kind kind, String item) {
       return new Result(kind, null, 0, item, Map.of(), null);
     }
 
-    TaskState state() {
+    public TaskState state() {
       return switch (kind) {
         case SUCCEEDED, DONE -> TaskState.SUCCEEDED;
         case SKIPPED, LEFT_OUT -> TaskState.SKIPPED;
@@ -97,7 +97,7 @@ public final class Reuse {
    * @param checkpoints where a task continues: the statement of a SQL program on Argo, or the
    *     fingerprints of the child tasks that have succeeded
    */
-  Reuse(
+  public Reuse(
       Map<String, Result> results,
       Set<String> forced,
       Set<String> added,
@@ -132,7 +132,7 @@ public final class Reuse {
     return joined == null ? List.of() : List.of(joined.split(",", -1));
   }
 
-  Set<String> added() {
+  public Set<String> added() {
     return Collections.unmodifiableSet(added);
   }
 
@@ -165,7 +165,7 @@ public final class Reuse {
       return changed;
     }
     Map<String, String> env = new TreeMap<>(task.env());
-    env.put(ContainerOrder.FROM_VARIABLE, statement);
+    env.put(SqlSteps.FROM_VARIABLE, statement);
     return changed.withEnv(env);
   }
 

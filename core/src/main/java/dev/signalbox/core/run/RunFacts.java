@@ -34,6 +34,8 @@ public final class RunFacts {
   private static final String CAUSES = "dataset.causes";
   private static final String TRIGGERS = "dataset.triggers";
 
+  public static final String COPY = "copy:";
+
   private RunFacts() {}
 
   /** Whether a task of the job, or of a job that it nests, may read them. */
@@ -44,7 +46,7 @@ public final class RunFacts {
   }
 
   /** The text of a SQL file is not known before its task starts. */
-  static boolean areReadBy(TaskSpec task) {
+  public static boolean areReadBy(TaskSpec task) {
     return task.get(TaskOption.EXPRESSIONS) || !task.files().sqlFile().isEmpty();
   }
 
@@ -142,7 +144,7 @@ public final class RunFacts {
     facts
         .keySet()
         .removeIf(
-            name -> name.startsWith(CopyIds.FACT) || name.equals(CAUSES) || name.equals(TRIGGERS));
+            name -> name.startsWith(COPY) || name.equals(CAUSES) || name.equals(TRIGGERS));
     facts.putIfAbsent(UPDATES, "[]");
     facts.put(ValueType.key(UPDATES), ValueType.JSON.name());
     facts.putIfAbsent(UPDATES_OMITTED, "0");

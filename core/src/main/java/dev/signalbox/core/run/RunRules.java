@@ -43,7 +43,7 @@ public final class RunRules {
   }
 
   /** For a trial run: the function is asked once for each task that is due, and may end it. */
-  RunRules withResults(BiFunction<Run, Integer, Optional<Reuse.Result>> others) {
+  public RunRules withResults(BiFunction<Run, Integer, Optional<Reuse.Result>> others) {
     results = others;
     return this;
   }
@@ -331,7 +331,7 @@ public final class RunRules {
             ? makers.stream().distinct().toList()
             : List.copyOf(makers);
     makers.clear();
-    MadeTasks made = new MadeTasks(run, context);
+    Expansion made = new Expansion(run, context);
     int before = run.tasks().size();
     JobSpec more = made.of(due);
     if (made.refused().size() < due.size()) {

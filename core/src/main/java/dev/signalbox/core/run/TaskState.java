@@ -15,7 +15,7 @@ public enum TaskState {
   }
 
   /** Whether it had a reason to run, and has not succeeded. */
-  boolean failure() {
+  public boolean failure() {
     return this == FAILED || this == CANCELLED;
   }
 }

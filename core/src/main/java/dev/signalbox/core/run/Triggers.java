@@ -23,9 +23,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Whether a task of a run may start, by its rule and by what it needs. */
-final class Triggers {
+public final class Triggers {
   /** What is to be done with a task that waits. */
-  sealed interface Verdict {
+  public sealed interface Verdict {
     /** Something it needs has not ended. */
     record Wait() implements Verdict {}
 
@@ -113,7 +113,7 @@ final class Triggers {
     return false;
   }
 
-  static Verdict of(Run run, int task, RunContext context) {
+  public static Verdict of(Run run, int task, RunContext context) {
     Verdict verdict = byRule(run, task);
     return verdict.equals(START) ? byCondition(run, task, context) : verdict;
   }
@@ -151,7 +151,7 @@ final class Triggers {
         run.inputs(task), declared, context.level().has(Feature.EXACT_VALUES));
   }
 
-  static Verdict byRule(Run run, int task) {
+  public static Verdict byRule(Run run, int task) {
     if (!run.taskSpec(task).when().isBasic()) {
       return byResults(run, task);
     }

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** How a task's dependencies have ended, as its trigger rules see them. */
-final class Upstream {
+public final class Upstream {
   enum Result {
     PENDING,
     SUCCEEDED,
@@ -70,7 +70,7 @@ final class Upstream {
   }
 
   /** The failed task that this one depends on, directly or through skipped tasks. */
-  static Optional<String> failure(Run run, int task) {
+  public static Optional<String> failure(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
     Deque<String> open = new ArrayDeque<>(spec.needs());
     TreeSet<String> seen = new TreeSet<>(open);

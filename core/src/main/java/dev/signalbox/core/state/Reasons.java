@@ -4,7 +4,7 @@ import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Claim;
-import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.Pools;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.Requirements;
@@ -284,7 +284,7 @@ public final class Reasons {
   }
 
   /** See {@link State#lacking}. */
-  static Optional<String> lacking(Run run, Lines lines) {
+  static Optional<String> lacking(Run run, ReadyQueues lines) {
     // Thousands of tasks ask for the same.
     Set<Requirements> seen = new TreeSet<>();
     for (int task = 0; task < run.tasks().size(); task++) {

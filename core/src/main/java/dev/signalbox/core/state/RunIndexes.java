@@ -1,6 +1,6 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.TaskRef;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -18,11 +18,11 @@ import java.util.function.Predicate;
 final class RunIndexes {
   private final TreeSet<Timer> timers = new TreeSet<>();
   private final TreeMap<String, TreeSet<TaskRef>> waiting = new TreeMap<>();
-  private final Lines lines;
+  private final ReadyQueues lines;
   private final Predicate<Run> held;
 
   /** A held run has its timers, but is in no line. */
-  RunIndexes(Lines lines, Predicate<Run> held) {
+  RunIndexes(ReadyQueues lines, Predicate<Run> held) {
     this.lines = lines;
     this.held = held;
   }

@@ -10,7 +10,7 @@ import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Capabilities;
-import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.WorkerPolicy;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -68,7 +68,7 @@ final class SnapshotHead {
   }
 
   /** The workers get their slots and labels from the rest of the block. */
-  private static void readCapabilities(ByteReader in, Lines lines) {
+  private static void readCapabilities(ByteReader in, ReadyQueues lines) {
     try {
       while (in.remaining() > 0) {
         WorkerId worker = new WorkerId(in.string());

@@ -10,7 +10,7 @@ import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.openlineage.LineageOutbox;
-import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.QueueLine;
 import dev.signalbox.core.queue.TaskRef;
@@ -53,7 +53,7 @@ public final class State {
 
   private static final int DEFAULT_CONCURRENCY = 1_000;
 
-  private final Lines lines = new Lines(this::limits);
+  private final ReadyQueues lines = new ReadyQueues(this::limits);
   private final LiveRuns runs = new LiveRuns(lines.quotas(), this::level);
   private final RunIndexes indexes = new RunIndexes(lines, this::held);
   private final Requests requests = new Requests();
@@ -197,7 +197,7 @@ public final class State {
   }
 
   /** Queues, namespaces and workers: who is next. */
-  public Lines lines() {
+  public ReadyQueues lines() {
     return lines;
   }
 

@@ -39,7 +39,7 @@ final class Step {
   private @Nullable TaskRef reporter;
   private DatasetReport report = DatasetReport.NONE;
 
-  Step(State state) {
+  public Step(State state) {
     this.state = state;
   }
 

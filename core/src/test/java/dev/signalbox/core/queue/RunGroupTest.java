@@ -30,7 +30,7 @@ class RunGroupTest {
   }
 
   /** How many runs can be chosen: all that a choice, or a change of a key, has to look at. */
-  private static Map<Integer, Integer> choices(Lines lines) {
+  private static Map<Integer, Integer> choices(ReadyQueues lines) {
     Map<Integer, Integer> choices = new TreeMap<>();
     for (int key = 0; key < KEYS; key++) {
       choices.put(key, lines.group(keyed(key)).orElseThrow().next().size());
@@ -40,7 +40,7 @@ class RunGroupTest {
 
   @Test
   void whatWaitsForItsKeyIsLookedAtByNobody() {
-    Lines lines = new Lines(run -> run.spec().limits());
+    ReadyQueues lines = new ReadyQueues(run -> run.spec().limits());
     for (int id = 1; id <= 10_000; id++) {
       lines.enlist(run(id));
     }

@@ -14,7 +14,7 @@ import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobDefinition;
 import dev.signalbox.core.run.FilePlan;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import java.util.ArrayList;
@@ -110,11 +110,11 @@ class ArtifactsTest {
     RunId first = story.submit(producer("a"), producer("b", "a"), task("c", "b"));
     end(first, 0, "a");
     end(first, 1, "b");
-    RunId second = story.submit(Submission.of(Rerun.unfinished(story.run(first)).orElseThrow()));
+    RunId second = story.submit(Submission.of(PartialRetry.unfinished(story.run(first)).orElseThrow()));
     assertThat(received(second, "b")).containsExactly("a@1");
     end(second, 0, "b");
     end(second, 1, "c");
-    RunId third = story.submit(Submission.of(Rerun.unfinished(story.run(second)).orElseThrow()));
+    RunId third = story.submit(Submission.of(PartialRetry.unfinished(story.run(second)).orElseThrow()));
     assertThat(received(third, "c")).containsExactly("a@1", "b@2");
   }
 

@@ -10,7 +10,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.run.RunId;
@@ -75,7 +75,7 @@ class FanOutTest {
     assertThat(story.run(run).state()).isEqualTo(RunState.FAILED);
 
     // Only the one that failed is left, and it does not wait for a turn that nobody gives.
-    JobSpec left = Rerun.unfinished(story.run(run)).orElseThrow();
+    JobSpec left = PartialRetry.unfinished(story.run(run)).orElseThrow();
     RunId again = story.submit(Submission.of(left));
     assertThat(story.tasks(again)).isEqualTo("load=WAITING load.b=READY");
   }

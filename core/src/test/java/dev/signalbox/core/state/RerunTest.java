@@ -7,7 +7,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
@@ -18,7 +18,7 @@ class RerunTest {
   private final Story story = Story.withSlots(4);
 
   private List<String> unfinished(RunId run) {
-    return Rerun.unfinished(story.run(run)).stream()
+    return PartialRetry.unfinished(story.run(run)).stream()
         .map(JobSpec::tasks)
         .flatMap(List::stream)
         .map(task -> task.name() + task.needs() + " " + task.when().rule().word())
@@ -85,7 +85,7 @@ class RerunTest {
   void ofARunThatSucceededNothingIsLeft() {
     RunId run = story.submit(Story.task("a"));
     story.attempt(run, 0, AttemptState.SUCCEEDED);
-    assertThat(Rerun.unfinished(story.run(run))).isEmpty();
+    assertThat(PartialRetry.unfinished(story.run(run))).isEmpty();
   }
 
   @Test
@@ -93,8 +93,8 @@ class RerunTest {
     RunId id = story.submit(Story.task("a"), Story.task("b", "a"));
     story.attempt(id, 0, AttemptState.FAILED);
     Run run = story.run(id);
-    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), false))).isFalse();
-    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), true))).isTrue();
+    assertThat(PartialRetry.completes(run, PartialRetry.only(run, List.of("a"), false))).isFalse();
+    assertThat(PartialRetry.completes(run, PartialRetry.only(run, List.of("a"), true))).isTrue();
   }
 
   @Test
@@ -108,7 +108,7 @@ class RerunTest {
             Story.task("c", "a"));
     story.attempt(id, 0, AttemptState.FAILED);
     story.attempt(id, 1, AttemptState.FAILED);
-    assertThat(Rerun.only(story.run(id), List.of("a"), true).tasks())
+    assertThat(PartialRetry.only(story.run(id), List.of("a"), true).tasks())
         .extracting(TaskSpec::name)
         .containsExactly("a", "c");
   }
@@ -120,11 +120,11 @@ class RerunTest {
     story.attempt(id, 0, AttemptState.FAILED);
     story.attempt(id, 1, AttemptState.FAILED);
     Run run = story.run(id);
-    assertThat(Rerun.completes(run, Rerun.only(run, List.of("a"), false))).isTrue();
+    assertThat(PartialRetry.completes(run, PartialRetry.only(run, List.of("a"), false))).isTrue();
 
     RunId byHand =
         story.submit(
-            Submission.of(Rerun.withDone(Rerun.unfinished(run).orElseThrow(), List.of("a"))));
+            Submission.of(PartialRetry.withDone(PartialRetry.unfinished(run).orElseThrow(), List.of("a"))));
     story.attempt(byHand, 0, AttemptState.SUCCEEDED);
     assertThat(story.tasks(byHand)).isEqualTo("a=SUCCEEDED undo=SKIPPED");
   }

@@ -8,7 +8,7 @@ import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.job.TriggerRule;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.Rerun;
+import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -118,8 +118,8 @@ class ValuesTest {
             Story.task("a"), only(Story.task("b", "a"), "tasks.a.rows > 1"), Story.task("c", "b"));
     succeed(run, 0, Map.of("rows", "7"));
     story.attempt(run, 1, AttemptState.FAILED);
-    JobSpec rest = Rerun.unfinished(story.run(run)).orElseThrow();
-    Submission again = Submission.of(rest).withParams(Rerun.handedOn(story.run(run), rest));
+    JobSpec rest = PartialRetry.unfinished(story.run(run)).orElseThrow();
+    Submission again = Submission.of(rest).withParams(PartialRetry.handedOn(story.run(run), rest));
     assertThat(SubmissionCheck.check(again)).isEmpty();
     assertThat(story.tasks(story.submit(again))).isEqualTo("b=READY c=WAITING");
   }

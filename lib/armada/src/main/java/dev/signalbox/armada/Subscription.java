@@ -1,6 +1,6 @@
 package dev.signalbox.armada;
 
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package dev.signalbox.arrow;
 
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
-import dev.signalbox.core.output.Value.Text;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
+import dev.signalbox.rows.output.Value.Text;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package dev.signalbox.arrow;
 
 import com.google.flatbuffers.FlatBufferBuilder;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.Layout;
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.Layout;
+import dev.signalbox.rows.output.TypeId;
 import java.util.function.ToIntFunction;
 import org.apache.arrow.flatbuf.Date;
 import org.apache.arrow.flatbuf.DateUnit;

@@ -2,9 +2,9 @@ package dev.signalbox.arrow;
 
 import com.google.flatbuffers.FlatBufferBuilder;
 import dev.signalbox.api.v1.Column;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnView;
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.ColumnView;
+import dev.signalbox.rows.output.TypeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

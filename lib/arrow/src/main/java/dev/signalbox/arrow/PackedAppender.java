@@ -1,9 +1,9 @@
 package dev.signalbox.arrow;
 
-import dev.signalbox.core.output.Layout;
-import dev.signalbox.core.output.RowVisitor;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.Layout;
+import dev.signalbox.rows.output.RowVisitor;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

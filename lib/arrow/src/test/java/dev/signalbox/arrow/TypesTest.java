@@ -23,8 +23,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.arrow.ArrowStream.Typing;
-import dev.signalbox.core.column.ValueText;
-import dev.signalbox.core.output.ColumnType;
+import dev.signalbox.rows.column.ValueText;
+import dev.signalbox.rows.output.ColumnType;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.util.List;

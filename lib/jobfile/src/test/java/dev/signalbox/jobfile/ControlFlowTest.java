@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;

@@ -8,7 +8,7 @@ import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.retry.CopyIds;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.jobfile.yaml.JsonWriter;

@@ -15,7 +15,7 @@ import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.AlertEvent;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.RetryPlanner;
+import dev.signalbox.core.retry.RetryPlanner;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Command;

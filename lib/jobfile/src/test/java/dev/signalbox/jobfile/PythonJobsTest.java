@@ -9,7 +9,7 @@ import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.RunCodec;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.Decision;

@@ -2,10 +2,10 @@ package dev.signalbox.wire;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.signalbox.core.output.JsonText;
-import dev.signalbox.core.output.RowVisitor;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.RowVisitor;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;

@@ -3,7 +3,7 @@ package dev.signalbox.ml.copy;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.ml.run.CsvExport;
 import dev.signalbox.ml.table.PostgresPipe;

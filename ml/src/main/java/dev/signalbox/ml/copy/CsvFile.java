@@ -1,8 +1,8 @@
 package dev.signalbox.ml.copy;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.ml.run.CsvReader;
 import dev.signalbox.ml.run.CsvReader.Field;
 import dev.signalbox.ml.table.TableLoad;

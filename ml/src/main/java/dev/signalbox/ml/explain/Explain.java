@@ -1,9 +1,9 @@
 package dev.signalbox.ml.explain;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Picture;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Picture;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.learn.Predictor;
 import dev.signalbox.ml.model.Model;

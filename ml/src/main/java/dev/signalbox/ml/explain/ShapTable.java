@@ -1,7 +1,7 @@
 package dev.signalbox.ml.explain;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.table.TableColumn;
 import dev.signalbox.ml.table.TypedRows;

@@ -2,7 +2,7 @@ package dev.signalbox.ml.feature;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.read.ColumnData;
 import java.nio.charset.StandardCharsets;

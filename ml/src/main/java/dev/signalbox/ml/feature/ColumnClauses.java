@@ -1,6 +1,6 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.Expression.Binary;

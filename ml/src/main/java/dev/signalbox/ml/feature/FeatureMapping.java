@@ -3,7 +3,7 @@ package dev.signalbox.ml.feature;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.learn.Matrix;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.feature;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.read.Spool;
 import dev.signalbox.sql.extended.ExtendedException;

@@ -1,8 +1,8 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.ColumnData;
 import dev.signalbox.ml.read.Spool;
 import java.util.DoubleSummaryStatistics;

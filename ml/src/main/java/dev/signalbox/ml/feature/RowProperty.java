@@ -1,7 +1,7 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.sql.extended.Attributes;

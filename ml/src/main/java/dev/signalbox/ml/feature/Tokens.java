@@ -1,6 +1,6 @@
 package dev.signalbox.ml.feature;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.optimize;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.core.text.Nearest;
 import dev.signalbox.ml.read.ColumnNames;
 import dev.signalbox.ml.table.ComputedColumns;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.optimize;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
 import dev.signalbox.sql.extended.Expression.Name;

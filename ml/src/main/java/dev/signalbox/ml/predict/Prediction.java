@@ -1,7 +1,7 @@
 package dev.signalbox.ml.predict;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.feature.FeatureMapping;
 import dev.signalbox.ml.feature.Label;
 import dev.signalbox.ml.learn.Predictor;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.predict;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.store.Models;
 import dev.signalbox.ml.store.Models.Version;
 import dev.signalbox.ml.table.ListRows;

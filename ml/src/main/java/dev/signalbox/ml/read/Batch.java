@@ -1,6 +1,6 @@
 package dev.signalbox.ml.read;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.util.List;
 
 /** Consecutive rows of a result, by column. It stays valid after the next batch is read. */

@@ -1,9 +1,9 @@
 package dev.signalbox.ml.read;
 
-import dev.signalbox.core.output.ColumnBatch;
-import dev.signalbox.core.output.ColumnView;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnBatch;
+import dev.signalbox.rows.output.ColumnView;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.DuckDbChunks;
 import dev.signalbox.sql.database.Rows;

@@ -1,6 +1,6 @@
 package dev.signalbox.ml.read;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

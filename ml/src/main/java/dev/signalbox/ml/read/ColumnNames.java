@@ -1,7 +1,7 @@
 package dev.signalbox.ml.read;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.extended.ExtendedException;
 import java.util.List;
 import java.util.OptionalInt;

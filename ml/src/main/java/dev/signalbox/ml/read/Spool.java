@@ -1,7 +1,7 @@
 package dev.signalbox.ml.read;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

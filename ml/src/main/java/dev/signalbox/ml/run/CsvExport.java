@@ -2,7 +2,7 @@ package dev.signalbox.ml.run;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.table.Tables;
 import dev.signalbox.ml.table.TypedRows;
 import dev.signalbox.sql.child.Extension;

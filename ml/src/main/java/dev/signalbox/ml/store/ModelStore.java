@@ -2,7 +2,7 @@ package dev.signalbox.ml.store;
 
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.table.RowWriter;
 import dev.signalbox.ml.table.StagingTable;
 import dev.signalbox.ml.table.TableColumn;

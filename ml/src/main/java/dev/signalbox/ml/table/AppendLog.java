@@ -3,7 +3,7 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.sql.CopyOrder;
+import dev.signalbox.rows.sql.CopyOrder;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Base64;

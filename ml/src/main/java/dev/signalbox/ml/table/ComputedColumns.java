@@ -1,6 +1,6 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.read.Select;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.child.Extension;

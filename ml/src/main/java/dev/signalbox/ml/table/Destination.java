@@ -1,6 +1,6 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;
 import java.io.IOException;

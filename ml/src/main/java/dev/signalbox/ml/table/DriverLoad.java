@@ -3,7 +3,7 @@ package dev.signalbox.ml.table;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.sql.extended.ExtendedException;
 import dev.signalbox.sql.split.Dialect;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.ml.table.Session.Product;
 import dev.signalbox.sql.child.Extension;
 import dev.signalbox.sql.extended.Expression.Name;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.child.FailedSql;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;

@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.Batches;
 import dev.signalbox.ml.read.Select;

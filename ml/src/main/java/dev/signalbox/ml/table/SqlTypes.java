@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.sql.split.Dialect;
 import java.util.stream.Collectors;
 

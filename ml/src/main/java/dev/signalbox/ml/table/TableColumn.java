@@ -1,7 +1,7 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.TypeId;
+import dev.signalbox.rows.output.TypeId;
 import dev.signalbox.ml.table.Session.Product;
 import java.math.BigDecimal;
 import java.util.List;

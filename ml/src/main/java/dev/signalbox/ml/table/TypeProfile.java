@@ -1,8 +1,8 @@
 package dev.signalbox.ml.table;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.table.Session.Product;
 import java.math.BigDecimal;
 import java.util.EnumSet;

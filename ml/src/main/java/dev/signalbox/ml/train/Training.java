@@ -1,7 +1,7 @@
 package dev.signalbox.ml.train;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.ml.feature.ColumnClauses;
 import dev.signalbox.ml.feature.FeatureDerivation;
 import dev.signalbox.ml.feature.FeatureMapping;

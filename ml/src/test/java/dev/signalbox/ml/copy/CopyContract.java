@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.sql.CopyOrder;
+import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.CopySpec.Mode;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.sql.CopyOrder;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild.Result;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import dev.signalbox.sql.child.Warehouse;

@@ -3,9 +3,9 @@ package dev.signalbox.ml.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Picture;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Picture;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
 import java.io.IOException;

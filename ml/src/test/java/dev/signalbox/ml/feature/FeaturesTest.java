@@ -4,8 +4,8 @@ import static java.lang.Float.NaN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.model.Model;
 import dev.signalbox.ml.read.Batch;
 import dev.signalbox.ml.read.ColumnData;

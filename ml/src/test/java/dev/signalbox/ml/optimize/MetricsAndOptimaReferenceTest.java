@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.ml.learn.Metrics;
 import dev.signalbox.ml.learn.Scoring;
 import dev.signalbox.sql.child.SqlChild;

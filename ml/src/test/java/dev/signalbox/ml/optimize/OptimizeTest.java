@@ -2,8 +2,8 @@ package dev.signalbox.ml.optimize;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.file.Files;

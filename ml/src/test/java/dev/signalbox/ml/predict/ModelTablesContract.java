@@ -2,7 +2,7 @@ package dev.signalbox.ml.predict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.TestDatabase;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package dev.signalbox.ml.predict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.CopySpec;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.sql.CopyOrder;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.sql.CopyOrder;
 import dev.signalbox.sql.child.SqlChild;
 import dev.signalbox.sql.child.SqlChild.Result;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.signalbox.ml.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.signalbox.server.cluster;
 
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.ClusterInfo;
-import dev.signalbox.core.queue.Lines;
+import dev.signalbox.core.queue.ReadyQueues;
 import dev.signalbox.server.raft.log.Group.Member;
 import dev.signalbox.server.raft.log.Group.Members;
 import dev.signalbox.server.raft.log.Group.Progress;
@@ -93,7 +93,7 @@ public final class ClusterDescription {
   }
 
   /** With the workers. */
-  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, Lines lines) {
+  static ClusterInfo with(ClusterInfo servers, List<WorkerStatus> workers, ReadyQueues lines) {
     ClusterInfo.Builder info = servers.toBuilder();
     for (WorkerStatus worker : workers) {
       ClusterInfo.Worker.Builder each =

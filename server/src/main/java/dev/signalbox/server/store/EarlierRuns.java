@@ -1,6 +1,6 @@
 package dev.signalbox.server.store;
 
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.server.raft.replica.Replica;

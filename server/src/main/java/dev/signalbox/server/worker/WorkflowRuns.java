@@ -1,5 +1,6 @@
 package dev.signalbox.server.worker;
 
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.access.StoredSource;
@@ -12,8 +13,7 @@ import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
-import dev.signalbox.core.sql.ContainerOrder;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;
@@ -87,7 +87,7 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
                 sql.text(),
                 sources.kind(StoredSource.target(run, index, server.join().replica().values())))
             : List.of(1);
-    String resumed = task.env().getOrDefault(ContainerOrder.FROM_VARIABLE, "");
+    String resumed = task.env().getOrDefault(SqlSteps.FROM_VARIABLE, "");
     int from =
         resumed.matches("[0-9]{1,10}")
             ? Math.clamp(Long.parseLong(resumed), 1, Integer.MAX_VALUE)

@@ -2,8 +2,8 @@ package dev.signalbox.server.service;
 
 import dev.signalbox.api.v1.ClusterInfo;
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Change;

@@ -1,7 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.sql.database.RefusedException;
 import dev.signalbox.sql.database.Workdir;
 import dev.signalbox.sql.extended.ExtendedStatement;

@@ -2,8 +2,8 @@ package dev.signalbox.sql.child;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.RetryPolicy;
-import dev.signalbox.core.sql.SqlHandover;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.sql.SqlHandover;
+import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbs;
 import dev.signalbox.sql.database.RefusedException;

@@ -1,6 +1,6 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.sql.FrameLine;
+import dev.signalbox.rows.sql.FrameLine;
 import java.io.ByteArrayOutputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,10 +1,11 @@
 package dev.signalbox.sql.child;
 
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.sql.ContainerOrder;
-import dev.signalbox.core.sql.FrameLine;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.sql.ContainerOrder;
+import dev.signalbox.rows.sql.FrameLine;
+import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.StderrLog;
 import java.io.FileDescriptor;
@@ -75,8 +76,8 @@ public final class ContainerProgram {
             order.statementRetry());
     OrderRunner.Range range =
         new OrderRunner.Range(
-            (int) number(ContainerOrder.FROM_VARIABLE, 1),
-            (int) number(ContainerOrder.TO_VARIABLE, Integer.MAX_VALUE));
+            (int) number(SqlSteps.FROM_VARIABLE, 1),
+            (int) number(SqlSteps.TO_VARIABLE, Integer.MAX_VALUE));
     return program.code(
         variable(ContainerOrder.VARIABLE),
         () -> program.run(wanted, range, order.connection(), Optional.empty()));

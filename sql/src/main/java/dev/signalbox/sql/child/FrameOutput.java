@@ -1,13 +1,13 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.column.BatchBuilder;
-import dev.signalbox.core.output.ColumnBatch;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.RowPieces;
-import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.column.BatchBuilder;
+import dev.signalbox.rows.output.ColumnBatch;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.RowPieces;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.LimitExceeded;
 import dev.signalbox.sql.database.Rows;
 import java.io.IOException;

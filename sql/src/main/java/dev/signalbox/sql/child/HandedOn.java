@@ -1,7 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
+import dev.signalbox.rows.output.Frame.Column;
 import dev.signalbox.sql.database.RefusedException;
 import java.io.IOException;
 import java.nio.file.Files;

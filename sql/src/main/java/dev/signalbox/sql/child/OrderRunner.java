@@ -1,7 +1,7 @@
 package dev.signalbox.sql.child;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbStatements;

@@ -4,7 +4,7 @@ import dev.signalbox.core.expression.Items;
 import dev.signalbox.core.expression.Operand;
 import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.sql.database.LimitExceeded;

@@ -1,11 +1,11 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.output.ColumnBatch;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnBatch;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Cancellation;
 import dev.signalbox.sql.database.Database;
 import dev.signalbox.sql.database.DuckDbChunks;

@@ -1,6 +1,6 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

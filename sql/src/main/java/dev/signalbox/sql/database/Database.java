@@ -2,8 +2,8 @@ package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
 import java.sql.Connection;

@@ -1,6 +1,6 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.sql.DatabaseFrame;
+import dev.signalbox.rows.sql.DatabaseFrame;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

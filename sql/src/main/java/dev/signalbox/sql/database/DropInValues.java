@@ -1,11 +1,12 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnType.Field;
-import dev.signalbox.core.output.JsonText;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.core.text.JsonString;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.ColumnType.Field;
+import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -271,7 +272,7 @@ record DropInValues(Dialect engine) {
   private static Value object(List<String> names, List<Value> values) {
     StringBuilder json = new StringBuilder("{");
     for (int i = 0; i < names.size(); i++) {
-      JsonText.quote(names.get(i), json.append(i == 0 ? "" : ","));
+      JsonString.quote(names.get(i), json.append(i == 0 ? "" : ","));
       JsonText.TRUSTING.append(values.get(i), json.append(':'));
     }
     return new Value.Text(Kind.JSON, json.append('}').toString());

@@ -1,6 +1,6 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
 import java.sql.Connection;

@@ -1,10 +1,10 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.ColumnBatch;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnView;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Layout;
+import dev.signalbox.rows.output.ColumnBatch;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.ColumnView;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Layout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;

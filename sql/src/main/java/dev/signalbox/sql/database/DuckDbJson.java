@@ -1,6 +1,7 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.JsonText;
+import dev.signalbox.core.text.JsonString;
+import dev.signalbox.rows.output.JsonText;
 import java.sql.Array;
 import java.sql.SQLException;
 import java.util.Map;
@@ -33,7 +34,7 @@ final class DuckDbJson {
     for (Map.Entry<?, ?> entry : map.entrySet()) {
       json.append(before);
       before = ',';
-      JsonText.quote(keyText(entry.getKey()), json);
+      JsonString.quote(keyText(entry.getKey()), json);
       json.append(':');
       append(entry.getValue(), json);
     }

@@ -3,7 +3,7 @@ package dev.signalbox.sql.database;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Database.ColumnReader;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,7 +1,7 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.database.Database.ColumnReader;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;

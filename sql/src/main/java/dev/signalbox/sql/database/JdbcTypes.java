@@ -1,9 +1,9 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.ColumnType.Field;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.TypeNames;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.ColumnType.Field;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.TypeNames;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;

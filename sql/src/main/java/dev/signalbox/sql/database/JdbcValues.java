@@ -1,7 +1,7 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Array;

@@ -1,10 +1,10 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.RowPieces;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.RowPieces;
+import dev.signalbox.rows.output.Value;
 import java.util.List;
 import java.util.Locale;
 

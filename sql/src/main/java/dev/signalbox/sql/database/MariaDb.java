@@ -1,9 +1,9 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.sql.TableSample;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.sql.TableSample;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.sql.Connection;

@@ -1,7 +1,7 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.column.Vector;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.column.Vector;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import java.nio.ByteBuffer;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;

@@ -1,8 +1,8 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.column.BatchBuilder;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.column.BatchBuilder;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.Value;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

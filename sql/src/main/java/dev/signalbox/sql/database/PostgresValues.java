@@ -1,7 +1,7 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayDeque;

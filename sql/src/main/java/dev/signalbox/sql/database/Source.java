@@ -1,8 +1,8 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.DialectOption;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.sql.DialectOption;
+import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.split.Dialect;
 import java.util.ArrayList;
 import java.util.List;

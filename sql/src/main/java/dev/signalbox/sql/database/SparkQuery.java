@@ -1,9 +1,9 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.Frame.Column;
-import dev.signalbox.core.output.TypeId;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.Frame.Column;
+import dev.signalbox.rows.output.TypeId;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
 import java.math.BigDecimal;

@@ -1,10 +1,10 @@
 package dev.signalbox.sql.database;
 
 import dev.signalbox.core.expression.ValueType;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.TypeNames;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.TypeNames;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.sql.split.Dialect;
 import java.sql.Connection;
 import java.sql.PreparedStatement;

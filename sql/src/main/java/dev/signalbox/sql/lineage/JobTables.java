@@ -10,7 +10,7 @@ import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.SqlToken;
 import java.nio.charset.StandardCharsets;

@@ -20,7 +20,7 @@ import static dev.signalbox.sql.split.Dialect.Feature.RAW_STRINGS;
 import static dev.signalbox.sql.split.Dialect.Feature.SLASH_COMMENTS;
 
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.DialectOption;
+import dev.signalbox.rows.sql.DialectOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

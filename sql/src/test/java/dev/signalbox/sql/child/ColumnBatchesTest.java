@@ -3,10 +3,10 @@ package dev.signalbox.sql.child;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SourceLogin;
-import dev.signalbox.core.output.ColumnBatch;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.ColumnBatch;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Result;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.signalbox.sql.child;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.JsonText;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.JsonText;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Result;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.expression.Items;
 import dev.signalbox.core.expression.ValueType;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.signalbox.sql.child;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.child.SqlChild.Result;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.RetryPolicy;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.sql.SqlOrder;
 import dev.signalbox.sql.database.Secrets;
 import dev.signalbox.sql.database.Source;
 import dev.signalbox.sql.database.SourceUrl;

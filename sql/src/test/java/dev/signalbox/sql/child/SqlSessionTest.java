@@ -2,9 +2,9 @@ package dev.signalbox.sql.child;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.sql.SqlMessage;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.sql.SqlMessage;
 import dev.signalbox.sql.child.SqlChild.Result;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.nio.file.Path;

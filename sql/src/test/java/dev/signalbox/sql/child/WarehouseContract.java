@@ -1,7 +1,7 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.output.Value;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.Value;
+import dev.signalbox.rows.output.Value.Kind;
 import dev.signalbox.sql.child.SqlChild.Setup;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.signalbox.bench;
 
 import dev.signalbox.api.members.v1.Held;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.InputPart;
 import dev.signalbox.core.run.InputTaken;

@@ -49,19 +49,21 @@ final class ArchitectureTest {
       Map.ofEntries(
           Map.entry("core", List.of()),
           Map.entry("api", List.of()),
+          Map.entry("rows", List.of("core")),
           Map.entry("armada", List.of("core", "api")),
-          Map.entry("arrow", List.of("core", "api")),
+          Map.entry("arrow", List.of("core", "rows", "api")),
           Map.entry("jobfile", List.of("core")),
-          Map.entry("sql", List.of("core")),
-          Map.entry("ml", List.of("core", "sql")),
+          Map.entry("sql", List.of("core", "rows")),
+          Map.entry("ml", List.of("core", "rows", "sql")),
           Map.entry("files", List.of("core")),
-          Map.entry("wire", List.of("core", "api", "files")),
-          Map.entry("worker", List.of("core", "files")),
-          Map.entry("cli", List.of("core", "api", "arrow", "files", "jobfile", "sql", "wire")),
+          Map.entry("wire", List.of("core", "rows", "api", "files")),
+          Map.entry("worker", List.of("core", "rows", "files")),
+          Map.entry("cli", List.of("core", "rows", "api", "arrow", "files", "jobfile", "sql", "wire")),
           Map.entry(
               "server",
               List.of(
                   "core",
+                  "rows",
                   "api",
                   "armada",
                   "arrow",
@@ -84,7 +86,7 @@ final class ArchitectureTest {
                   "core.run",
                   "core.queue",
                   "core.state"),
-          "core.run", List.of("core.queue", "core.state"),
+          "core.run", List.of("core.retry", "core.queue", "core.state"),
           "core.queue", List.of("core.state"),
           "server.raft.log", List.of("core.state", "server.raft.replica"),
           "server.raft.leader", List.of("server.raft.replica"),
@@ -299,7 +301,7 @@ final class ArchitectureTest {
 
   /** It outlives servers of other versions and must stay small. */
   @Test
-  void theSupervisorUsesOnlyTheJdkAndCore() {
+  void theSupervisorUsesOnlyTheJdkCoreAndRows() {
     String[] own = {ROOT + "worker.supervisor..", ROOT + "worker.posix", ROOT + "worker.output"};
     classes()
         .that()
@@ -307,7 +309,7 @@ final class ArchitectureTest {
         .should()
         .onlyDependOnClassesThat(
             resideInAnyPackage(own)
-                .or(resideInAnyPackage(ROOT + "core..", "java..", "org.jspecify..")))
+                .or(resideInAnyPackage(ROOT + "core..", ROOT + "rows..", "java..", "org.jspecify..")))
         .check(product());
   }
 

@@ -3,9 +3,9 @@ package dev.signalbox.fuzz;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.level.FeatureLevel;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.state.Entry;
 import dev.signalbox.core.state.State;

@@ -1,6 +1,6 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.server.store.output.OutputSource.Located;

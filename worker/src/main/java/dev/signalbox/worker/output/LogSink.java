@@ -1,6 +1,6 @@
 package dev.signalbox.worker.output;
 
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 
 /** Takes the log of a container on its way into an attempt's output. */
 public interface LogSink {

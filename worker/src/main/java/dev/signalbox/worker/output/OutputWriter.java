@@ -3,9 +3,9 @@ package dev.signalbox.worker.output;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.posix.Libc;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;

@@ -1,6 +1,6 @@
 package dev.signalbox.worker.posix;
 
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.worker.posix.ProcessTable.Proc;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;

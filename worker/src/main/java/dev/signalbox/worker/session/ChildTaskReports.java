@@ -2,8 +2,8 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.job.PythonTask;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.WholeLines;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.WholeLines;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.ChildTask;
 import dev.signalbox.core.state.Command;

@@ -1,11 +1,11 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.worker.engine.Announcements;
 import java.util.Map;
@@ -25,7 +25,7 @@ final class EndReports {
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A program that continues at its failed statement inherits the announcements as outputs.
     if (outcome.values().isEmpty()
-        || (!succeeded && outcome.values().containsKey(ContainerOrder.RESUME_VALUE))) {
+        || (!succeeded && outcome.values().containsKey(SqlSteps.RESUME_VALUE))) {
       return plain;
     }
     Outcome told =

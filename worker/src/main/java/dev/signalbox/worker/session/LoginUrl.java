@@ -2,7 +2,7 @@ package dev.signalbox.worker.session;
 
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.DialectOption;
+import dev.signalbox.rows.sql.DialectOption;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

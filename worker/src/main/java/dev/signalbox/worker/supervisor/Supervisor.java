@@ -1,6 +1,6 @@
 package dev.signalbox.worker.supervisor;
 
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;

@@ -2,7 +2,7 @@ package dev.signalbox.worker.user;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.sql.DatabaseFrame;
+import dev.signalbox.rows.sql.DatabaseFrame;
 import dev.signalbox.files.FileProblem;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -2,7 +2,7 @@ package dev.signalbox.worker.user;
 
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
-import dev.signalbox.core.sql.TableSample;
+import dev.signalbox.rows.sql.TableSample;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;

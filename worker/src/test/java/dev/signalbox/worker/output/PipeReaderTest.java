@@ -3,8 +3,8 @@ package dev.signalbox.worker.output;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.worker.engine.tck.Recorder;
 import dev.signalbox.worker.posix.Libc;
 import dev.signalbox.worker.posix.Poller;

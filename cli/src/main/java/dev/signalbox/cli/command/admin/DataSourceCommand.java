@@ -12,7 +12,7 @@ import dev.signalbox.cli.session.TargetOptions;
 import dev.signalbox.cli.source.JobFiles;
 import dev.signalbox.cli.text.Cells;
 import dev.signalbox.cli.text.Table;
-import dev.signalbox.core.sql.DialectOption;
+import dev.signalbox.rows.sql.DialectOption;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

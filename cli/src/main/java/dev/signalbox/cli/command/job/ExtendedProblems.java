@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the problems for which the SQL process would reject a program's extended statements. */
-final class ExtendedProblems {
+public final class ExtendedProblems {
   private static final int PROBLEMS_MAX = 20;
 
   private ExtendedProblems() {}
@@ -52,7 +52,7 @@ final class ExtendedProblems {
   }
 
   /** Checks the SQL tasks of a job. Only the server knows the dialect of a named data source. */
-  static JobFile.Result check(JobFile.Result job) {
+  public static JobFile.Result check(JobFile.Result job) {
     if (!(job instanceof JobFile.Result.Good good)) {
       return job;
     }

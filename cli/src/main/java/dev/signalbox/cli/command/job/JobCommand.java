@@ -1,5 +1,8 @@
 package dev.signalbox.cli.command.job;
 
+import dev.signalbox.cli.command.sync.SyncOptions;
+import dev.signalbox.cli.command.sync.SyncRun;
+import dev.signalbox.cli.command.sync.SyncTask;
 import com.google.protobuf.Message;
 import dev.signalbox.api.v1.ApplyJobsRequest;
 import dev.signalbox.api.v1.ApplyJobsResponse;

@@ -12,7 +12,7 @@ import dev.signalbox.cli.session.Outcomes;
 import dev.signalbox.cli.session.Session;
 import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.sql.SqlMessage;
+import dev.signalbox.rows.sql.SqlMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

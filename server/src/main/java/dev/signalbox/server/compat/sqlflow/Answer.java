@@ -11,7 +11,7 @@ import dev.signalbox.api.v1.LogLine;
 import dev.signalbox.api.v1.StatementEnd;
 import dev.signalbox.api.v1.StatusChange;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Picture;
+import dev.signalbox.rows.output.Picture;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.server.rpc.ServiceException;
 import dev.signalbox.server.service.output.PageRule;

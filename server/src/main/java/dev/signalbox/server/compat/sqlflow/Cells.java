@@ -12,7 +12,7 @@ import com.google.protobuf.UInt64Value;
 import dev.signalbox.api.sqlflow.Row;
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.arrow.ApiValues;
-import dev.signalbox.core.output.JsonText;
+import dev.signalbox.rows.output.JsonText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;

@@ -21,7 +21,7 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.server.rpc.ApiErrors;
 import dev.signalbox.server.rpc.Caller;

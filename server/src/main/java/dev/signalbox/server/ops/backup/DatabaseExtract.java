@@ -2,7 +2,7 @@ package dev.signalbox.server.ops.backup;
 
 import dev.signalbox.api.members.v1.BackupPart;
 import dev.signalbox.api.v1.BackupSummary;
-import dev.signalbox.core.sql.DatabaseFrame;
+import dev.signalbox.rows.sql.DatabaseFrame;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;

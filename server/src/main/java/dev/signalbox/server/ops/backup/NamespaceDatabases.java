@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.BackupSummary;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.DatabaseFrame;
+import dev.signalbox.rows.sql.DatabaseFrame;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.server.ops.backup.BackupFile.Parts;
 import dev.signalbox.wire.doctor.Checks;

@@ -4,7 +4,7 @@ import dev.signalbox.api.v1.Check;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.SqlHandover;
+import dev.signalbox.rows.sql.SqlHandover;
 import dev.signalbox.server.platform.config.DataSourceConfig;
 import dev.signalbox.server.platform.config.PasswordReference;
 import dev.signalbox.server.platform.config.ServerConfig;

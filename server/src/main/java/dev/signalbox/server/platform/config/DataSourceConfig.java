@@ -2,7 +2,7 @@ package dev.signalbox.server.platform.config;
 
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.sql.DialectOption;
+import dev.signalbox.rows.sql.DialectOption;
 import dev.signalbox.sql.split.Dialect;
 import java.nio.file.Path;
 import java.util.Optional;

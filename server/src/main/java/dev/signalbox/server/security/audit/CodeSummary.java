@@ -15,7 +15,7 @@ import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.sql.SqlMessage;
+import dev.signalbox.rows.sql.SqlMessage;
 import dev.signalbox.sql.lineage.JobTables;
 import dev.signalbox.sql.split.Dialect;
 import dev.signalbox.sql.split.Splitter;

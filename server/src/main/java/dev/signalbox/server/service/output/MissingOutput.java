@@ -1,7 +1,7 @@
 package dev.signalbox.server.service.output;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.server.store.output.OutputSource;

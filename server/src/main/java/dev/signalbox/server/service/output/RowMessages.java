@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.signalbox.api.v1.Row;
 import dev.signalbox.api.v1.Value;
-import dev.signalbox.core.output.RowVisitor;
-import dev.signalbox.core.output.Value.Array;
-import dev.signalbox.core.output.Value.Kind;
+import dev.signalbox.rows.output.RowVisitor;
+import dev.signalbox.rows.output.Value.Array;
+import dev.signalbox.rows.output.Value.Kind;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the API's rows of packed ones. Texts and bytes stay where they lie: they may be long. */

@@ -6,7 +6,7 @@ import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.token.Cursor.Position;

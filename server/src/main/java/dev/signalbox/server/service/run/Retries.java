@@ -20,12 +20,12 @@ import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.ChildTasks;
-import dev.signalbox.core.run.CopyIds;
+import dev.signalbox.core.retry.CopyIds;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Origin.Scope;
-import dev.signalbox.core.run.Rerun;
-import dev.signalbox.core.run.RetryPlanner.Plan;
-import dev.signalbox.core.run.RetryPlanner.Selection;
+import dev.signalbox.core.retry.PartialRetry;
+import dev.signalbox.core.retry.RetryPlanner.Plan;
+import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
@@ -331,7 +331,7 @@ final class Retries {
   }
 
   private Retry ofExpandedTasks(SubmissionRules rules) {
-    if (!Rerun.supports(before.spec())) {
+    if (!PartialRetry.supports(before.spec())) {
       throw rejected(
           "retry",
           "a nested job has changed since run "
@@ -340,21 +340,21 @@ final class Retries {
     }
     JobSpec job = request.getUnfinished() ? unfinished() : chosen();
     Map<String, String> params = params(job);
-    params.putAll(Rerun.handedOn(before, job));
-    boolean completes = request.getUnfinished() || Rerun.completes(before, job);
+    params.putAll(PartialRetry.handedOn(before, job));
+    boolean completes = request.getUnfinished() || PartialRetry.completes(before, job);
     Scope scope =
         completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;
     List<String> names = job.tasks().stream().map(TaskSpec::name).toList();
     // Only a retry of the unfinished tasks keeps generated tasks. The others generate them again.
     Set<String> again =
-        request.getUnfinished() ? Set.copyOf(names) : Rerun.named(before.spec(), names);
+        request.getUnfinished() ? Set.copyOf(names) : PartialRetry.named(before.spec(), names);
     Stream<TaskSpec> known =
         before.spec().tasks().stream().filter(task -> again.contains(task.name()));
     return new Retry(
         convert(job, before.spec(), params, rules).withOrigin(origin(job, scope)),
         workNames(known),
         List.of(),
-        workNames(Rerun.leftOut(before, job).stream()));
+        workNames(PartialRetry.leftOut(before, job).stream()));
   }
 
   private static List<String> workNames(Stream<TaskSpec> tasks) {
@@ -363,23 +363,23 @@ final class Retries {
 
   private JobSpec unfinished() {
     requireKnown("done", options.getDoneList(), before.spec());
-    JobSpec job = Rerun.unfinished(before).orElseThrow(this::nothingFailed);
+    JobSpec job = PartialRetry.unfinished(before).orElseThrow(this::nothingFailed);
     String advice = "; use --latest or --task, or retry the whole run";
     if (request.getParamsCount() > 0 && hasMadeTasks(job)) {
       throw rejected("params", "some tasks were generated from the old values" + advice);
     }
-    Optional<String> decided = Rerun.staleCondition(before, job, request.getParamsMap().keySet());
+    Optional<String> decided = PartialRetry.staleCondition(before, job, request.getParamsMap().keySet());
     if (decided.isPresent()) {
       throw rejected(
           "params", "task " + decided.get() + " was skipped because of the old values" + advice);
     }
-    Optional<String> expanded = Rerun.staleExpansion(job);
+    Optional<String> expanded = PartialRetry.staleExpansion(job);
     if (expanded.isPresent()) {
       throw rejected(
           "unfinished",
           "task " + expanded.get() + " was expanded after a task that runs again" + advice);
     }
-    return Rerun.withDone(job, options.getDoneList());
+    return PartialRetry.withDone(job, options.getDoneList());
   }
 
   private ServiceException nothingFailed() {
@@ -406,7 +406,7 @@ final class Retries {
       }
     }
     requireKnown("tasks", options.getTasksList(), submitted);
-    return Rerun.only(before, options.getTasksList(), options.getDownstream());
+    return PartialRetry.only(before, options.getTasksList(), options.getDownstream());
   }
 
   private static boolean hasMadeTasks(JobSpec job) {

@@ -8,7 +8,7 @@ import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Labels;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.sql.extended.Expression;
 import dev.signalbox.sql.extended.ExtendedStatement;

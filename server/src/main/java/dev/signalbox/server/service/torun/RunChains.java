@@ -7,7 +7,7 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.sql.RunStage;
+import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.validation.DefaultEngines;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;

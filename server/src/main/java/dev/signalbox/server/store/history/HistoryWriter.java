@@ -1,6 +1,6 @@
 package dev.signalbox.server.store.history;
 
-import dev.signalbox.core.retry.Backoff;
+import dev.signalbox.core.backoff.Backoff;
 import dev.signalbox.server.raft.search.RunRow;
 import dev.signalbox.server.raft.search.RunSet;
 import java.io.IOException;

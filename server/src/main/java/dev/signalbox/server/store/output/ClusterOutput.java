@@ -8,7 +8,7 @@ import dev.signalbox.api.members.v1.MemberOutputsGrpc;
 import dev.signalbox.api.members.v1.MembersGrpc;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.level.Feature;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;

@@ -4,7 +4,7 @@ import com.google.protobuf.Duration;
 import dev.signalbox.api.v1.Column;
 import dev.signalbox.api.v1.Head;
 import dev.signalbox.api.v1.StatementEnd;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 
 /** Converts the frames that describe a statement to API messages. */
 public final class FrameMessages {

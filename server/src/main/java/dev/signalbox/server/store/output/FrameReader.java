@@ -2,8 +2,8 @@ package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.server.platform.bucket.BucketException;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import dev.signalbox.server.store.output.OutputCopies.Output;

@@ -1,6 +1,6 @@
 package dev.signalbox.server.store.output;
 
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import java.io.IOException;
 import java.util.Set;

@@ -2,8 +2,8 @@ package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import dev.signalbox.server.store.output.OutputSource.Located;
 import java.io.IOException;

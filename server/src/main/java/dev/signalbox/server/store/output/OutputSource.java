@@ -1,7 +1,7 @@
 package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import dev.signalbox.core.run.RunId;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.signalbox.server.store.output;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.server.platform.disk.ReadableFile;
 import dev.signalbox.server.store.output.OutputCopies.Output;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.signalbox.server.store.output;
 import dev.signalbox.api.v1.ListResultsResponse;
 import dev.signalbox.api.v1.ListResultsResponse.Result;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
-import dev.signalbox.core.output.Frame;
+import dev.signalbox.rows.output.Frame;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.signalbox.server.transport.http;
 
+import dev.signalbox.core.text.JsonString;
 import com.google.protobuf.ByteString;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.Row;
 import dev.signalbox.api.v1.Value;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.output.JsonText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +70,7 @@ final class LongRowJson {
     ascii("{\"" + name + "\":\"", out);
     for (int from = 0; from < text.size(); from += SLICE_BYTES) {
       byte[] utf8 = slice(text, from);
-      JsonText.escape(utf8, 0, utf8.length, slice);
+      JsonString.escape(utf8, 0, utf8.length, slice);
       out.write(slice.array(), 0, slice.size());
       slice.clear();
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.api.sqlflow.FetchRequest;
 import dev.signalbox.api.sqlflow.FetchResponse;
 import dev.signalbox.api.sqlflow.Response.ResponseCase;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.Picture;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.Picture;
+import dev.signalbox.rows.output.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

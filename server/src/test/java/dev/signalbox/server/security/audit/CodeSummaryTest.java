@@ -8,7 +8,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Submission;
-import dev.signalbox.core.sql.SqlMessage;
+import dev.signalbox.rows.sql.SqlMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.api.v1.Row;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.column.BatchBuilder;
-import dev.signalbox.core.output.ColumnType;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.Value;
+import dev.signalbox.rows.column.BatchBuilder;
+import dev.signalbox.rows.output.ColumnType;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

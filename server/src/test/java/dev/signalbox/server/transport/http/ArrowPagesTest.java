@@ -11,8 +11,8 @@ import dev.signalbox.arrow.ArrowStream.Typing;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
@@ -68,12 +68,12 @@ final class ArrowPagesTest {
   private static Frame rows(long... values) {
     return new Frame.Rows(
         java.util.Arrays.stream(values)
-            .mapToObj(n -> List.<dev.signalbox.core.output.Value>of(of(n)))
+            .mapToObj(n -> List.<dev.signalbox.rows.output.Value>of(of(n)))
             .toList());
   }
 
-  private static dev.signalbox.core.output.Value of(long n) {
-    return new dev.signalbox.core.output.Value.Int(n);
+  private static dev.signalbox.rows.output.Value of(long n) {
+    return new dev.signalbox.rows.output.Value.Int(n);
   }
 
   /** What the stream of these rows must be, byte for byte. */

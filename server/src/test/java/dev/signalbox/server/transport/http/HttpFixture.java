@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.server.ops.metrics.ServerMetrics;
 import dev.signalbox.server.platform.metrics.Metrics;
 import dev.signalbox.server.platform.tls.Binding;

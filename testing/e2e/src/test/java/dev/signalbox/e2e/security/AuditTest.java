@@ -26,7 +26,7 @@ import dev.signalbox.api.v1.RunManyRequest;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.sql.SqlMessage;
+import dev.signalbox.rows.sql.SqlMessage;
 import dev.signalbox.e2e.support.Await;
 import dev.signalbox.e2e.support.KeeperProcess;
 import dev.signalbox.e2e.support.Launcher;

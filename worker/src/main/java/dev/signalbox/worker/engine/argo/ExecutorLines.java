@@ -1,6 +1,6 @@
 package dev.signalbox.worker.engine.argo;
 
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.container.LineSink;
 import dev.signalbox.worker.output.LogSink;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.argo;
 
+import dev.signalbox.core.job.SqlSteps;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.kubernetes.PodSecurity;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs;
@@ -46,9 +46,9 @@ record StepTemplate(ObjectNode json) {
       int to = i + 1 < statements.size() ? statements.get(i + 1) - 1 : Integer.MAX_VALUE;
       Pod pod = specs.pod();
       List<EnvVar> env = pod.getSpec().getContainers().getLast().getEnv();
-      env.removeIf(variable -> variable.getName().equals(ContainerOrder.FROM_VARIABLE));
-      env.add(new EnvVar(ContainerOrder.FROM_VARIABLE, from, null));
-      env.add(new EnvVar(ContainerOrder.TO_VARIABLE, Integer.toString(to), null));
+      env.removeIf(variable -> variable.getName().equals(SqlSteps.FROM_VARIABLE));
+      env.add(new EnvVar(SqlSteps.FROM_VARIABLE, from, null));
+      env.add(new EnvVar(SqlSteps.TO_VARIABLE, Integer.toString(to), null));
 
       steps.add(of(attempt + "-statement" + from, specs.name(), adapt.apply(pod)));
     }

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.engine.argo;
 
+import dev.signalbox.core.job.SqlSteps;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.signalbox.core.error.ErrorCode;
@@ -7,7 +8,6 @@ import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
-import dev.signalbox.core.sql.ContainerOrder;
 import dev.signalbox.worker.engine.container.CannotRunException;
 import dev.signalbox.worker.engine.container.SqlContainers;
 import dev.signalbox.worker.engine.kubernetes.PodSpecs;
@@ -237,7 +237,7 @@ record WorkflowSteps(Workflows workflows, Pods pods, Runs runs, AttemptKey key, 
       return end;
     }
     int statement = next < statements.size() ? statements.get(next) : Integer.MAX_VALUE;
-    return end.with(Map.of(ContainerOrder.RESUME_VALUE, Integer.toString(statement)));
+    return end.with(Map.of(SqlSteps.RESUME_VALUE, Integer.toString(statement)));
   }
 
   /** Argo may have been ahead of the reader: steps go on while no server is up. */

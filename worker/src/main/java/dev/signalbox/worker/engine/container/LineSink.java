@@ -1,6 +1,6 @@
 package dev.signalbox.worker.engine.container;
 
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.output.LogSink;
 import java.io.ByteArrayOutputStream;
 

@@ -4,7 +4,7 @@ import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.sql.ContainerOrder;
+import dev.signalbox.rows.sql.ContainerOrder;
 import dev.signalbox.core.validation.Engines;
 import dev.signalbox.worker.engine.AttemptOrder;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.signalbox.worker.engine.docker;
 
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.output.LogSink;
 import java.io.EOFException;
 import java.io.IOException;

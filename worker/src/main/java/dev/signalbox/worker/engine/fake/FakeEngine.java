@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.fake;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.fake;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
@@ -229,7 +229,7 @@ public final class FakeProcesses {
 
   private void append(Attempt attempt, StreamKind stream, byte[] bytes) {
     for (ByteReader rest = new ByteReader(bytes); rest.remaining() > 0; ) {
-      int count = Math.min(rest.remaining(), dev.signalbox.core.output.FrameCodec.LOG_BYTES_MAX);
+      int count = Math.min(rest.remaining(), dev.signalbox.rows.output.FrameCodec.LOG_BYTES_MAX);
       byte[] part = rest.slice(count).rest();
       attempt.bytes = frames.append(attempt.output, new Frame.Log(stream, part));
     }

@@ -4,7 +4,7 @@ import dev.signalbox.core.run.Adoption;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.sql.FrameLine;
+import dev.signalbox.rows.sql.FrameLine;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.engine.Engine;

@@ -1,7 +1,7 @@
 package dev.signalbox.worker.engine.kubernetes;
 
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.output.LogSink;
 import java.io.IOException;
 import java.io.InputStream;

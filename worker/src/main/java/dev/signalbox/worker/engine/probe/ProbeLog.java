@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine.probe;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,7 @@
 package dev.signalbox.worker.engine.argo;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;

@@ -2,7 +2,7 @@ package dev.signalbox.worker.engine.argo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.output.LogSink;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package dev.signalbox.worker.engine.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.worker.engine.tck.Recorder;
 import dev.signalbox.worker.output.OutputWriter;
 import java.io.ByteArrayInputStream;

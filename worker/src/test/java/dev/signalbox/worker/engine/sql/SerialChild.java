@@ -1,10 +1,10 @@
 package dev.signalbox.worker.engine.sql;
 
-import dev.signalbox.core.output.Frame;
-import dev.signalbox.core.output.FrameCodec;
-import dev.signalbox.core.output.StreamKind;
-import dev.signalbox.core.sql.SqlHandover;
-import dev.signalbox.core.sql.SqlOrder;
+import dev.signalbox.rows.output.Frame;
+import dev.signalbox.rows.output.FrameCodec;
+import dev.signalbox.rows.output.StreamKind;
+import dev.signalbox.rows.sql.SqlHandover;
+import dev.signalbox.rows.sql.SqlOrder;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.FileDescriptor;

@@ -3,7 +3,7 @@ package dev.signalbox.worker.engine.tck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.output.StreamKind;
+import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.worker.engine.AttemptOrder;

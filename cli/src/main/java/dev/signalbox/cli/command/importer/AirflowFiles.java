@@ -1,0 +1,193 @@
+package dev.signalbox.cli.command.importer;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.signalbox.cli.command.importer.AirflowTranslation.Dag;
+import dev.signalbox.cli.command.importer.AirflowTranslation.Finding;
+import dev.signalbox.cli.source.InputFile;
+import dev.signalbox.cli.source.JobDirectory;
+import dev.signalbox.core.text.LineDifference;
+import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Updates a directory with translated DAGs, and keeps what people have written there. */
+record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) {
+  /** With this suffix, {@code job apply} does not read a file. */
+  private static final String INVALID_SUFFIX = ".invalid";
+
+  enum Status {
+    NEW,
+    UPDATED,
+    UNCHANGED,
+    /** Kept, and the translation is still the one that was edited. */
+    EDITED,
+    /** Kept, although it lacks the current translation. */
+    CONFLICT,
+    INVALID
+  }
+
+  /** What became of a DAG. The diff leads from the existing file to the translation. */
+  record Item(
+      String dag,
+      String file,
+      Status status,
+      int tasks,
+      @JsonProperty("native") int nativeTasks,
+      String diff) {}
+
+  /** {@code gone} has the imported files whose DAG was not found. */
+  record Result(List<Item> jobs, List<String> gone) {}
+
+  Result update(AirflowTranslation translation) throws IOException {
+    Map<String, Dag> dags = byFile(translation.jobs());
+    Map<String, AirflowFile> existing = existing();
+    Map<String, List<String>> invalid = validate(dags, existing);
+    List<Item> items = new ArrayList<>();
+    for (Dag dag : dags.values()) {
+      List<String> reasons = invalid.get(dag.file());
+      items.add(reasons == null ? accept(dag, existing.get(dag.file())) : reject(dag, reasons));
+    }
+    Set<String> found = new HashSet<>();
+    translation.jobs().forEach(dag -> found.add(dag.id()));
+    translation.problems().forEach(problem -> found.add(problem.dag()));
+    existing.values().removeIf(file -> file.dag().isEmpty() || found.contains(file.dag()));
+    return new Result(items, List.copyOf(existing.keySet()));
+  }
+
+  private Map<String, Dag> byFile(List<Dag> all) {
+    Map<String, Dag> dags = new TreeMap<>();
+    for (Dag dag : all) {
+      if (dag.file().startsWith("/") || !JobDirectory.mayBeJob(dag.file())) {
+        problem(dag, "a job file cannot have the name " + dag.file());
+      } else if (dags.putIfAbsent(dag.file(), dag) != null) {
+        problem(dag, "another DAG has the same file name, " + dag.file());
+      }
+    }
+    return dags;
+  }
+
+  private Map<String, AirflowFile> existing() throws IOException {
+    Map<String, AirflowFile> files = new TreeMap<>();
+    if (Files.exists(directory)) {
+      try (Stream<Path> all = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+        for (Path file : all.filter(Files::isRegularFile).toList()) {
+          String name = directory.relativize(file).toString();
+          if (JobDirectory.mayBeJob(name)) {
+            files.put(name, AirflowFile.read(file));
+          }
+        }
+      }
+    }
+    return files;
+  }
+
+  /** Checks the directory as it will be, with the files that are kept. */
+  private Map<String, List<String>> validate(
+      Map<String, Dag> dags, Map<String, AirflowFile> existing) throws IOException {
+    Map<String, AirflowFile> kept = new TreeMap<>(existing);
+    List<Dag> written =
+        dags.values().stream().filter(dag -> !isKept(dag, existing.get(dag.file()))).toList();
+    written.forEach(dag -> kept.remove(dag.file()));
+    JobSetCheck check = new JobSetCheck();
+    kept.forEach(
+        (name, file) ->
+            InputFile.unwritten(directory.resolve(name), file.text())
+                .documents()
+                .forEach(job -> check.add(name, job)));
+    // The paths of assets are resolved in a job's directory, so a dry run needs it for a moment.
+    Deque<Path> created = new ArrayDeque<>();
+    try {
+      for (Dag dag : written) {
+        Path file = directory.resolve(dag.file());
+        createParents(file, created);
+        check.add(dag.file(), InputFile.unwritten(file, AirflowFile.of(dag).text()));
+      }
+    } finally {
+      while (dryRun && !created.isEmpty()) {
+        Files.delete(created.pop());
+      }
+    }
+    Map<String, List<String>> invalid = new TreeMap<>(check.problems());
+    invalid.keySet().removeAll(kept.keySet());
+    return invalid;
+  }
+
+  private static void createParents(Path path, Deque<Path> created) throws IOException {
+    Path parent = path.getParent();
+    if (parent != null && !Files.exists(parent)) {
+      createParents(parent, created);
+      created.push(Files.createDirectory(parent));
+    }
+  }
+
+  private static boolean isKept(Dag dag, @Nullable AirflowFile old) {
+    Status status = status(old, AirflowFile.of(dag));
+    return status == Status.EDITED || status == Status.CONFLICT;
+  }
+
+  private static Status status(@Nullable AirflowFile old, AirflowFile next) {
+    if (old == null) {
+      return Status.NEW;
+    }
+    boolean sameBody = old.body().equals(next.body());
+    if (!old.dag().equals(next.dag())) {
+      return sameBody ? Status.EDITED : Status.CONFLICT;
+    }
+    if (old.checksum().equals(next.checksum())) {
+      return sameBody ? Status.UNCHANGED : Status.EDITED;
+    }
+    return (old.isEdited() && !sameBody) ? Status.CONFLICT : Status.UPDATED;
+  }
+
+  private Item accept(Dag dag, @Nullable AirflowFile old) throws IOException {
+    AirflowFile next = AirflowFile.of(dag);
+    Status status = status(old, next);
+    if (status == Status.NEW || status == Status.UPDATED) {
+      write(dag.file(), next);
+    }
+    if (!dryRun) {
+      Files.deleteIfExists(directory.resolve(dag.file() + INVALID_SUFFIX));
+    }
+    if (old != null && status == Status.CONFLICT) {
+      problem(
+          dag,
+          old.dag().equals(next.dag())
+              ? "the job file was edited, and the translation has changed since. Merge the diff with its checksum line, or delete the file and import again"
+              : "the job file exists, and was not imported from this DAG. Move it away and import again");
+    }
+    String diff =
+        (old == null || status == Status.EDITED || status == Status.UNCHANGED)
+            ? ""
+            : LineDifference.unified(old.text(), next.text());
+    return new Item(dag.id(), dag.file(), status, dag.tasks(), dag.nativeTasks(), diff);
+  }
+
+  private Item reject(Dag dag, List<String> reasons) throws IOException {
+    reasons.forEach(reason -> problem(dag, "the job is invalid: " + reason));
+    String file = dag.file() + INVALID_SUFFIX;
+    write(file, AirflowFile.of(dag));
+    return new Item(dag.id(), file, Status.INVALID, dag.tasks(), dag.nativeTasks(), "");
+  }
+
+  private void write(String name, AirflowFile file) throws IOException {
+    if (!dryRun) {
+      Files.writeString(directory.resolve(name), file.text());
+    }
+  }
+
+  private void problem(Dag dag, String message) {
+    problems.accept(new Finding(dag.id(), "", message));
+  }
+}

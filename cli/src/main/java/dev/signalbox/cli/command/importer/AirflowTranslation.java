@@ -1,0 +1,82 @@
+package dev.signalbox.cli.command.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of the provider's module {@code signalbox_airflow.importer}.
+ *
+ * @param problems what was not translated
+ * @param notes what was translated, but behaves differently
+ */
+record AirflowTranslation(
+    List<Dag> jobs, List<Finding> problems, List<Finding> notes, List<Need> needs) {
+  static final int VERSION = 1;
+
+  /** A job file. Its path is relative to the output directory. */
+  record Dag(String id, String file, String text, int tasks, int nativeTasks) {}
+
+  /** The DAG and the task may be empty. For a file that fails to load, the DAG is the file. */
+  record Finding(String dag, String task, String message) {}
+
+  enum Kind {
+    SECRET,
+    VARIABLE,
+    POOL
+  }
+
+  /** Something that the jobs expect in their namespace, with its value if an export had it. */
+  record Need(Kind kind, String name, String source, List<String> dags, @Nullable String value) {
+    /** Omits the value, which may be a password. */
+    @Override
+    public String toString() {
+      return kind.name().toLowerCase(Locale.ROOT) + " " + name;
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} if a required field is missing. */
+  static AirflowTranslation of(JsonNode json) {
+    return new AirflowTranslation(
+        list(json, "jobs", AirflowTranslation::dag),
+        list(json, "problems", AirflowTranslation::finding),
+        list(json, "notes", AirflowTranslation::finding),
+        list(json, "needs", AirflowTranslation::need));
+  }
+
+  private static <T> List<T> list(JsonNode json, String field, Function<JsonNode, T> item) {
+    List<T> all = new ArrayList<>();
+    json.required(field).forEach(each -> all.add(item.apply(each)));
+    return List.copyOf(all);
+  }
+
+  private static Dag dag(JsonNode json) {
+    return new Dag(
+        json.required("dag").asText(),
+        json.required("file").asText(),
+        json.required("text").asText(),
+        json.path("tasks").asInt(),
+        json.path("native").asInt());
+  }
+
+  private static Finding finding(JsonNode json) {
+    return new Finding(
+        json.path("dag").asText(""),
+        json.path("task").asText(""),
+        json.required("message").asText());
+  }
+
+  private static Need need(JsonNode json) {
+    JsonNode value = json.path("value");
+    String text = value.isTextual() ? value.asText() : value.toString();
+    return new Need(
+        Kind.valueOf(json.required("kind").asText().toUpperCase(Locale.ROOT)),
+        json.required("name").asText(),
+        json.path("source").asText(""),
+        list(json, "dags", JsonNode::asText),
+        json.hasNonNull("value") ? text : null);
+  }
+}

@@ -1,0 +1,133 @@
+package dev.signalbox.cli.command.importer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.text.Cells;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.jobfile.yaml.JsonWriter;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Runs the provider's importer in the user's Python environment. */
+record AirflowTranslator(ProcessContext context, String python) {
+  private static final String MODULE = "signalbox_airflow.importer";
+  private static final int BAD_INPUT = 2;
+  private static final int ERROR_LINES_MAX = 40;
+  private static final Pattern NOT_INSTALLED =
+      Pattern.compile("No module named '?(signalbox_airflow|signalbox|airflow)\\b");
+
+  AirflowTranslation translate(Map<String, String> request) throws InterruptedException {
+    Process process = start();
+    try {
+      FutureTask<List<String>> errors = new FutureTask<>(() -> lastLines(process));
+      Thread.ofVirtual().name("importer-stderr").start(errors);
+      send(request, process);
+      // The output may have passwords, so it stays in memory and out of error messages.
+      byte[] output = process.getInputStream().readAllBytes();
+      int code = process.waitFor();
+      if (code != 0) {
+        throw failure(code, errors.get());
+      }
+      return parse(output);
+    } catch (IOException | ExecutionException e) {
+      throw CliException.cannotRead("the output of " + python, e);
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private Process start() {
+    // The Python of a virtual environment is a symbolic link, whose target lacks the packages.
+    String program = python.contains("/") ? context.directory().resolve(python).toString() : python;
+    ProcessBuilder builder =
+        new ProcessBuilder(program, "-m", MODULE).directory(context.directory().toFile());
+    builder.environment().putAll(context.environment());
+    try {
+      return builder.start();
+    } catch (IOException e) {
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE.message(
+              "cannot run "
+                  + python
+                  + "; set --python to the Python of your Airflow environment, such as venv/bin/python"),
+          e);
+    }
+  }
+
+  private static void send(Map<String, String> request, Process process) {
+    try (OutputStream in = process.getOutputStream()) {
+      in.write(JsonWriter.of(request).getBytes(StandardCharsets.UTF_8));
+    } catch (IOException ignored) {
+      // Python has exited already. Its exit code and its standard error say why.
+    }
+  }
+
+  private static List<String> lastLines(Process process) throws IOException {
+    Deque<String> last = new ArrayDeque<>();
+    try (BufferedReader in = process.errorReader(StandardCharsets.UTF_8)) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        if (!line.isBlank()) {
+          last.add(Cells.printable(line));
+        }
+        if (last.size() > ERROR_LINES_MAX) {
+          last.remove();
+        }
+      }
+    }
+    return List.copyOf(last);
+  }
+
+  private CliException failure(int code, List<String> errors) {
+    String last = errors.isEmpty() ? "" : errors.getLast();
+    Matcher missing = NOT_INSTALLED.matcher(last);
+    if (missing.find()) {
+      return notInstalled(
+          python
+              + " lacks "
+              + (missing.group(1).equals("airflow")
+                  ? "Airflow 3"
+                  : "the Signalbox provider's importer"));
+    }
+    if (code == BAD_INPUT && !last.isEmpty()) {
+      return CliException.usage(ErrorCode.CLI_USAGE, last);
+    }
+    errors.forEach(line -> context.terminal().printErr(line + "\n"));
+    return CliException.usage(
+        ErrorCode.CLI_USAGE,
+        "%s -m %s failed with exit code %d; nothing was imported".formatted(python, MODULE, code));
+  }
+
+  private AirflowTranslation parse(byte[] output) {
+    try {
+      JsonNode json = new ObjectMapper().readTree(output);
+      if (json.required("version").asInt() != AirflowTranslation.VERSION) {
+        throw notInstalled(python + " has the provider of another Signalbox release");
+      }
+      return AirflowTranslation.of(json);
+    } catch (IOException | IllegalArgumentException _) {
+      throw CliException.usage(
+          ErrorCode.CLI_USAGE,
+          "the output of %s -m %s is not a translation; check that the program is Python, and prints nothing when it starts"
+              .formatted(python, MODULE));
+    }
+  }
+
+  private CliException notInstalled(String what) {
+    return CliException.usage(
+        ErrorCode.CLI_USAGE,
+        "%s. To install the provider with Airflow, run in this release's source directory: %s -m pip install ./python/signalbox ./python/airflow-provider"
+            .formatted(what, python.contains("/") ? context.directory().resolve(python) : python));
+  }
+}

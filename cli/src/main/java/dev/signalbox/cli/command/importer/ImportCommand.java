@@ -1,0 +1,171 @@
+package dev.signalbox.cli.command.importer;
+
+import dev.signalbox.cli.session.CommandGroup;
+import dev.signalbox.cli.session.HelpOption;
+import dev.signalbox.cli.session.NamespaceOption;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.session.TargetOptions;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.jobfile.optimus.OptimusImport;
+import dev.signalbox.jobfile.optimus.OptimusImport.Imported;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code signalbox import}: job files from what people have. */
+@Command(
+    name = "import",
+    customSynopsis = {"Usage: signalbox import KIND [OPTIONS] FILE|DIR", ""},
+    description = {"Convert jobs from other schedulers to job files.", ""},
+    commandListHeading = "%nKinds:%n")
+public final class ImportCommand extends CommandGroup {
+
+  public ImportCommand(ProcessContext context) {
+    super(context);
+  }
+
+  @Command(
+      name = "crontab",
+      sortOptions = false,
+      description = {
+        "Convert each line of a crontab to a job file.",
+        "",
+        "The jobs do not run until you apply them.",
+        ""
+      },
+      footer = {
+        "",
+        "Exit code: 0 if every line was imported, otherwise 1.",
+        "",
+        "Examples:",
+        "  crontab -l | signalbox import crontab - --to jobs",
+        "  signalbox next jobs/backup.yaml",
+        "  signalbox job apply jobs"
+      })
+  int crontab(
+      @Parameters(paramLabel = "FILE", description = "A crontab, or - for standard input.")
+          String file,
+      @Option(
+              names = "--to",
+              paramLabel = "DIR",
+              required = true,
+              description = "The output directory. Existing files are not overwritten.")
+          Path directory,
+      @Option(
+              names = "--format",
+              paramLabel = "NAME",
+              defaultValue = "auto",
+              description =
+                  "The crontab format: user, system (with a user column), supercronic or robfig."
+                      + " Default: auto, which detects the format.")
+          String format,
+      @Mixin HelpOption help) {
+    boolean complete = new CrontabFiles(context).convert(file, format, directory);
+    return complete ? ExitCode.SUCCEEDED : ExitCode.FAILED;
+  }
+
+  @Command(
+      name = "optimus",
+      sortOptions = false,
+      description = {
+        "Convert an Optimus project to job files.",
+        "",
+        "Each job.yaml becomes a job file, with its assets, hooks and plugins. Settings that have",
+        "no equivalent are reported. The jobs do not run until you apply them.",
+        "See docs/guides/optimus.md.",
+        ""
+      },
+      footer = {
+        "",
+        "Exit code: 0 if every job was imported, 1 if any job is missing or invalid.",
+        "",
+        "Examples:",
+        "  signalbox import optimus . --into ../jobs",
+        "  signalbox job plan ../jobs",
+        "  signalbox job apply ../jobs"
+      })
+  int optimus(
+      @Parameters(paramLabel = "DIR", description = "The directory that contains optimus.yaml.")
+          String project,
+      @Option(
+              names = "--into",
+              paramLabel = "OUT",
+              defaultValue = "signalbox-jobs",
+              description =
+                  "The output directory. Existing files are kept. Default: signalbox-jobs.")
+          String into,
+      @Option(
+              names = "--plugins",
+              paramLabel = "DIR",
+              defaultValue = "",
+              description = "A directory of plugin files that are not in the project.")
+          String plugins,
+      @Option(
+              names = "--start",
+              paramLabel = "TIME",
+              defaultValue = "",
+              description =
+                  "The cutover time, such as 2026-01-31 or 2026-01-31T12:00:00Z. Default: now.")
+          String start,
+      @Mixin HelpOption help) {
+
+    return importOptimus(project, into, plugins, start);
+  }
+
+  @Command(
+      name = "airflow",
+      sortOptions = false,
+      description = {
+        "Convert Airflow 3 DAGs to job files.",
+        "",
+        "The DAGs are loaded in your Airflow environment, which needs the Signalbox provider but no",
+        "running Airflow. The jobs start paused. Importing again shows the differences, and keeps",
+        "the files that you have edited. See docs/guides/import-airflow.md.",
+        ""
+      },
+      footer = {
+        "",
+        "Exit code: 0 if everything was imported, 1 if the report has problems, 2 for invalid input.",
+        "",
+        "Examples:",
+        "  signalbox import airflow dags --python venv/bin/python --to jobs",
+        "  signalbox job apply jobs",
+        "  signalbox job resume nightly --skip-missed"
+      })
+  int airflow(
+      @Mixin AirflowImport options, @Mixin NamespaceOption namespace, @Mixin TargetOptions target)
+      throws InterruptedException {
+    return options.run(context, namespace.given(context), target);
+  }
+
+  /** The value of {@code --start}. */
+  static long startMs(String start) {
+    return Times.parse(start, ZoneOffset.UTC)
+        .orElseThrow(
+            () ->
+                CliException.invalid(
+                    "--start",
+                    start,
+                    "a date or time, such as 2026-01-31 or 2026-01-31T12:00:00Z"));
+  }
+
+  private int importOptimus(String project, String into, String plugins, String start) {
+    long startMs = start.isEmpty() ? context.clock().millis() / 1_000 * 1_000 : startMs(start);
+    OptimusFiles files = new OptimusFiles(context.terminal(), context.directory());
+    Imported imported =
+        OptimusImport.read(
+            files.read(project), plugins.isEmpty() ? Map.of() : files.read(plugins), startMs);
+    if (imported.jobs().isEmpty() && imported.problems().isEmpty()) {
+      throw CliException.usage(ErrorCode.CLI_FILE_NOT_FOUND, "no job.yaml was found in " + project);
+    }
+    files.write(imported, into);
+    return imported.problems().isEmpty() ? ExitCode.SUCCEEDED : ExitCode.FAILED;
+  }
+}

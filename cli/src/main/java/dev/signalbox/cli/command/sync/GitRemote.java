@@ -1,0 +1,143 @@
+package dev.signalbox.cli.command.sync;
+
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.cli.terminal.ExitCode;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.registry.GitSync;
+import dev.signalbox.core.text.Quoting;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Runs git for the task of a sync. Credentials reach git through its environment and files. */
+final class GitRemote {
+  static final String TOKEN = "SYNC_TOKEN";
+  static final String USERNAME = "SYNC_USERNAME";
+  static final String KEY_FILE = "SYNC_KEY_FILE";
+  static final String KNOWN_HOSTS = "SYNC_KNOWN_HOSTS";
+
+  private static final String CREDENTIAL_HELPER =
+      "!f() { printf 'username=%s\\npassword=%s\\n' \"${SYNC_USERNAME:-x-access-token}\" \"$SYNC_TOKEN\"; }; f";
+
+  private final ProcessContext context;
+  private final GitSync sync;
+  private final Path scratch;
+  private final Map<String, String> env;
+  private final List<String> command =
+      new ArrayList<>(List.of("git", "-c", "credential.helper=", "-c", "core.hooksPath=/dev/null"));
+
+  /** A ref's full name, and the commit that it points to. */
+  record Head(String ref, String commit) {}
+
+  GitRemote(ProcessContext context, GitSync sync, Path scratch) throws IOException {
+    this.context = context;
+    this.sync = sync;
+    this.scratch = scratch;
+    env = new HashMap<>(context.environment());
+    env.put("GIT_DIR", scratch.resolve("git").toString());
+    env.put("GIT_ALLOW_PROTOCOL", sync.isLocal() ? "file" : "https:http:ssh:git");
+    env.put("GIT_TERMINAL_PROMPT", "0");
+    // Any task of the namespace can write to the user's home directory.
+    env.put("GIT_CONFIG_GLOBAL", "/dev/null");
+    env.put("LC_ALL", "C");
+    env.put("GIT_SSH_COMMAND", ssh());
+    if (env.containsKey(TOKEN)) {
+      // Only for this origin, so that a redirect does not get the token.
+      sync.tokenOrigin()
+          .ifPresent(
+              origin ->
+                  command.addAll(
+                      List.of("-c", "credential." + origin + ".helper=" + CREDENTIAL_HELPER)));
+    }
+  }
+
+  private String ssh() throws IOException {
+    String ssh =
+        "ssh -F /dev/null -o BatchMode=yes -o StrictHostKeyChecking=yes -o ConnectTimeout=30";
+    String key = env.get(KEY_FILE);
+    if (key != null) {
+      // ssh requires a private file that ends with a newline. Its directory is in memory.
+      Path file = Path.of(key);
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+      Files.writeString(file, Files.readString(file).replace("\r", "").strip() + "\n");
+      ssh += " -o IdentitiesOnly=yes -i \"$SYNC_KEY_FILE\"";
+    }
+    String hosts = env.get(KNOWN_HOSTS);
+    if (hosts != null) {
+      Files.writeString(scratch.resolve("known_hosts"), hosts + "\n");
+      ssh += " -o UserKnownHostsFile=known_hosts";
+    }
+    return ssh;
+  }
+
+  /** Unlike in git, a branch wins, so that a tag cannot take the place of a protected branch. */
+  Head head() throws IOException, InterruptedException {
+    String ref = sync.ref();
+    if (GitSync.isCommit(ref)) {
+      return new Head(ref, ref);
+    }
+    Map<String, String> commits = new HashMap<>();
+    git("ls-remote", "--", sync.url(), ref, ref + "^{}")
+        .lines()
+        .map(line -> line.split("\t", 2))
+        .forEach(fields -> commits.put(fields[1], fields[0]));
+    for (String name : List.of(ref, "refs/heads/" + ref, "refs/tags/" + ref)) {
+      String commit = commits.get(name);
+      if (commit != null) {
+        return new Head(name, commits.getOrDefault(name + "^{}", commit));
+      }
+    }
+    throw failed(
+        "it has no branch or tag "
+            + Quoting.quote(ref)
+            + "; set --ref to one, or to a commit's full hash");
+  }
+
+  /** Returns the commit, which is newer than the head's if somebody has pushed in between. */
+  String checkOut(Head head, Path into) throws IOException, InterruptedException {
+    git("init", "--quiet", "--bare", "--template=");
+    git("fetch", "--quiet", "--depth=1", "--no-tags", "--no-auto-gc", "--", sync.url(), head.ref());
+    String commit = git("rev-parse", "--verify", "FETCH_HEAD^{commit}").strip();
+    git("--work-tree=" + into, "read-tree", "--reset", "-u", commit);
+    return commit;
+  }
+
+  private String git(String... arguments) throws IOException, InterruptedException {
+    Path errors = scratch.resolve("errors");
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.concat(command.stream(), Stream.of(arguments)).toList())
+            .directory(scratch.toFile())
+            .redirectError(errors.toFile());
+    builder.environment().putAll(env);
+    Process git;
+    try {
+      git = builder.start();
+    } catch (IOException e) {
+      throw failed("install git on every server: " + e.getMessage());
+    }
+    git.getOutputStream().close();
+    String output = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (git.waitFor() == 0) {
+      return output;
+    }
+    String text = new String(Files.readAllBytes(errors), StandardCharsets.UTF_8).replace("\r", "");
+    context.terminal().printErr(text);
+    throw failed(
+        text.contains("could not read Username")
+            ? "it needs credentials, or does not exist; see --token-secret"
+            : text.lines().findFirst().orElse("git failed"));
+  }
+
+  private CliException failed(String why) {
+    return new CliException(
+        ExitCode.FAILED, ErrorCode.SYNC_FETCH_FAILED, "cannot fetch " + sync.url() + ": " + why);
+  }
+}

@@ -1,0 +1,205 @@
+package dev.signalbox.cli.command.sync;
+
+import static dev.signalbox.core.text.JsonArray.quoted;
+
+import dev.signalbox.api.v1.KeptJob;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.registry.GitSync;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.jobfile.JobFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The command line of {@code job sync}, and the job file that it stands for. */
+public final class SyncOptions {
+  @Parameters(paramLabel = "URL", description = "The repository, as the servers reach it.")
+  private String url = "";
+
+  @Option(
+      names = "--ref",
+      paramLabel = "REF",
+      description = "A branch, a tag or a commit's full hash. Default: the default branch.")
+  private String ref = "HEAD";
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      description = "The directory of the job files. Default: the whole repository.")
+  private String path = ".";
+
+  @Option(
+      names = "--every",
+      paramLabel = "DURATION",
+      description = "Also sync at this interval, such as 1m. \"off\" removes the interval.")
+  private String every = "";
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The name of the sync's job. Default: sync-REPOSITORY-PATH.")
+  private String name = "";
+
+  @Option(
+      names = "--token-secret",
+      paramLabel = "SECRET",
+      description = "The secret with the token or password for HTTPS.")
+  private String token = "";
+
+  @Option(
+      names = "--username",
+      paramLabel = "NAME",
+      description = "The user of that token. Default: x-access-token.")
+  private String username = "";
+
+  @Option(
+      names = "--ssh-key-secret",
+      paramLabel = "SECRET",
+      description = "The secret with the private key for SSH.")
+  private String key = "";
+
+  @Option(
+      names = "--known-hosts",
+      paramLabel = "FILE",
+      description = "A local file with the SSH host's public keys. Default: the servers' own.")
+  private String knownHosts = "";
+
+  @Option(
+      names = "--alerts",
+      paramLabel = "CHANNEL",
+      split = ",",
+      description = "Alert channels, besides those of the namespace.")
+  private List<String> alerts = new ArrayList<>();
+
+  String name() {
+    GitSync sync = checked();
+    if (!name.isEmpty()) {
+      return name;
+    }
+    String repository = url.replaceFirst("/*(\\.git)?/*$", "").replaceFirst(".*[/:]", "");
+    return ("sync-" + repository + "-" + sync.path())
+        .replaceAll("\\W+", "-")
+        .replaceFirst("-$", "");
+  }
+
+  /** The job file. An omitted option must not silently end an interval, or replace another sync. */
+  String document(ProcessContext context, String job, Optional<KeptJob> existing) {
+    GitSync sync = checked();
+    String text =
+        task(context, job, sync) + (alerts.isEmpty() ? "" : "alerts: {to: " + list(alerts) + "}\n");
+    if (existing.isPresent()) {
+      String before = existing.get().getDocument().getText();
+      GitSync old =
+          (JobFile.parse(before.getBytes(StandardCharsets.UTF_8), new JobFile.Defaults(job, ""))
+                      instanceof JobFile.Result.Good good
+                  ? GitSync.of(good.spec())
+                  : Optional.<GitSync>empty())
+              .orElseThrow(
+                  () ->
+                      SyncTask.invalid("the job " + job + " is not a sync; choose another --name"));
+      if (name.isEmpty() && !old.equals(new GitSync(url, old.ref(), sync.path()))) {
+        throw SyncTask.invalid(
+            "%s syncs %s of %s; replace it with --name %s, or choose another name"
+                .formatted(job, old.path(), old.url(), name()));
+      }
+      if (every.isEmpty() && !existing.get().getSchedule().isEmpty()) {
+        if (before.startsWith(text)) {
+          return before;
+        }
+        throw SyncTask.invalid(
+            job
+                + " runs at an interval with other options; to change it, add --every DURATION or --every off");
+      }
+    }
+    return repeats() ? text + "schedule: {every: " + quoted(every) + ", overlap: skip}\n" : text;
+  }
+
+  private boolean repeats() {
+    return !every.isEmpty() && !every.equals("off");
+  }
+
+  private GitSync checked() {
+    GitSync sync = new GitSync(url, ref, path.replaceAll("^\\./(?=.)|(?<=.)/+$", ""));
+    Optional<String> problem = sync.problem();
+    if (problem.isPresent()) {
+      throw SyncTask.invalid(problem.get());
+    }
+    if (repeats() && Spans.parse(every).orElse(0) < 1_000) {
+      throw CliException.invalid("--every", every, "a duration of at least 1s, or off");
+    }
+    if (!token.isEmpty() && sync.tokenOrigin().isEmpty()) {
+      throw SyncTask.invalid("--token-secret needs an https URL");
+    }
+    if (!username.isEmpty() && token.isEmpty()) {
+      throw SyncTask.invalid("--username needs --token-secret");
+    }
+    if (!(key + knownHosts).isEmpty() && !sync.isSsh()) {
+      throw SyncTask.invalid("--ssh-key-secret and --known-hosts need an SSH URL");
+    }
+    return sync;
+  }
+
+  /** The names of the secrets that the sync needs. */
+  List<String> secrets() {
+    return Stream.of(token, key).filter(secret -> !secret.isEmpty()).toList();
+  }
+
+  private String task(ProcessContext context, String job, GitSync sync) {
+    return """
+    namespace: %s
+    name: %s
+    description: %s
+    tags: [git-sync]
+    tasks:
+      sync:
+        command: %s
+        runs-on: server
+        timeout: 10m
+        artifacts: [%s]
+        state: {applied: none}
+        env:
+    """
+            .formatted(
+                quoted(FullName.namespace(job)),
+                quoted(FullName.name(job)),
+                quoted("Deploys " + sync.path() + " of " + url + " at " + ref),
+                list(List.of(GitSync.PROGRAM, url, ref, sync.path())),
+                GitSync.PACK)
+        + variable(SyncTask.APPLIED, "${state.applied}")
+        + variable(SyncTask.RUN_KIND, "${run.kind}")
+        + variable(GitRemote.TOKEN, token.isEmpty() ? "" : "${secrets." + token + "}")
+        + variable(GitRemote.USERNAME, username)
+        + variable(GitRemote.KEY_FILE, key.isEmpty() ? "" : "${secret-files." + key + "}")
+        + variable(GitRemote.KNOWN_HOSTS, knownHosts.isEmpty() ? "" : hostKeys(context));
+  }
+
+  private String hostKeys(ProcessContext context) {
+    try {
+      String text = Files.readString(context.directory().resolve(knownHosts)).strip();
+      if (text.isEmpty() || text.contains("PRIVATE KEY")) {
+        throw CliException.invalid("--known-hosts", knownHosts, "a file of public host keys");
+      }
+      return text;
+    } catch (IOException e) {
+      throw CliException.cannotRead(knownHosts, e);
+    }
+  }
+
+  private static String variable(String name, String value) {
+    return value.isEmpty() ? "" : "      " + name + ": " + quoted(value) + "\n";
+  }
+
+  private static String list(List<String> items) {
+    return items.stream().map(JsonArray::quoted).collect(Collectors.joining(", ", "[", "]"));
+  }
+}

@@ -1,0 +1,147 @@
+package dev.signalbox.cli.command.sync;
+
+import com.google.protobuf.ByteString;
+import dev.signalbox.api.v1.ApplyJobsRequest;
+import dev.signalbox.api.v1.JobDocument;
+import dev.signalbox.cli.session.ProcessContext;
+import dev.signalbox.cli.source.JobFiles;
+import dev.signalbox.cli.terminal.CliException;
+import dev.signalbox.core.error.ErrorCode;
+import dev.signalbox.core.job.Blob;
+import dev.signalbox.core.job.FullName;
+import dev.signalbox.core.registry.GitSync;
+import dev.signalbox.files.FileSet;
+import dev.signalbox.wire.BlobMessages;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
+public record SyncTask(ProcessContext context, GitSync sync) {
+  /** The task's state, which identifies what the last successful run has applied. */
+  static final String APPLIED = "SYNC_APPLIED";
+
+  static final String RUN_KIND = "SYNC_RUN_KIND";
+
+  private static final ByteString LFS_POINTER =
+      ByteString.copyFromUtf8("version https://git-lfs.github.com/spec/");
+
+  public void run(boolean allowLocal) throws IOException, InterruptedException {
+    Optional<String> problem = sync.problem();
+    if (problem.isPresent()) {
+      throw invalid(problem.get());
+    }
+    if (context.variable("SIGNALBOX_VALUES", "").isEmpty()) {
+      throw invalid("only the task of a sync runs this command; use: signalbox job sync");
+    }
+    if (sync.isLocal() && !allowLocal) {
+      throw invalid(
+          "the namespace's policy does not allow a repository on the server's disk; use an https or ssh URL");
+    }
+    Path scratch = context.directory();
+    // Fails in a directory that is reused, whose pack could be that of an older commit.
+    Files.createDirectory(scratch.resolve(GitSync.PACK));
+    GitRemote remote = new GitRemote(context, sync, scratch);
+    GitRemote.Head head = remote.head();
+    String commit = head.commit();
+    if (context.variable(RUN_KIND, "").equals("scheduled")
+        && context.variable(APPLIED, "").equals(identity(commit))) {
+      log("commit " + commit + " is already applied");
+    } else {
+      Path checkout = Files.createDirectory(scratch.resolve("repository"));
+      commit = remote.checkOut(head, checkout);
+      log("fetched commit " + commit);
+      clearIgnoreRules(checkout);
+      Files.write(
+          scratch.resolve(GitSync.REQUEST),
+          ApplyJobsRequest.newBuilder()
+              .addAllDocuments(documents(checkout, commit))
+              .build()
+              .toByteArray());
+    }
+    Files.write(
+        Path.of(context.variable("SIGNALBOX_VALUES", "")),
+        List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
+  }
+
+  /** Git does not ignore a committed file, and the checkout has no others. */
+  private static void clearIgnoreRules(Path checkout) throws IOException {
+    try (Stream<Path> found =
+        Files.find(
+            checkout,
+            Integer.MAX_VALUE,
+            (file, attributes) -> attributes.isRegularFile() && file.endsWith(".gitignore"))) {
+      for (Path file : found.toList()) {
+        Files.writeString(file, "");
+      }
+    }
+  }
+
+  private String identity(String commit) {
+    return commit + ":" + sync.path();
+  }
+
+  private List<JobDocument> documents(Path checkout, String commit) {
+    var inCheckout =
+        new ProcessContext(
+            Map.of(),
+            checkout,
+            context.input(),
+            context.terminal(),
+            context.clock(),
+            List.of(),
+            context.nodes());
+    if (Files.exists(checkout.resolve(".gitmodules"))) {
+      log("warning: submodules are not fetched, so their directories are empty");
+    }
+    try {
+      List<JobDocument> documents =
+          JobFiles.confined(
+              inCheckout,
+              sync.path(),
+              FullName.namespace(context.variable("SIGNALBOX_JOB", "")),
+              this::store,
+              this::log);
+      documents.forEach(document -> document.getAssetsMap().forEach(SyncTask::rejectPointer));
+      return documents;
+    } catch (CliException e) {
+      // The last line becomes the message of the run and of its alert.
+      List<String> problems = e.line().replace(checkout.toString(), ".").lines().toList();
+      context.terminal().printErr(String.join("\n", problems) + "\n");
+      throw invalid("commit %.12s was not applied: %s".formatted(commit, problems.getFirst()));
+    }
+  }
+
+  private static void rejectPointer(String asset, ByteString content) {
+    if (content.startsWith(LFS_POINTER)) {
+      throw CliException.usage(
+          "the asset " + asset + " is in Git LFS, which a sync does not fetch");
+    }
+  }
+
+  private dev.signalbox.api.v1.Blob store(FileSet files) throws IOException {
+    Blob archive = files.blob();
+    try (OutputStream out =
+        new BufferedOutputStream(
+            Files.newOutputStream(
+                context.directory().resolve(GitSync.PACK).resolve(archive.sha256())))) {
+      files.writeTo(out);
+    }
+    return BlobMessages.of(archive);
+  }
+
+  private void log(String line) {
+    context.terminal().printOut(line + "\n");
+    context.terminal().flush();
+  }
+
+  static CliException invalid(String problem) {
+    return CliException.usage(ErrorCode.SYNC_INVALID, problem);
+  }
+}

@@ -1,5 +1,0 @@
-/** Builds column batches in Arrow's memory layout from values. It knows no database and no API. */
-@NullMarked
-package dev.signalbox.core.column;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package dev.signalbox.core.output;
-
-/** The two streams of a process. */
-public enum StreamKind {
-  STDOUT,
-  STDERR
-}

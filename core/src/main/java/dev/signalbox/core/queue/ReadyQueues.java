@@ -1,0 +1,414 @@
+package dev.signalbox.core.queue;
+
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.RunLimits;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.RunState;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.Task;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.run.WorkerId;
+import dev.signalbox.core.validation.DefaultEngines;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * The queues, the workers, and what waits for them. But for the settings of queues and workers it
+ * is a function of the live runs: whoever changes a run takes it out before, and puts it in again.
+ */
+public final class ReadyQueues {
+  private static final int OBSTACLES_SHOWN_MAX = 3;
+
+  private final ConcurrentSkipListMap<String, QueueLine> queues = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<String, WorkerSlots> workers = new ConcurrentSkipListMap<>();
+
+  private final WorkerRanking ranking = new WorkerRanking();
+
+  /** What waits, by what it asks for. */
+  private final TreeMap<Requirements, Demand> demands = new TreeMap<>();
+
+  /** Those that some worker can meet. Of the others there may be many, and they cost nothing. */
+  private final TreeMap<Requirements, Demand> open = new TreeMap<>();
+
+  /** By what their runs have in common; most runs are in none. */
+  private final TreeMap<String, RunGroup> groups = new TreeMap<>();
+
+  private DefaultEngines engines = DefaultEngines.NONE;
+  private volatile WorkerPolicy policy = WorkerPolicy.NONE;
+  private final Namespaces namespaces = new Namespaces();
+  private final Pools pools = new Pools();
+  private final Quotas quotas = new Quotas();
+
+  private final Function<Submission, RunLimits> limits;
+
+  /** The limits of a run must not change between its {@code enlist} and its {@code delist}. */
+  public ReadyQueues(Function<Submission, RunLimits> limits) {
+    this.limits = limits;
+    open.put(
+        Requirements.ANY_WORKER, demands.computeIfAbsent(Requirements.ANY_WORKER, Demand::new));
+  }
+
+  public Collection<QueueLine> queues() {
+    return Collections.unmodifiableCollection(queues.values());
+  }
+
+  /** The counts of the queues that accept runs, by name. */
+  public List<QueueCounts> queueCounts() {
+    return queues().stream()
+        .filter(queue -> queue.concurrency() > 0)
+        .map(QueueLine::counts)
+        .toList();
+  }
+
+  /** The counts of the namespaces that have live runs or their own weight. */
+  public List<NamespaceCounts> namespaceCounts() {
+    return namespaces().all().stream().map(NamespaceLine::counts).toList();
+  }
+
+  /** May be called by any thread, which may look at its concurrency only. */
+  public Optional<QueueLine> queue(String name) {
+    return Optional.ofNullable(queues.get(name));
+  }
+
+  boolean hasRoom(String name) {
+    QueueLine queue = queues.get(name);
+    return queue != null && queue.free() > 0;
+  }
+
+  public DefaultEngines engines() {
+    return engines;
+  }
+
+  public void configure(DefaultEngines defaults) {
+    engines = defaults;
+  }
+
+  public Quotas quotas() {
+    return quotas;
+  }
+
+  public Pools pools() {
+    return pools;
+  }
+
+  /** By pool, the number of ready tasks and queued runs that wait for it. */
+  public Map<String, Integer> waitingForPools() {
+    Map<String, Integer> counts = new TreeMap<>();
+    for (Demand demand : demands.values()) {
+      int count = demand.lines().values().stream().mapToInt(Collection::size).sum();
+      demand.claims().stream()
+          .filter(claim -> claim.kind() == Claim.Kind.POOL)
+          .forEach(claim -> counts.merge(claim.name(), count, Integer::sum));
+    }
+    return counts;
+  }
+
+  public Namespaces namespaces() {
+    return namespaces;
+  }
+
+  public Collection<WorkerSlots> workers() {
+    return Collections.unmodifiableCollection(workers.values());
+  }
+
+  public Optional<WorkerSlots> worker(WorkerId id) {
+    return Optional.ofNullable(workers.get(id.value()));
+  }
+
+  /** May be read by any thread. */
+  public WorkerPolicy policy() {
+    return policy;
+  }
+
+  public void configure(WorkerPolicy other) {
+    policy = other;
+  }
+
+  WorkerRanking ranking() {
+    return ranking;
+  }
+
+  /** Whether the worker may get new tasks when it has a free slot. */
+  boolean takesTasks(WorkerSlots worker) {
+    return worker.slots() > 0 && !policy.isDrained(worker.id());
+  }
+
+  /** What waits for workers that there are. */
+  Collection<Demand> demands() {
+    return open.values();
+  }
+
+  /** The tasks of RUNNING runs that may be assigned, next one first. */
+  public NavigableSet<QueuePosition> ready() {
+    TreeSet<QueuePosition> ready = new TreeSet<>();
+    for (Demand demand : demands.values()) {
+      demand.lines().forEach((line, all) -> ready.addAll(line.begun() ? all : List.of()));
+    }
+    return ready;
+  }
+
+  /**
+   * Describes the worker that the task needs, if no worker with slots could take it. May be called
+   * by any thread.
+   */
+  public Optional<String> lacking(Run run, int task) {
+    Requirements asked = Requirements.of(run, task);
+    Demand demand = new Demand(asked);
+    String namespace = asked.namespace(Quotas.namespaceOf(run));
+    // One example of each obstacle.
+    Map<String, WorkerId> obstacles = new TreeMap<>();
+    for (WorkerSlots worker : workers.values()) {
+      if (takesTasks(worker) && demand.metBy(worker)) {
+        Optional<String> obstacle = quotas.access().obstacle(namespace, asked.engine(), worker);
+        if (obstacle.isEmpty()) {
+          return Optional.empty();
+        }
+        obstacles.putIfAbsent(obstacle.get(), worker.id());
+      }
+    }
+    String needed =
+        "a worker" + (asked.labels().isEmpty() ? "" : " with " + asked.labels().replace(",", ", "));
+    return Optional.of(
+        obstacles.isEmpty()
+            ? needed
+            : obstacles.entrySet().stream()
+                .limit(OBSTACLES_SHOWN_MAX)
+                .map(each -> each.getValue() + ": " + each.getKey())
+                .collect(
+                    Collectors.joining(
+                        "; ", needed + " that namespace " + namespace + " can use (", ")")));
+  }
+
+  /** Whether quotas, policies and capabilities let the worker take the task now. */
+  public boolean admits(Run run, int task, WorkerSlots worker) {
+    Requirements asked = Requirements.of(run, task);
+    String namespace = Quotas.namespaceOf(run);
+    return quotas.lacksForTask(namespace, asked).isEmpty() && mayUse(namespace, asked, worker);
+  }
+
+  boolean mayUse(String namespace, Requirements asked, WorkerSlots worker) {
+    return quotas.access().obstacle(asked.namespace(namespace), asked.engine(), worker).isEmpty();
+  }
+
+  // ---- settings ------------------------------------------------------------------------------
+
+  /**
+   * Concurrency 0 removes a queue, with its last run.
+   *
+   * @param own as {@link QueueLine#own}
+   */
+  public void configure(String name, int concurrency, boolean own) {
+    QueueLine queue = queues.computeIfAbsent(name, key -> new QueueLine(key, concurrency));
+    queue.configure(concurrency, own);
+    dropIfEmpty(queue);
+  }
+
+  public void register(WorkerId worker, int slots, List<String> labels) {
+    WorkerSlots known = workers.computeIfAbsent(worker.value(), id -> new WorkerSlots(worker));
+    ranking.update(known, () -> known.offer(slots, labels));
+    reopen();
+  }
+
+  public void configure(WorkerId worker, Capabilities capabilities) {
+    worker(worker).ifPresent(known -> known.capabilities(capabilities));
+  }
+
+  public void remove(WorkerId worker) {
+    Optional.ofNullable(workers.remove(worker.value())).ifPresent(ranking::remove);
+    reopen();
+  }
+
+  private void reopen() {
+    open.clear();
+    demands.forEach(this::openIfMet);
+  }
+
+  private void openIfMet(Requirements asked, Demand demand) {
+    if (asked.equals(Requirements.ANY_WORKER)
+        || workers.values().stream().anyMatch(demand::metBy)) {
+      open.put(asked, demand);
+    }
+  }
+
+  private Demand demand(Requirements asked) {
+    Demand known = demands.get(asked);
+    if (known != null) {
+      return known;
+    }
+    Demand made = new Demand(asked);
+    demands.put(asked, made);
+    openIfMet(asked, made);
+    return made;
+  }
+
+  private void dropIfEmpty(Requirements asked, Demand demand) {
+    if (demand.isEmpty() && !asked.equals(Requirements.ANY_WORKER)) {
+      demands.remove(asked);
+      open.remove(asked);
+    }
+  }
+
+  // ---- runs ----------------------------------------------------------------------------------
+
+  public void enlist(Run run) {
+    QueueLine queue = queueOf(run);
+    boolean waits = run.state() == RunState.QUEUED;
+    if (waits) {
+      queue.waiting(1);
+    } else {
+      queue.running(1);
+      for (int task = 0; task < run.tasks().size(); task++) {
+        enlist(run, task);
+      }
+    }
+    namespaces.count(run, 1);
+    String name = groupOf(run.submission());
+    if (!name.isEmpty()) {
+      RunGroup group = groups.computeIfAbsent(name, any -> new RunGroup());
+      change(group, () -> group.add(run, limits.apply(run.submission()).atMost()));
+    } else if (waits) {
+      offer(Waiting.of(run));
+    }
+  }
+
+  public void delist(Run run) {
+    QueueLine queue = queueOf(run);
+    boolean waits = run.state() == RunState.QUEUED;
+    if (waits) {
+      queue.waiting(-1);
+    } else {
+      queue.running(-1);
+      for (int task = 0; task < run.tasks().size(); task++) {
+        delist(run, task);
+      }
+    }
+    namespaces.count(run, -1);
+    String name = groupOf(run.submission());
+    RunGroup group = groups.get(name);
+    if (group != null) {
+      change(group, () -> group.remove(run));
+      if (group.isEmpty()) {
+        groups.remove(name);
+      }
+    } else if (waits) {
+      withdraw(Waiting.of(run));
+    }
+  }
+
+  /** What may be next in a group can be another one after any change. */
+  private void change(RunGroup group, Runnable change) {
+    group.next().forEach(this::withdraw);
+    change.run();
+    group.next().forEach(this::offer);
+  }
+
+  /** From now on it can be chosen. */
+  private void offer(Waiting run) {
+    run.beginnings().forEach((asked, place) -> demand(asked).add(run.line(), place));
+  }
+
+  private void withdraw(Waiting run) {
+    run.beginnings()
+        .forEach(
+            (asked, place) -> {
+              Demand demand = demand(asked);
+              demand.remove(run.line(), place);
+              dropIfEmpty(asked, demand);
+            });
+  }
+
+  /** The live runs that such a run is counted with, if there are any. */
+  public Optional<RunGroup> group(Submission run) {
+    return Optional.ofNullable(groups.get(groupOf(run)));
+  }
+
+  private String groupOf(Submission run) {
+    return RunGroup.of(run, limits.apply(run));
+  }
+
+  /** Empty if all runs of the job are counted together. */
+  public String concurrencyKey(Submission run) {
+    return Parameters.concurrencyKey(limits.apply(run), run.effectiveParams());
+  }
+
+  /** One task of a RUNNING run. */
+  public void enlist(Run run, int task) {
+    if (assignable(run, task)) {
+      demand(Requirements.of(run, task)).add(Demand.Line.begun(run), position(run, task));
+    } else if (run.task(task).live().isPresent()) {
+      countLive(run, task, 1);
+    }
+    TaskRef ref = new TaskRef(run.id().value(), task);
+    holder(run, task)
+        .ifPresent(worker -> ranking.update(worker, () -> worker.hold(ref, takesSlot(run, task))));
+  }
+
+  public void delist(Run run, int task) {
+    if (assignable(run, task)) {
+      Requirements asked = Requirements.of(run, task);
+      Demand demand = demand(asked);
+      demand.remove(Demand.Line.begun(run), position(run, task));
+      dropIfEmpty(asked, demand);
+    } else if (run.task(task).live().isPresent()) {
+      countLive(run, task, -1);
+    }
+    TaskRef ref = new TaskRef(run.id().value(), task);
+    holder(run, task)
+        .ifPresent(
+            worker -> ranking.update(worker, () -> worker.release(ref, takesSlot(run, task))));
+  }
+
+  private void countLive(Run run, int task, int sign) {
+    Requirements asked = Requirements.of(run, task);
+    pools.count(asked.claims(), sign);
+    quotas.countTask(run, asked, sign);
+  }
+
+  private static boolean takesSlot(Run run, int task) {
+    return Requirements.of(run.taskSpec(task)).slot();
+  }
+
+  /** The run has ended, and is no longer in its queue. */
+  public void ended(Run run) {
+    queue(run.spec().queue()).ifPresent(this::dropIfEmpty);
+  }
+
+  private void dropIfEmpty(QueueLine queue) {
+    if (queue.concurrency() == 0 && queue.running() == 0 && queue.waiting() == 0) {
+      queues.remove(queue.name());
+      namespaces.forget(queue.name());
+    }
+  }
+
+  private QueueLine queueOf(Run run) {
+    return queues.computeIfAbsent(run.spec().queue(), name -> new QueueLine(name, 0));
+  }
+
+  static QueuePosition position(Run run, int task) {
+    return new QueuePosition(
+        run.submission().priority() + run.taskSpec(task).get(TaskOption.PRIORITY),
+        run.id().value(),
+        task);
+  }
+
+  private static boolean assignable(Run run, int task) {
+    Task now = run.task(task);
+    return run.state() == RunState.RUNNING
+        && now.state() == TaskState.READY
+        && now.notBeforeMs() == 0;
+  }
+
+  private Optional<WorkerSlots> holder(Run run, int task) {
+    return run.task(task).live().flatMap(attempt -> worker(attempt.worker()));
+  }
+}

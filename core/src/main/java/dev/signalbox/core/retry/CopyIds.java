@@ -1,0 +1,77 @@
+package dev.signalbox.core.retry;
+
+import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.AttemptState;
+import dev.signalbox.core.run.Run;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.run.TaskState;
+import dev.signalbox.core.expression.EarlyVariables;
+import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.job.CopySpec;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Identifies an append across attempts and retries, so that its target can recognize a repeat. */
+public final class CopyIds {
+  private CopyIds() {}
+
+  /** Each item of a loop, and each repetition, has its own id. */
+  public static String of(Run run, int task) {
+    TaskSpec spec = run.taskSpec(task);
+    long repetition =
+        run.task(task).attempts().stream()
+            .filter(each -> each.state() == AttemptState.SUCCEEDED)
+            .count();
+    return String.join(
+        "/",
+        run.submission().origin().facts().getOrDefault(RunFacts.COPY + spec.name(), stamp(run)),
+        spec.name(),
+        EarlierResults.item(run, task),
+        Long.toString(repetition));
+  }
+
+  /**
+   * Gives a retry the ids of the appends that may have committed without succeeding. With other
+   * parameters, they may have other rows.
+   */
+  public static Submission inherit(Run earlier, Submission retry) {
+    Map<String, String> facts = inDoubt(earlier);
+    Map<String, String> params = retry.effectiveParams();
+    Map<String, String> before = earlier.submission().effectiveParams();
+    // A retry's variables are not filled in yet.
+    if (facts.isEmpty()
+        || Parameters.withoutVariables(params).entrySet().stream()
+            .anyMatch(
+                param ->
+                    !EarlyVariables.areIn(param.getValue())
+                        && !param
+                            .getValue()
+                            .equals(before.getOrDefault(param.getKey(), param.getValue())))) {
+      return retry;
+    }
+    facts.putAll(retry.origin().facts());
+    return retry.withOrigin(retry.origin().withFacts(facts));
+  }
+
+  private static Map<String, String> inDoubt(Run run) {
+    Map<String, String> open = new TreeMap<>(run.submission().origin().facts());
+    open.keySet().removeIf(key -> !key.startsWith(RunFacts.COPY));
+    for (int task = 0; task < run.tasks().size(); task++) {
+      TaskSpec spec = run.taskSpec(task);
+      if (run.task(task).state() == TaskState.SUCCEEDED) {
+        open.remove(RunFacts.COPY + spec.name());
+      } else if (spec.get(TaskOption.COPY).mode() == CopySpec.Mode.APPEND
+          && !run.task(task).attempts().isEmpty()) {
+        open.putIfAbsent(RunFacts.COPY + spec.name(), stamp(run));
+      }
+    }
+    return open;
+  }
+
+  /** The time tells apart the runs of different clusters. */
+  private static String stamp(Run run) {
+    return run.id() + "@" + run.createdMs();
+  }
+}

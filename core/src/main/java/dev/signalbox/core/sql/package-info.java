@@ -1,3 +1,0 @@
-/** What a SQL child is told, and what it answers. Owns these messages; knows no database. */
-@org.jspecify.annotations.NullMarked
-package dev.signalbox.core.sql;

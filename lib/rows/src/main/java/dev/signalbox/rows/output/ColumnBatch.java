@@ -1,0 +1,156 @@
+package dev.signalbox.rows.output;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteReader.MalformedException;
+import dev.signalbox.core.codec.ByteWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/**
+ * Rows as the buffers of an Arrow record batch: the second layout of a rows frame, which
+ * docs/reference/api.md describes.
+ *
+ * <p>It starts like a frame without rows, so that a task supervisor of an earlier release, which
+ * may outlive an upgrade, stores it unchanged.
+ */
+public record ColumnBatch(int rows, List<ColumnView> columns) {
+  private static final int DEPTH_MAX = 32;
+
+  /** Whether the body of a rows frame, or its first bytes, has this layout. */
+  public static boolean isLayoutOf(byte[] body) {
+    return body.length > 1 && body[0] == 0;
+  }
+
+  /** The batch uses the body's bytes. */
+  public static ColumnBatch read(byte[] body) {
+    return read(new ByteReader(body, 1, body.length - 1));
+  }
+
+  /**
+   * Verifies what follows the first byte. Any bytes are valid numbers, so only a checksum shows
+   * damage.
+   */
+  static void check(ByteReader in) {
+    ByteBuffer all = in.peek();
+    read(in);
+    if (in.i32() != checksum(all.limit(all.limit() - Integer.BYTES))) {
+      throw new MalformedException("a batch with a wrong checksum");
+    }
+  }
+
+  private static int checksum(ByteBuffer bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return (int) crc.getValue();
+  }
+
+  private static ColumnBatch read(ByteReader in) {
+    int rows = in.count(FrameCodec.FRAME_BYTES_MAX);
+    List<ColumnView> columns = new ArrayList<>();
+    for (int count = in.count(in.remaining()); count > 0; count--) {
+      columns.add(readColumn(in, rows, 0));
+    }
+    if (columns.isEmpty() || in.remaining() != Integer.BYTES) {
+      throw new MalformedException("a batch with a wrong number of columns");
+    }
+    return new ColumnBatch(rows, columns);
+  }
+
+  private static ColumnView readColumn(ByteReader in, int length, int depth) {
+    if (depth > DEPTH_MAX) {
+      throw new MalformedException("lists nested too deep");
+    }
+    TypeId id = in.oneOf(TypeId.values());
+    ColumnType type =
+        id == TypeId.DECIMAL
+            ? ColumnType.decimal(in.count(Integer.MAX_VALUE), in.count(Integer.MAX_VALUE))
+            : ColumnType.of(id);
+    List<ByteBuffer> buffers = new ArrayList<>(List.of(in.buffer(), in.buffer()));
+    ColumnView elements = null;
+    if (id == TypeId.LIST) {
+      elements = readColumn(in, in.count(FrameCodec.FRAME_BYTES_MAX), depth + 1);
+      type = ColumnType.list(elements.type());
+    } else if (Layout.of(type).hasOffsets()) {
+      buffers.add(in.buffer());
+    }
+    ColumnView column = new ColumnView(type, length, buffers, elements);
+    column.check();
+    return column;
+  }
+
+  /** Appends it as a whole frame. */
+  public void writeFrame(ByteWriter out) {
+    int start = out.size();
+    out.i32(0).u8(FrameCodec.KIND_ROWS).u8(0).varint(rows).varint(columns.size());
+    for (ColumnView column : flattened()) {
+      out.u8(column.type().id().ordinal());
+      if (column.type().id() == TypeId.DECIMAL) {
+        out.varint(column.type().precision()).varint(column.type().scale());
+      }
+      column.buffers().forEach(out::buffer);
+      if (column.elements() != null) {
+        out.varint(column.elements().length());
+      }
+    }
+    int from = start + FrameCodec.HEADER_BYTES + 1;
+    out.i32(checksum(ByteBuffer.wrap(out.array(), from, out.size() - from)));
+    out.putI32(start, out.size() - start - 4);
+  }
+
+  /** The columns, each followed by its elements: Arrow's order. */
+  public List<ColumnView> flattened() {
+    List<ColumnView> all = new ArrayList<>();
+    for (ColumnView column : columns) {
+      for (ColumnView each = column; each != null; each = each.elements()) {
+        all.add(each);
+      }
+    }
+    return all;
+  }
+
+  /** The size of its buffers. */
+  public long bytes() {
+    return flattened().stream()
+        .flatMap(column -> column.buffers().stream())
+        .mapToLong(ByteBuffer::limit)
+        .sum();
+  }
+
+  /** At most what it takes in the row layout. */
+  public long rowLayoutBytesMin() {
+    return rows + flattened().stream().mapToLong(ColumnView::rowLayoutBytesMin).sum();
+  }
+
+  /** False if an Arrow reader would misread a value of a column that is no list. */
+  public boolean fitsArrow() {
+    return columns.stream().allMatch(ColumnView::fitsArrow);
+  }
+
+  /** Some rows of a batch without lists. The first must be a multiple of 8. */
+  public ColumnBatch slice(int from, int to) {
+    return new ColumnBatch(
+        to - from, columns.stream().map(column -> column.slice(from, to)).toList());
+  }
+
+  public List<Value> row(int row) {
+    List<Value> values = new ArrayList<>(columns.size());
+    for (ColumnView column : columns) {
+      values.add(column.value(row));
+    }
+    return values;
+  }
+
+  int visit(long rowsMax, RowVisitor visitor) {
+    ColumnView[] all = columns.toArray(ColumnView[]::new);
+    for (int row = 0; row < Math.min(rows, rowsMax); row++) {
+      visitor.row();
+      for (ColumnView column : all) {
+        column.visit(row, visitor);
+      }
+      visitor.rowEnd();
+    }
+    return rows;
+  }
+}

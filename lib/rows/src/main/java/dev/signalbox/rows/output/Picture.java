@@ -1,0 +1,12 @@
+package dev.signalbox.rows.output;
+
+/**
+ * A picture travels as a result with one row and one text column of this type, so clients that know
+ * nothing of pictures can still read it.
+ */
+public final class Picture {
+  public static final String TYPE = "image/svg+xml";
+  public static final Frame.Column COLUMN = new Frame.Column("picture", TYPE);
+
+  private Picture() {}
+}

@@ -1,0 +1,48 @@
+package dev.signalbox.rows.output;
+
+import dev.signalbox.rows.output.Value.Kind;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Takes packed rows value by value, without an object for each. A visitor may keep the arrays that
+ * it gets, so callers must not reuse them.
+ */
+public interface RowVisitor {
+  /** A row begins. */
+  void row();
+
+  /** The row has no more values. */
+  void rowEnd();
+
+  void nothing();
+
+  void bool(boolean value);
+
+  void number(long value);
+
+  void real(double value);
+
+  /** Bytes, which lie in an array that is not to be changed. */
+  void bytes(byte[] from, int offset, int count);
+
+  /** A text in UTF-8, which lies in an array that is not to be changed. */
+  void text(Kind kind, byte[] utf8, int offset, int count);
+
+  void array(Value.Array value);
+
+  /** Calls the method for the value's type. */
+  default void value(Value value) {
+    switch (value) {
+      case Value.Null _ -> nothing();
+      case Value.Bool bool -> bool(bool.value());
+      case Value.Int number -> number(number.value());
+      case Value.Real real -> real(real.value());
+      case Value.Bytes bytes -> bytes(bytes.value(), 0, bytes.value().length);
+      case Value.Array array -> array(array);
+      case Value.Text text -> {
+        byte[] utf8 = text.value().getBytes(StandardCharsets.UTF_8);
+        text(text.kind(), utf8, 0, utf8.length);
+      }
+    }
+  }
+}

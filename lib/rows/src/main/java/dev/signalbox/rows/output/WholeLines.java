@@ -1,0 +1,39 @@
+package dev.signalbox.rows.output;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Joins the frames of an attempt's standard output into the lines that have a prefix. */
+public final class WholeLines {
+  /** The dbt runner wraps its lines, so a longer one is not a child task's. */
+  private static final int LINE_BYTES_MAX = 16 * 1024;
+
+  private final String prefix;
+  private final byte[] line = new byte[LINE_BYTES_MAX];
+  private int size;
+
+  public WholeLines(String prefix) {
+    this.prefix = prefix;
+  }
+
+  /** The lines that the frame completes, with their line feeds. */
+  public List<String> add(Frame frame) {
+    List<String> lines = new ArrayList<>();
+    if (frame instanceof Frame.Log log && log.stream() == StreamKind.STDOUT) {
+      for (byte each : log.bytes()) {
+        if (size < line.length) {
+          line[size++] = each;
+        }
+        if (each == '\n') {
+          String text = new String(line, 0, size, StandardCharsets.UTF_8);
+          if (size < line.length && text.startsWith(prefix)) {
+            lines.add(text);
+          }
+          size = 0;
+        }
+      }
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,41 @@
+package dev.signalbox.rows.sql;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.job.CopySpec;
+import java.util.Base64;
+import java.util.Map;
+
+/**
+ * Tells the SQL process to copy a result. It travels among the connection's settings, because it
+ * has a password.
+ *
+ * @param id the same for all attempts that must append only once
+ * @param target the settings that open the table's data source
+ */
+public record CopyOrder(CopySpec spec, String id, Map<String, String> target) {
+  public static final String SETTING = "SIGNALBOX_SQL_COPY";
+
+  public CopyOrder {
+    target = Bounds.copy(target);
+  }
+
+  /** The value of {@link #SETTING}. */
+  public String encode() {
+    ByteWriter out = new ByteWriter(256);
+    spec.write(out);
+    return Base64.getEncoder().encodeToString(out.string(id).map(target).toByteArray());
+  }
+
+  public static CopyOrder decode(String setting) {
+    ByteReader in = new ByteReader(Base64.getDecoder().decode(setting));
+    return new CopyOrder(CopySpec.read(in), in.string(), in.map());
+  }
+
+  /** Without the password. */
+  @Override
+  public String toString() {
+    return "the copy " + id;
+  }
+}

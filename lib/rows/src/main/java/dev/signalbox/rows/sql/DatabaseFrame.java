@@ -1,0 +1,83 @@
+package dev.signalbox.rows.sql;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The kinds of frames in which a DuckDB file passes between processes. A frame is its kind's
+ * ordinal, a length and the data.
+ */
+@SuppressWarnings("EnumOrdinal") // The order of the constants is the protocol.
+public enum DatabaseFrame {
+  /** The next piece of the database. */
+  FILE,
+  /** The next piece of its write-ahead log. */
+  LOG,
+  /** Sent every second while SQL programs hold the database. */
+  WAITING,
+  /** Only a sender that has succeeded sends this. Its data is text for people. */
+  END;
+
+  private static final int BYTES_MAX = 256 * 1024;
+
+  /** Takes frames in order. */
+  public interface Receiver {
+    void accept(DatabaseFrame kind, byte[] data) throws IOException;
+  }
+
+  public static Receiver writer(OutputStream to) {
+    var out = new DataOutputStream(to);
+    return (kind, data) -> {
+      out.writeByte(kind.ordinal());
+      out.writeInt(data.length);
+      out.write(data);
+      out.flush();
+    };
+  }
+
+  /** Sends a stream as frames of this kind, and closes it. */
+  public void send(InputStream from, Receiver to) throws IOException {
+    try (from) {
+      for (byte[] data = from.readNBytes(BYTES_MAX);
+          data.length > 0;
+          data = from.readNBytes(BYTES_MAX)) {
+        to.accept(this, data);
+      }
+    }
+  }
+
+  /**
+   * Passes on the frames before {@link #END}, and returns its text; empty if the stream ends early.
+   */
+  public static Optional<String> read(InputStream from, Receiver to) throws IOException {
+    var in = new DataInputStream(from);
+    try {
+      while (true) {
+        int kind = in.readUnsignedByte();
+        int length = in.readInt();
+        if (kind >= values().length || length < 0 || length > BYTES_MAX) {
+          throw new IOException("the data is not a database from a backup");
+        }
+        byte[] data = new byte[length];
+        in.readFully(data);
+        if (values()[kind] == END) {
+          return Optional.of(new String(data, StandardCharsets.UTF_8));
+        }
+        to.accept(values()[kind], data);
+      }
+    } catch (EOFException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The name of the file to which a piece of this kind belongs. */
+  public String fileOf(String database) {
+    return this == LOG ? database + ".wal" : database;
+  }
+}
