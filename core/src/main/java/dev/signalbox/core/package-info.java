@@ -1,9 +1,7 @@
 /**
- * The pure core: what a run is and how it may change.
- *
- * <p>Owns the model, the state machine, task graphs, queues, tokens and the format of output
- * frames. Knows no clock, no thread, no file, no network and no randomness: time and jitter come in
- * with the commands. Depends on the JDK only.
+ * The deterministic core: the model of jobs and runs, the state machine, task graphs, queues and
+ * tokens. Must not use clocks, threads, files, the network or randomness: time and jitter arrive in
+ * commands. Depends only on the JDK.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core;

@@ -1,6 +1,6 @@
 /**
- * The run events that wait to be sent to an OpenLineage endpoint. It knows neither their JSON nor
- * the endpoint.
+ * The outbox of run events that wait to be sent to an OpenLineage endpoint. Must not know their
+ * JSON format or the endpoint.
  */
 @NullMarked
 package dev.signalbox.core.openlineage;

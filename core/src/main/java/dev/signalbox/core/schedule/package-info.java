@@ -1,7 +1,7 @@
 /**
- * Ticks: which are due, which were missed, and which wait for the run of the one before or for
- * other jobs; the intervals of data that they are about; backfills. Must not know cron's syntax or
- * what a run is: times come in from outside.
+ * Scheduled times (ticks), their data intervals, and backfills. Tracks which ticks are due, were
+ * missed, or wait for the previous tick's run or for other jobs. Must not know cron syntax or runs:
+ * callers supply the times.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.schedule;

@@ -1,7 +1,7 @@
 /**
- * All that the cluster agrees on: commands come in, events and effects come out. Owns what touches
- * runs, queues and workers together, and its bytes in the log and in snapshots. Knows no clock,
- * thread, file or randomness, and iterates nothing whose order depends on chance.
+ * The replicated state machine, which applies commands and produces events and effects. Owns the
+ * rules that span runs, queues and workers, and the encoding of log entries and snapshots. Must not
+ * use clocks, threads, files, randomness or a nondeterministic iteration order.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.state;

@@ -1,6 +1,6 @@
 /**
- * How people write spans of time, sizes and names, and what a misspelt word meant. Owns these forms
- * for the whole program; knows none of the words of jobs and runs.
+ * Text handling for the whole program: the syntax of durations, times, sizes and names, quoting,
+ * diffs and spelling suggestions. Must not know jobs or runs.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.text;

@@ -1,7 +1,7 @@
 /**
- * What a client holds for a run: an opaque, signed text that says which run it is and how far the
- * client has fetched. Owns its bytes and its signature. Knows nothing of where the key comes from,
- * nor of what is fetched.
+ * Run tokens: opaque, signed strings that identify a run and how far a client has fetched its
+ * output. Owns their encoding and signature, and the encryption of short secrets. Must not know
+ * where the key comes from or what is fetched.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.core.token;

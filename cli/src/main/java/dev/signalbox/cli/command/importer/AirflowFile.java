@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A job file, with the header by which a later import recognizes edits.
+ * A job file, with the header by which a later import detects edits.
  *
- * @param dag empty if the file has no header
- * @param checksum of the body as it was imported
+ * @param dag the id of the source DAG; empty if the file has no header
+ * @param checksum the checksum of the body at the time of the import
  */
 record AirflowFile(String text, String dag, String checksum, String body) {
   private static final String HEADER = "# Imported from the Airflow DAG %s, checksum %s";

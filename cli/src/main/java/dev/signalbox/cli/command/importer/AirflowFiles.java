@@ -22,23 +22,23 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Updates a directory with translated DAGs, and keeps what people have written there. */
+/** Writes translated DAGs to a directory, without overwriting manual edits. */
 record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) {
-  /** With this suffix, {@code job apply} does not read a file. */
+  /** The suffix for invalid job files, which makes {@code job apply} skip them. */
   private static final String INVALID_SUFFIX = ".invalid";
 
   enum Status {
     NEW,
     UPDATED,
     UNCHANGED,
-    /** Kept, and the translation is still the one that was edited. */
+    /** The file was edited and is left unchanged. The translation has not changed since. */
     EDITED,
-    /** Kept, although it lacks the current translation. */
+    /** The file is left unchanged, although it lacks the current translation. */
     CONFLICT,
     INVALID
   }
 
-  /** What became of a DAG. The diff leads from the existing file to the translation. */
+  /** The outcome for one DAG. The diff is from the existing file to the translation. */
   record Item(
       String dag,
       String file,
@@ -47,7 +47,7 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
       @JsonProperty("native") int nativeTasks,
       String diff) {}
 
-  /** {@code gone} has the imported files whose DAG was not found. */
+  /** The outcome of an update. {@code gone} lists the imported files whose DAG was not found. */
   record Result(List<Item> jobs, List<String> gone) {}
 
   Result update(AirflowTranslation translation) throws IOException {
@@ -93,7 +93,10 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
     return files;
   }
 
-  /** Checks the directory as it will be, with the files that are kept. */
+  /**
+   * Validates the directory as it will be after the import, including the files that are not
+   * overwritten. Returns the problems of the translated files, by file name.
+   */
   private Map<String, List<String>> validate(
       Map<String, Dag> dags, Map<String, AirflowFile> existing) throws IOException {
     Map<String, AirflowFile> kept = new TreeMap<>(existing);
@@ -106,7 +109,7 @@ record AirflowFiles(Path directory, boolean dryRun, Consumer<Finding> problems) 
             InputFile.unwritten(directory.resolve(name), file.text())
                 .documents()
                 .forEach(job -> check.add(name, job)));
-    // The paths of assets are resolved in a job's directory, so a dry run needs it for a moment.
+    // Asset paths are resolved in the job's directory, so even a dry run creates it temporarily.
     Deque<Path> created = new ArrayDeque<>();
     try {
       for (Dag dag : written) {

@@ -156,7 +156,7 @@ final class AirflowImport {
     return notes;
   }
 
-  /** The absolute path, or nothing for an option that is not given. */
+  /** Returns the absolute path, which must exist, or an empty string for an omitted option. */
   private static String existing(ProcessContext context, String given) {
     Path path = context.directory().resolve(given).normalize();
     if (Files.notExists(path)) {

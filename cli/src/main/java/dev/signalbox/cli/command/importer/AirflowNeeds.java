@@ -38,7 +38,7 @@ final class AirflowNeeds {
     EXISTS
   }
 
-  /** A need without its value, and with the command that sets it. */
+  /** A report entry for one need. It omits the value and includes the command that sets it. */
   record Item(
       Kind kind, String name, String source, List<String> dags, Status status, String command) {}
 
@@ -73,8 +73,8 @@ final class AirflowNeeds {
   }
 
   /**
-   * Stores the exported values that the namespace lacks. One that is rejected does not stop the
-   * others.
+   * Stores the exported values that the namespace lacks. A rejected value does not prevent storing
+   * the others.
    */
   void store(ProcessContext context, TargetOptions target, Consumer<Finding> problems) {
     if (needs.isEmpty()) {

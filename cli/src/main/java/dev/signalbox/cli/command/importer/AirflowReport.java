@@ -78,7 +78,7 @@ record AirflowReport(
     return body.isEmpty() ? "" : heading + "\n" + body;
   }
 
-  /** Each message once, and below it a line for each DAG with its tasks. */
+  /** Lists each message once, followed by a line for each affected DAG and its tasks. */
   private static Stream<String> grouped(List<Finding> findings) {
     Map<String, Map<String, Set<String>>> places = new LinkedHashMap<>();
     for (Finding each : findings) {

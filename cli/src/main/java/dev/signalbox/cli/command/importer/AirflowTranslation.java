@@ -20,7 +20,10 @@ record AirflowTranslation(
   /** A job file. Its path is relative to the output directory. */
   record Dag(String id, String file, String text, int tasks, int nativeTasks) {}
 
-  /** The DAG and the task may be empty. For a file that fails to load, the DAG is the file. */
+  /**
+   * A problem or note. The DAG and the task may be empty. If a file fails to load, {@code dag}
+   * names that file.
+   */
   record Finding(String dag, String task, String message) {}
 
   enum Kind {
@@ -29,7 +32,10 @@ record AirflowTranslation(
     POOL
   }
 
-  /** Something that the jobs expect in their namespace, with its value if an export had it. */
+  /**
+   * A secret, variable or pool that the jobs expect in their namespace, with its value if an export
+   * had it.
+   */
   record Need(Kind kind, String name, String source, List<String> dags, @Nullable String value) {
     /** Omits the value, which may be a password. */
     @Override

@@ -49,7 +49,8 @@ record AirflowTranslator(ProcessContext context, String python) {
   }
 
   private Process start() {
-    // The Python of a virtual environment is a symbolic link, whose target lacks the packages.
+    // Do not follow symbolic links: the target of a virtual environment's Python lacks its
+    // packages.
     String program = python.contains("/") ? context.directory().resolve(python).toString() : python;
     ProcessBuilder builder =
         new ProcessBuilder(program, "-m", MODULE).directory(context.directory().toFile());

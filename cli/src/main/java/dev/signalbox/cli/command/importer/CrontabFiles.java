@@ -88,7 +88,10 @@ final class CrontabFiles {
         program -> path.stream().anyMatch(directory -> new File(directory, program).isFile()));
   }
 
-  /** Empty without a readable /etc/passwd: only well-known users are recognized then. */
+  /**
+   * Returns the home directories by user name. The map is empty if /etc/passwd is unreadable, and
+   * only well-known users are recognized then.
+   */
   private static Map<String, String> homes() {
     Map<String, String> homes = new HashMap<>();
     try {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code signalbox import}: job files from what people have. */
+/** {@code signalbox import}: converts the jobs of other schedulers to job files. */
 @Command(
     name = "import",
     customSynopsis = {"Usage: signalbox import KIND [OPTIONS] FILE|DIR", ""},
@@ -145,7 +145,7 @@ public final class ImportCommand extends CommandGroup {
     return options.run(context, namespace.given(context), target);
   }
 
-  /** The value of {@code --start}. */
+  /** Parses the value of {@code --start} to milliseconds since the epoch. */
   static long startMs(String start) {
     return Times.parse(start, ZoneOffset.UTC)
         .orElseThrow(

@@ -22,7 +22,7 @@ final class JobSetCheck {
   private final List<RegisteredJob> jobs = new ArrayList<>();
   private final Map<String, List<String>> problems = new TreeMap<>();
 
-  /** Of two files with the same job, the later one has the problem. */
+  /** Checks a file. If two files define the same job, the problem is reported for the later one. */
   void add(String file, InputFile input) {
     switch (ExtendedProblems.check(input.parse())) {
       case Bad bad ->
@@ -49,7 +49,10 @@ final class JobSetCheck {
     }
   }
 
-  /** The problems by file. Without these files, no job lacks another or is part of a cycle. */
+  /**
+   * Returns the problems by file. Once these files are excluded, no job depends on a missing job or
+   * is part of a cycle.
+   */
   Map<String, List<String>> problems() {
     JobRegistry rest = JobRegistry.NONE.with(jobs, List.of());
     while (true) {

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The files of a project of Optimus, and those that are made of it. */
+/** Reads the files of an Optimus project, and writes the job files converted from it. */
 final class OptimusFiles {
   private static final long BYTES_MAX = 256L * 1024 * 1024;
 
@@ -23,14 +23,14 @@ final class OptimusFiles {
   private final Path directory;
 
   /**
-   * @param directory what paths are relative to
+   * @param directory the base directory for relative paths
    */
   OptimusFiles(Terminal terminal, Path directory) {
     this.terminal = terminal;
     this.directory = directory;
   }
 
-  /** All files below a directory, by their paths. */
+  /** Reads all files below a directory, except those in {@code .git}, by relative path. */
   SortedMap<String, byte[]> read(String root) {
     SortedMap<String, byte[]> files = new TreeMap<>();
     Path place = directory.resolve(root);
@@ -54,7 +54,7 @@ final class OptimusFiles {
     }
   }
 
-  /** Writes the jobs that are not there yet, and tells what somebody should look at. */
+  /** Writes the jobs whose files do not exist yet, and prints what the user should review. */
   void write(Imported imported, String to) {
     int written = 0;
     int noted = 0;

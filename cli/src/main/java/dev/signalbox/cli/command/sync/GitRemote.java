@@ -50,7 +50,7 @@ final class GitRemote {
     env.put("LC_ALL", "C");
     env.put("GIT_SSH_COMMAND", ssh());
     if (env.containsKey(TOKEN)) {
-      // Only for this origin, so that a redirect does not get the token.
+      // The helper is limited to this origin, so that a redirect's target does not get the token.
       sync.tokenOrigin()
           .ifPresent(
               origin ->
@@ -78,7 +78,10 @@ final class GitRemote {
     return ssh;
   }
 
-  /** Unlike in git, a branch wins, so that a tag cannot take the place of a protected branch. */
+  /**
+   * Resolves the sync's ref. Unlike in git, a branch takes precedence over a tag of the same name,
+   * so that a tag cannot take the place of a protected branch.
+   */
   Head head() throws IOException, InterruptedException {
     String ref = sync.ref();
     if (GitSync.isCommit(ref)) {
@@ -101,7 +104,10 @@ final class GitRemote {
             + "; set --ref to one, or to a commit's full hash");
   }
 
-  /** Returns the commit, which is newer than the head's if somebody has pushed in between. */
+  /**
+   * Checks out the ref and returns its commit. That commit is newer than {@code head.commit()} if
+   * there was a push since the ref was resolved.
+   */
   String checkOut(Head head, Path into) throws IOException, InterruptedException {
     git("init", "--quiet", "--bare", "--template=");
     git("fetch", "--quiet", "--depth=1", "--no-tags", "--no-auto-gc", "--", sync.url(), head.ref());

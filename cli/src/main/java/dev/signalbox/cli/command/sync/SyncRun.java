@@ -96,7 +96,10 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
     }
   }
 
-  /** A token that is given instead of its secret's name must be neither stored nor shown. */
+  /**
+   * Checks that the secret exists. The error omits the name, because a token passed by mistake in
+   * place of the name must be neither stored nor shown.
+   */
   private void requireSecret(String name) {
     String namespace = FullName.namespace(job);
     var secrets =
@@ -133,7 +136,7 @@ public record SyncRun(ProcessContext context, Session session, String job) imple
 
   @Override
   public void page(FetchResponse page) {
-    // The summary has the task's own error.
+    // Skip the task's own error line, because the summary prints it.
     page.getResponsesList().stream()
         .filter(Response::hasLog)
         .map(each -> each.getLog().getText())

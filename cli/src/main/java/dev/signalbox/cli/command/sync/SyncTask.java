@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 
 /** The task of a git sync: packs the jobs of a commit for its server to apply. It calls no API. */
 public record SyncTask(ProcessContext context, GitSync sync) {
-  /** The task's state, which identifies what the last successful run has applied. */
+  /**
+   * The environment variable with the task's state: the commit and path that the last successful
+   * run applied.
+   */
   static final String APPLIED = "SYNC_APPLIED";
 
   static final String RUN_KIND = "SYNC_RUN_KIND";
@@ -45,7 +48,7 @@ public record SyncTask(ProcessContext context, GitSync sync) {
           "the namespace's policy does not allow a repository on the server's disk; use an https or ssh URL");
     }
     Path scratch = context.directory();
-    // Fails in a directory that is reused, whose pack could be that of an older commit.
+    // This fails in a reused directory, whose pack could belong to an older commit.
     Files.createDirectory(scratch.resolve(GitSync.PACK));
     GitRemote remote = new GitRemote(context, sync, scratch);
     GitRemote.Head head = remote.head();
@@ -70,7 +73,10 @@ public record SyncTask(ProcessContext context, GitSync sync) {
         List.of(GitSync.COMMIT + "=" + commit, "applied=" + identity(commit)));
   }
 
-  /** Git does not ignore a committed file, and the checkout has no others. */
+  /**
+   * Empties all .gitignore files. Git never ignores a committed file, and the checkout contains
+   * only committed files.
+   */
   private static void clearIgnoreRules(Path checkout) throws IOException {
     try (Stream<Path> found =
         Files.find(

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Collects rows in a column batch. Each vector takes one value, and then the row is ended or
- * discarded.
+ * Collects rows in a column batch. For each row, append one value to every vector, then call {@link
+ * #endRow} or {@link #discardRow}.
  */
 public final class BatchBuilder {
   private final Vector[] vectors;
@@ -35,7 +35,7 @@ public final class BatchBuilder {
     }
   }
 
-  /** At least the size of the buffers, including a row that has not ended. */
+  /** An upper bound on the size of the buffers, including an unfinished row. */
   public long bytes() {
     long bytes = 0;
     for (Vector vector : vectors) {
@@ -44,7 +44,10 @@ public final class BatchBuilder {
     return bytes;
   }
 
-  /** Returns the rows, and starts a new batch, whose first value invalidates them. */
+  /**
+   * Returns the collected rows and starts a new batch. The result shares the builder's buffers, so
+   * it is valid only until the next value is appended.
+   */
   public ColumnBatch take() {
     ColumnBatch batch = new ColumnBatch(rows, Arrays.stream(vectors).map(Vector::view).toList());
     rows = 0;

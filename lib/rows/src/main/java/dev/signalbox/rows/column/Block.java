@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** A buffer of a record batch: little-endian, grows, and is used again for the next batch. */
+/** A growable little-endian buffer of a record batch. It is reused for the next batch. */
 final class Block {
   private static final VarHandle I16 = view(short[].class);
   private static final VarHandle I32 = view(int[].class);
@@ -65,7 +65,7 @@ final class Block {
     System.arraycopy(from, offset, bytes, at, count);
   }
 
-  /** Writes the last bit of a bitmap. */
+  /** Appends a bit to a bitmap. The index must be the number of bits before it. */
   void bit(int index, boolean set) {
     if ((index & 7) == 0) {
       i8(0);
@@ -74,7 +74,7 @@ final class Block {
     bytes[index >> 3] = (byte) ((bytes[index >> 3] & (mask - 1)) | (set ? mask : 0));
   }
 
-  /** Valid until the next change. */
+  /** Returns a view of the contents, which is valid until this block changes. */
   ByteBuffer buffer() {
     return ByteBuffer.wrap(bytes, 0, size);
   }

@@ -12,20 +12,23 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
-/** Values as Arrow has them: exactly, or not at all. */
+/** Encodes values in Arrow's format. An encoder rejects a value that it cannot store exactly. */
 final class Encoders {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int NANOS_PER_MICRO = 1_000;
 
-  /** Whole numbers up to here are the same as doubles. */
+  /** A double represents every integer up to this magnitude exactly. */
   private static final long EXACT_DOUBLE_MAX = 1L << 53;
 
-  /** A float's shortest text has no more digits: what has more was never a float. */
+  /**
+   * The maximum number of digits in a float's shortest decimal form. A number with more digits did
+   * not come from a float.
+   */
   private static final int FLOAT_DIGITS_MAX = 9;
 
   private Encoders() {}
 
-  /** For a type whose values are not booleans or lists. */
+  /** Returns the encoder for a type. {@link Vector} encodes booleans and lists itself. */
   static Vector.Encoder of(ColumnType type) {
     return switch (type.id()) {
       case FLOAT -> Encoders::float32;
@@ -75,7 +78,7 @@ final class Encoders {
     return true;
   }
 
-  /** What is beyond 63 bits comes as a decimal. */
+  /** A value that needs more than 63 bits arrives as decimal text. */
   private static boolean uint64(Value value, Block into) {
     if (value instanceof Value.Int number && number.value() >= 0) {
       into.i64(number.value());
@@ -101,7 +104,10 @@ final class Encoders {
     return true;
   }
 
-  /** Floats come by way of their text: 0.1 is the double that is nearest to 0.1. */
+  /**
+   * Accepts floats that were widened through their decimal text: the float 0.1 arrives as the
+   * double nearest to 0.1.
+   */
   static boolean float32(Value value, Block into) {
     if (!(value instanceof Value.Real real)) {
       return false;
@@ -151,7 +157,7 @@ final class Encoders {
     try {
       return new BigDecimal(text(value, Kind.DECIMAL));
     } catch (NumberFormatException e) {
-      return null; // NaN, infinities, and what is no decimal.
+      return null; // NaN, an infinity, or a value that is not a decimal.
     }
   }
 
@@ -210,7 +216,10 @@ final class Encoders {
     }
   }
 
-  /** The first units that there are lie within a second whose beginning is before them all. */
+  /**
+   * Converts a time to units since the epoch. A negative time is computed from the next second,
+   * because the start of the earliest representable second would overflow a long.
+   */
   private static long units(long second, long perSecond, long fraction) {
     return second >= 0
         ? Math.addExact(Math.multiplyExact(second, perSecond), fraction)
@@ -227,13 +236,16 @@ final class Encoders {
     return true;
   }
 
-  /** Everything has a text. */
+  /** Never fails, because every value has a text form. */
   static boolean utf8(Value value, Block into) {
     into.bytes(ValueText.of(value).getBytes(StandardCharsets.UTF_8));
     return true;
   }
 
-  /** The text of a value of this kind; of another one an empty text, which no kind accepts. */
+  /**
+   * Returns the value's text if it has this kind. Otherwise returns an empty string, which every
+   * caller rejects.
+   */
   private static String text(Value value, Kind kind) {
     return value instanceof Value.Text text && text.kind() == kind ? text.value() : "";
   }

@@ -5,8 +5,8 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 
 /**
- * Parses dates and times as {@code java.time} does. The usual forms take a short cut, because its
- * general parser would take most of the time that a page needs to become Arrow.
+ * Parses dates and times as {@code java.time} does. Common formats have a fast path, because the
+ * general parser would dominate the time needed to convert a page to Arrow.
  */
 final class IsoText {
   private static final String DATE = "0000-00-00";

@@ -4,7 +4,7 @@ import dev.signalbox.rows.output.JsonText;
 import dev.signalbox.rows.output.Value;
 import java.util.HexFormat;
 
-/** Values as texts: bytes as {@code \x} and hexadecimal digits, arrays as JSON. */
+/** Formats values as text: bytes as {@code \x} and hexadecimal digits, arrays as JSON. */
 public final class ValueText {
   private ValueText() {}
 

@@ -21,7 +21,7 @@ public final class Vector {
   private int length;
   private boolean hasNulls;
 
-  /** Writes a value, and returns false if the type has no such value. */
+  /** Writes a value, or returns false if the column's type cannot represent it. */
   interface Encoder {
     boolean encode(Value value, Block into);
   }
@@ -39,7 +39,10 @@ public final class Vector {
     return layout;
   }
 
-  /** Returns false if the type has no such value. The row must then be discarded. */
+  /**
+   * Appends a value. Returns false if the column's type cannot represent it, and the caller must
+   * then discard the row.
+   */
   public boolean append(Value value) {
     boolean isNull = value instanceof Value.Null;
     boolean fits = true;
@@ -58,7 +61,10 @@ public final class Vector {
     return fits;
   }
 
-  /** Also returns false if a reader of the batch would get the value in another form. */
+  /**
+   * Like {@link #append}, but also returns false if the value would be read back in a different
+   * form.
+   */
   public boolean appendExactly(Value value) {
     if (!append(value)) {
       return false;
@@ -76,13 +82,13 @@ public final class Vector {
     };
   }
 
-  /** Adds a text in UTF-8, or a binary value. */
+  /** Appends UTF-8 text or a binary value. */
   public void appendBytes(byte[] from, int offset, int count) {
     data.bytes(from, offset, count);
     appended(true);
   }
 
-  /** Adds a value of 2, 4 or 8 bytes, which is already as Arrow has it. */
+  /** Appends a value of 2, 4 or 8 bytes that is already in Arrow's representation. */
   public void appendBits(long bits) {
     switch (width) {
       case 8 -> data.i64(bits);
@@ -100,7 +106,7 @@ public final class Vector {
     validity.bit(length++, valid);
   }
 
-  /** Discards all but the first values. */
+  /** Discards all but the first {@code count} values. */
   void truncate(int count) {
     length = count;
     hasNulls &= count > 0;
@@ -118,13 +124,14 @@ public final class Vector {
   }
 
   /**
-   * The size of its buffers, and a byte for each value, which a boolean takes in the row layout.
+   * The size of the buffers plus one byte per value, because a boolean takes a whole byte in the
+   * row layout.
    */
   long bytes() {
     return (long) length + offsets.size() + data.size() + (elements == null ? 0 : elements.bytes());
   }
 
-  /** Valid until the next change. */
+  /** Returns a view of the values, which is valid until this vector changes. */
   ColumnView view() {
     ByteBuffer valid = hasNulls ? validity.buffer() : ColumnView.NO_BYTES;
     return new ColumnView(

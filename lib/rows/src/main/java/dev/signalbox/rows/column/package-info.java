@@ -1,4 +1,6 @@
-/** Builds column batches in Arrow's memory layout from values. It knows no database and no API. */
+/**
+ * Builds column batches in Arrow's memory layout from values. Must not know any database or API.
+ */
 @NullMarked
 package dev.signalbox.rows.column;
 

@@ -23,14 +23,14 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return body.length > 1 && body[0] == 0;
   }
 
-  /** The batch uses the body's bytes. */
+  /** Decodes the body of a rows frame. The batch shares the array instead of copying it. */
   public static ColumnBatch read(byte[] body) {
     return read(new ByteReader(body, 1, body.length - 1));
   }
 
   /**
-   * Verifies what follows the first byte. Any bytes are valid numbers, so only a checksum shows
-   * damage.
+   * Validates a body after its first byte. Any bit pattern is a valid number, so only the checksum
+   * can detect corrupt values.
    */
   static void check(ByteReader in) {
     ByteBuffer all = in.peek();
@@ -80,7 +80,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return column;
   }
 
-  /** Appends it as a whole frame. */
+  /** Appends the batch as a complete frame. */
   public void writeFrame(ByteWriter out) {
     int start = out.size();
     out.i32(0).u8(FrameCodec.KIND_ROWS).u8(0).varint(rows).varint(columns.size());
@@ -110,7 +110,7 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
     return all;
   }
 
-  /** The size of its buffers. */
+  /** The total size of the batch's buffers. */
   public long bytes() {
     return flattened().stream()
         .flatMap(column -> column.buffers().stream())
@@ -118,17 +118,20 @@ public record ColumnBatch(int rows, List<ColumnView> columns) {
         .sum();
   }
 
-  /** At most what it takes in the row layout. */
+  /** A lower bound on the size of the batch in the row layout. */
   public long rowLayoutBytesMin() {
     return rows + flattened().stream().mapToLong(ColumnView::rowLayoutBytesMin).sum();
   }
 
-  /** False if an Arrow reader would misread a value of a column that is no list. */
+  /** False if an Arrow reader would misread a value. List columns are not checked. */
   public boolean fitsArrow() {
     return columns.stream().allMatch(ColumnView::fitsArrow);
   }
 
-  /** Some rows of a batch without lists. The first must be a multiple of 8. */
+  /**
+   * Returns a range of rows. The batch must have no list columns, and {@code from} must be a
+   * multiple of 8.
+   */
   public ColumnBatch slice(int from, int to) {
     return new ColumnBatch(
         to - from, columns.stream().map(column -> column.slice(from, to)).toList());

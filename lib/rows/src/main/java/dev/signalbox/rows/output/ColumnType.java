@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The logical type of a column, which means the same for every database. Its text is part of the
- * API and of stored results.
+ * The logical type of a column, which means the same for every database. Its text form is part of
+ * the API and of stored results.
  *
- * @param precision of a decimal; 0 if its values may have any number of digits
+ * @param precision the precision of a decimal; 0 if its values may have any number of digits
  * @param fields the element of a list, the key and value of a map, or the fields of a struct
  */
 public record ColumnType(TypeId id, int precision, int scale, List<Field> fields) {
@@ -23,7 +23,9 @@ public record ColumnType(TypeId id, int precision, int scale, List<Field> fields
     return new ColumnType(id, 0, 0, List.of());
   }
 
-  /** Unconstrained, unless the scale is between 0 and the precision. */
+  /**
+   * Returns a decimal type, which is unconstrained if the scale is not between 0 and the precision.
+   */
   public static ColumnType decimal(int precision, int scale) {
     return (scale >= 0 && scale <= precision)
         ? new ColumnType(TypeId.DECIMAL, precision, scale, List.of())
@@ -42,7 +44,7 @@ public record ColumnType(TypeId id, int precision, int scale, List<Field> fields
     return new ColumnType(TypeId.STRUCT, 0, 0, fields);
   }
 
-  /** Reads the text of a type, or a type name of DuckDB, PostgreSQL or MySQL. Never fails. */
+  /** Parses a type's text form, or a type name of DuckDB, PostgreSQL or MySQL. Never fails. */
   public static ColumnType parse(String name) {
     return TypeNames.parse(name, 0);
   }

@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One column of a {@link ColumnBatch}, on buffers that it does not own. Used by one thread. */
+/**
+ * A view of one column of a {@link ColumnBatch}. It does not own its buffers and is not
+ * thread-safe.
+ */
 public final class ColumnView {
   public static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
@@ -30,8 +33,9 @@ public final class ColumnView {
   private final TemporalText temporal = new TemporalText();
 
   /**
-   * @param buffers in Arrow's order; the validity bitmap may be empty if no value is NULL
-   * @param elements of a list
+   * @param buffers the buffers in Arrow's order; the validity bitmap may be empty if no value is
+   *     NULL
+   * @param elements the elements of a list column; null for other types
    */
   public ColumnView(
       ColumnType type, int length, List<ByteBuffer> buffers, @Nullable ColumnView elements) {
@@ -63,7 +67,10 @@ public final class ColumnView {
     return elements;
   }
 
-  /** The last one has the values, except in a list. Their positions must not be changed. */
+  /**
+   * Returns the buffers in Arrow's order. The last one holds the values, except in a list column.
+   * Callers must not change the buffers' positions.
+   */
   public List<ByteBuffer> buffers() {
     return switch (layout) {
       case LIST -> List.of(validity, offsets);
@@ -115,7 +122,8 @@ public final class ColumnView {
   }
 
   /**
-   * Passes {@link #value} on, without an object for the common types. The buffers must be arrays.
+   * Passes a row's {@link #value} to the visitor, without creating a {@link Value} for the common
+   * types. The buffers must be backed by arrays.
    */
   void visit(int row, RowVisitor visitor) {
     if (isNull(row)) {
@@ -152,7 +160,10 @@ public final class ColumnView {
     return fits;
   }
 
-  /** Some rows of a column that is no list. The first must be a multiple of 8. */
+  /**
+   * Returns a range of rows. The column must not be a list, and {@code from} must be a multiple of
+   * 8.
+   */
   ColumnView slice(int from, int to) {
     int count = to - from;
     List<ByteBuffer> parts = new ArrayList<>();
@@ -173,7 +184,7 @@ public final class ColumnView {
     return new ColumnView(type, count, parts, null);
   }
 
-  /** At most what its values take in the row layout. */
+  /** A lower bound on the size of the column's values in the row layout. */
   long rowLayoutBytesMin() {
     int each =
         switch (layout) {
@@ -227,7 +238,7 @@ public final class ColumnView {
     return unsigned ? signed & (-1L >>> (Long.SIZE - 8 * width)) : signed;
   }
 
-  /** A float is widened by way of its text, so that 0.1 stays 0.1. */
+  /** A float is widened through its decimal text, so that 0.1 stays 0.1. */
   private double real(int row) {
     return width == 8
         ? data.getDouble(8 * row)

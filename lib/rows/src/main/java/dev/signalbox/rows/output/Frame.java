@@ -3,10 +3,10 @@ package dev.signalbox.rows.output;
 import java.util.Arrays;
 import java.util.List;
 
-/** One thing in an attempt's output. */
+/** One unit of an attempt's output: log bytes, a part of a SQL result, or a notice. */
 public sealed interface Frame {
   /**
-   * The bytes a process wrote to stdout or stderr, as they came; not cut at line ends.
+   * The bytes that a process wrote to stdout or stderr, as received and not split into lines.
    *
    * @param timeMs when the worker received them; 0 if that was not recorded
    */
@@ -29,7 +29,7 @@ public sealed interface Frame {
     }
   }
 
-  /** The columns of a statement's result; the statement's number is from 1. */
+  /** The columns of a statement's result. Statements are numbered from 1. */
   record Head(int statement, List<Column> columns) implements Frame {
     public Head {
       columns = List.copyOf(columns);
@@ -37,8 +37,8 @@ public sealed interface Frame {
   }
 
   /**
-   * Rows of the last head. Those that were read stay packed until somebody wants their values: most
-   * are only passed on.
+   * Rows of the result that the latest {@link Head} describes. They stay encoded until a caller
+   * needs their values, because most frames are only forwarded.
    */
   final class Rows implements Frame {
     private final byte[] packed;
@@ -48,7 +48,7 @@ public sealed interface Frame {
     }
 
     /**
-     * @param packed as {@link FrameCodec} writes them, and checked
+     * @param packed the rows in the encoding of {@link FrameCodec}, already validated
      */
     Rows(byte[] packed) {
       this.packed = packed;
@@ -58,7 +58,7 @@ public sealed interface Frame {
       return FrameCodec.unpackRows(packed);
     }
 
-    /** What {@link FrameCodec#unpackRows} reads; not to be changed. */
+    /** The encoded rows, for {@link FrameCodec#unpackRows}. Callers must not modify the array. */
     public byte[] packed() {
       return packed;
     }
@@ -80,14 +80,15 @@ public sealed interface Frame {
   }
 
   /**
-   * A piece of a row of the last head that is too long for one frame. All its pieces, joined, are
-   * the body of a {@link Rows} frame with this one row. Logs may come between them.
+   * A piece of a row that is too large for one frame. The row belongs to the latest {@link Head}.
+   * Concatenated, its pieces form the body of a {@link Rows} frame with that one row. Log frames
+   * may appear between the pieces.
    *
-   * @param at where in the body it belongs, in bytes
-   * @param total how many bytes the body has
+   * @param at the offset of this piece in the body, in bytes
+   * @param total the size of the whole body, in bytes
    */
   record RowPiece(int at, int total, byte[] bytes) implements Frame {
-    /** Whether the row begins with it. */
+    /** Whether this is the first piece of its row. */
     public boolean first() {
       return at == 0;
     }
@@ -109,20 +110,20 @@ public sealed interface Frame {
   /**
    * The end of a statement.
    *
-   * @param statement from 1
-   * @param rows returned or changed; -1 when not known
-   * @param durationNs how long it took
-   * @param error the database's message; empty if it succeeded
+   * @param statement the statement's number, starting at 1
+   * @param rows the number of rows returned or changed; -1 if unknown
+   * @param durationNs how long the statement took
+   * @param error the database's message; empty if the statement succeeded
    * @param sqlState the SQLSTATE of the error; empty if there is none
    */
   record StatementEnd(int statement, long rows, long durationNs, String error, String sqlState)
       implements Frame {}
 
   /**
-   * What the service itself says within an output, e.g. where a limit cut it.
+   * A message that Signalbox inserts into the output, for example where a limit truncated it.
    *
-   * @param text for people
-   * @param droppedBytes how many bytes were dropped there
+   * @param text the human-readable message
+   * @param droppedBytes the number of bytes that were dropped at this position
    */
   record Notice(String text, long droppedBytes) implements Frame {}
 
@@ -137,7 +138,7 @@ public sealed interface Frame {
       this(name, type, "");
     }
 
-    /** Falls back on the name of its type. */
+    /** Parses the logical type, or the database's type name if no logical type was recorded. */
     public ColumnType logicalType() {
       return ColumnType.parse(logical.isEmpty() ? type : logical);
     }

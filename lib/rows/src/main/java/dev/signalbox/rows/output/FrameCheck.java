@@ -4,7 +4,8 @@ import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 
 /**
- * Walks over a frame without making its values: a frame of a megabyte can hold a million of them.
+ * Validates a frame without creating its values, because a frame of one megabyte can hold a million
+ * of them.
  */
 public final class FrameCheck {
   private static final int NESTING_MAX = 32;
@@ -12,10 +13,10 @@ public final class FrameCheck {
   private FrameCheck() {}
 
   /**
-   * Walks to the end of the frame.
+   * Validates one frame, advancing the reader to its end.
    *
-   * @param in stands after the length and holds just this frame
-   * @throws MalformedException if no reader could read it
+   * @param in a reader that holds only this frame, positioned after the length prefix
+   * @throws MalformedException if the frame cannot be decoded
    */
   public static void check(ByteReader in) {
     int kind = in.u8();
@@ -36,7 +37,7 @@ public final class FrameCheck {
       }
       case FrameCodec.KIND_ROWS -> checkRows(in);
       case FrameCodec.KIND_ROW_PIECE -> {
-        // What is in it is known only when the row is joined.
+        // The contents can be validated only after the row's pieces are joined.
         int at = in.count(FrameCodec.ROW_BYTES_MAX);
         int total = in.count(FrameCodec.ROW_BYTES_MAX);
         if (in.remaining() < 1 || in.remaining() > total - at) {

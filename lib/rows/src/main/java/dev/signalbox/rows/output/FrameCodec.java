@@ -9,24 +9,24 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The bytes of frames. A frame is its length (4 bytes, most significant first, of what follows),
- * its kind (1 byte) and its body. A file of frames is read by walking from length to length; what
- * is not there to its end yet is not there.
+ * Encodes and decodes frames. A frame consists of a length (4 bytes, big-endian, counting the bytes
+ * after it), a kind (1 byte) and a body. Readers scan a file by following the lengths, and treat an
+ * incomplete last frame as not yet written.
  */
 public final class FrameCodec {
-  /** Length and kind. */
+  /** The size of a frame's length and kind fields. */
   public static final int HEADER_BYTES = 5;
 
-  /** No frame is longer, header included; writers cut before. */
+  /** The maximum size of a frame, including its header. Writers split larger data. */
   public static final int FRAME_BYTES_MAX = 1024 * 1024;
 
   /**
-   * No row is longer, as {@link #packRows} packs it alone: 64 MiB of values, and what a row of many
-   * columns takes besides.
+   * The maximum size of a single row as {@link #packRows} encodes it: 64 MiB of values, plus the
+   * overhead of a row with many columns.
    */
   public static final int ROW_BYTES_MAX = 64 * 1024 * 1024 + 64 * 1024;
 
-  /** How much log a writer puts into one frame at most. */
+  /** The maximum number of log bytes that a writer puts into one frame. */
   public static final int LOG_BYTES_MAX = 64 * 1024;
 
   public static final int KIND_STDOUT = 1;
@@ -95,17 +95,17 @@ public final class FrameCodec {
     out.putI32(start, out.size() - start - 4);
   }
 
-  /** How many bytes of a frame's body are its time. */
+  /** The size of the timestamp that starts the body of this kind of frame; 0 if it has none. */
   public static int timeBytes(int kind) {
     return kind == (TIMED | KIND_STDOUT) || kind == (TIMED | KIND_STDERR) ? TIME_BYTES : 0;
   }
 
-  /** The kind that a frame would have without a time. */
+  /** Returns the kind without the {@link #TIMED} flag. */
   public static int withoutTime(int kind) {
     return timeBytes(kind) == 0 ? kind : kind - TIMED;
   }
 
-  /** Returns 0 for an impossible time, because the text after it is still readable. */
+  /** Returns 0 for an out-of-range timestamp, because the log text after it is still readable. */
   public static long readTimeMs(ByteReader in) {
     long timeMs = in.i64();
     return timeMs < 0 || timeMs > TIME_MS_MAX ? 0 : timeMs;
@@ -120,8 +120,8 @@ public final class FrameCodec {
   /**
    * Reads one frame's kind and body.
    *
-   * @param reader stands after the length and holds just this frame
-   * @throws MalformedException if the bytes are no frame
+   * @param reader a reader that holds only this frame, positioned after the length prefix
+   * @throws MalformedException if the bytes are not a valid frame
    */
   public static Frame read(ByteReader reader) {
     int kind = reader.u8();
@@ -162,16 +162,16 @@ public final class FrameCodec {
   }
 
   /**
-   * A rows frame of its body.
+   * Validates an encoded body and wraps it in a rows frame.
    *
-   * @throws MalformedException if the bytes are none
+   * @throws MalformedException if the body is invalid
    */
   public static Frame.Rows rows(byte[] packed) {
     FrameCheck.checkRows(new ByteReader(packed));
     return new Frame.Rows(packed);
   }
 
-  /** The body of a rows frame. */
+  /** Encodes rows as the body of a rows frame. */
   public static byte[] packRows(List<List<Value>> rows) {
     ByteWriter out = new ByteWriter(256);
     out.varint(rows.size());
@@ -187,12 +187,12 @@ public final class FrameCodec {
     return (count == 0 && body.remaining() > 0) ? body.count(Integer.MAX_VALUE) : count;
   }
 
-  /** The body of a rows frame, for a reader that does not know {@link ColumnBatch}es. */
+  /** Converts a body to the row layout, for readers that do not support {@link ColumnBatch}. */
   public static byte[] inRowLayout(byte[] packed) {
     return ColumnBatch.isLayoutOf(packed) ? packRows(unpackRows(packed)) : packed;
   }
 
-  /** Appends a row, as it is in a rows frame. */
+  /** Appends one row in the encoding of a rows frame. */
   public static void writeRow(List<Value> row, ByteWriter out) {
     writeValues(row, out);
   }
@@ -200,7 +200,7 @@ public final class FrameCodec {
   /**
    * Appends a rows frame.
    *
-   * @param rows as {@link #writeRow} has written them
+   * @param rows the rows as encoded by {@link #writeRow}
    */
   public static void writeRows(int count, ByteWriter rows, ByteWriter out) {
     int start = out.size();
@@ -209,9 +209,9 @@ public final class FrameCodec {
   }
 
   /**
-   * The rows of a rows frame's body.
+   * Decodes the body of a rows frame.
    *
-   * @throws MalformedException if the bytes are none
+   * @throws MalformedException if the body is invalid
    */
   public static List<List<Value>> unpackRows(byte[] packed) {
     if (ColumnBatch.isLayoutOf(packed)) {
@@ -227,11 +227,11 @@ public final class FrameCodec {
   }
 
   /**
-   * Goes through the rows of a rows frame's body.
+   * Passes the rows in the body of a rows frame to a visitor.
    *
-   * @param rowsMax stop after so many
-   * @return how many rows there are, those beyond included
-   * @throws MalformedException if the bytes are none
+   * @param rowsMax the maximum number of rows to visit
+   * @return the total number of rows, including those that were not visited
+   * @throws MalformedException if the body is invalid
    */
   public static int visitRows(byte[] packed, long rowsMax, RowVisitor visitor) {
     if (ColumnBatch.isLayoutOf(packed)) {

@@ -6,11 +6,12 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Values as JSON: numbers of every width and decimals as numbers with all their digits, bytes in
- * base64, everything else as text. What JSON has no number for (NaN, an infinity) is text too.
+ * Formats values as JSON. Numbers of every width and decimals become JSON numbers with all their
+ * digits, bytes become base64, and other text values become strings. NaN and infinities also become
+ * strings, because JSON has no number for them.
  */
 public final class JsonText {
-  /** Takes a database's word that what it calls JSON is some. */
+  /** Writes the values of a database's JSON type unchanged, without validating them. */
   public static final JsonText TRUSTING = new JsonText(UnaryOperator.identity());
 
   private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?");
@@ -18,7 +19,7 @@ public final class JsonText {
   private final UnaryOperator<String> documents;
 
   /**
-   * @param documents what to write of a value that a database calls JSON
+   * @param documents converts a value of a database's JSON type to the text to write
    */
   public JsonText(UnaryOperator<String> documents) {
     this.documents = documents;

@@ -10,7 +10,7 @@ public enum Layout {
   DECIMAL,
   TEMPORAL,
   BINARY,
-  /** Also for every type that has no other layout. */
+  /** UTF-8 text. Also the fallback for every type that has no other layout. */
   TEXT,
   LIST;
 
@@ -34,7 +34,7 @@ public enum Layout {
     return this == BINARY || this == TEXT || this == LIST;
   }
 
-  /** The bytes of each value; 0 for booleans, and if their number varies. */
+  /** The size of one value in bytes; 0 for booleans and for variable-width types. */
   public static int width(ColumnType type) {
     return switch (type.id()) {
       case TINYINT, UTINYINT -> 1;

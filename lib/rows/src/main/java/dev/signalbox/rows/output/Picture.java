@@ -1,8 +1,8 @@
 package dev.signalbox.rows.output;
 
 /**
- * A picture travels as a result with one row and one text column of this type, so clients that know
- * nothing of pictures can still read it.
+ * A picture is encoded as a result with one row and one text column of this type, so that clients
+ * without picture support can still read it.
  */
 public final class Picture {
   public static final String TYPE = "image/svg+xml";

@@ -6,11 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Packs a row that is too long for one frame, piece by piece: a value of many megabytes is not held
- * a second time.
+ * Encodes a row that is too large for one frame as a sequence of pieces. It emits one piece at a
+ * time, so that a value of many megabytes is not held in memory twice.
  */
 public final class RowPieces<E extends Exception> {
-  /** Well below the frame's limit, by what one value's beginning may add. */
+  /**
+   * The size at which a piece is emitted. It is well below the frame limit, because the start of
+   * the next value is added before the size is checked.
+   */
   private static final int PIECE_BYTES = 512 * 1024;
 
   private static final int SLICE_CHARS = 64 * 1024;
@@ -25,15 +28,15 @@ public final class RowPieces<E extends Exception> {
     this.taker = taker;
   }
 
-  /** Where the pieces go, in order. */
+  /** Receives the pieces in order. */
   public interface Taker<E extends Exception> {
     void take(Frame.RowPiece piece) throws E;
   }
 
   /**
-   * Gives the row's pieces.
+   * Encodes the row and passes its pieces to the taker.
    *
-   * @param row has at most {@link FrameCodec#ROW_BYTES_MAX}, see {@link #bytes}
+   * @param row a row of at most {@link FrameCodec#ROW_BYTES_MAX}, as measured by {@link #bytes}
    */
   public static <E extends Exception> void of(List<Value> row, Taker<E> taker) throws E {
     RowPieces<E> pieces = new RowPieces<>(Math.toIntExact(bytes(row)), taker);
@@ -42,12 +45,12 @@ public final class RowPieces<E extends Exception> {
     pieces.give();
   }
 
-  /** What the row takes, packed alone; looks at every character. */
+  /** The encoded size of a frame body with only this row. Scans every character. */
   public static long bytes(List<Value> row) {
     return 1 + valuesBytes(row);
   }
 
-  /** What a value takes in a packed row. */
+  /** The encoded size of a value in a row. */
   public static long bytes(Value value) {
     return switch (value) {
       case Value.Null ignored -> 1;
@@ -76,7 +79,7 @@ public final class RowPieces<E extends Exception> {
     return Math.max(1, Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value), 7));
   }
 
-  /** As Java encodes it: half a pair becomes a question mark. */
+  /** The size in UTF-8 as Java encodes it: an unpaired surrogate becomes a question mark. */
   private static long utf8Bytes(String text) {
     long bytes = 0;
     for (int i = 0; i < text.length(); i++) {

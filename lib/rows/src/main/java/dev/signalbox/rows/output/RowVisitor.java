@@ -4,8 +4,8 @@ import dev.signalbox.rows.output.Value.Kind;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Takes packed rows value by value, without an object for each. A visitor may keep the arrays that
- * it gets, so callers must not reuse them.
+ * Receives encoded rows value by value, without an object for each value. A visitor may retain the
+ * arrays that it receives, so callers must not reuse them.
  */
 public interface RowVisitor {
   /** A row begins. */
@@ -22,10 +22,10 @@ public interface RowVisitor {
 
   void real(double value);
 
-  /** Bytes, which lie in an array that is not to be changed. */
+  /** Receives a binary value. The visitor must not modify the array. */
   void bytes(byte[] from, int offset, int count);
 
-  /** A text in UTF-8, which lies in an array that is not to be changed. */
+  /** Receives UTF-8 text. The visitor must not modify the array. */
   void text(Kind kind, byte[] utf8, int offset, int count);
 
   void array(Value.Array value);

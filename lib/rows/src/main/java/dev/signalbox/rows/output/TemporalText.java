@@ -16,7 +16,7 @@ final class TemporalText {
 
   private int daySize;
 
-  /** Whether it is an infinity or 24:00:00, which databases have and Arrow lacks. */
+  /** Whether the value is an infinity or 24:00:00, which databases support and Arrow does not. */
   static boolean isSpecial(TypeId type, long value) {
     return switch (type) {
       case DATE -> Math.abs(value) == Integer.MAX_VALUE;

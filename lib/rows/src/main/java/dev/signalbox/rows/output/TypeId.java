@@ -1,8 +1,8 @@
 package dev.signalbox.rows.output;
 
 /**
- * The kind of a {@link ColumnType}. The names are those in its text, and column batches store the
- * ordinals.
+ * The kind of a {@link ColumnType}. The constants' names appear in a type's text form, and column
+ * batches store their ordinals.
  */
 public enum TypeId {
   BOOLEAN,
@@ -33,10 +33,10 @@ public enum TypeId {
   LIST,
   /** Its values are JSON objects, or arrays if the fields have no names. */
   STRUCT,
-  /** Its values are JSON objects, with the text of each key. */
+  /** Its values are JSON objects, with each key converted to text. */
   MAP,
   /** Each value has its own type, as in SQLite. */
   ANY,
-  /** A type that the model lacks. Its values are the database's text. */
+  /** A type with no logical equivalent. Its values are the database's own text form. */
   OTHER
 }

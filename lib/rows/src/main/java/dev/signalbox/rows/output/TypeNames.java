@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Parses the names of types. */
 public final class TypeNames {
-  /** Deeper values are JSON. */
+  /** Types that are nested more deeply are treated as JSON. */
   private static final int DEPTH_MAX = 16;
 
   private static final Pattern DECIMAL =
@@ -59,8 +59,8 @@ public final class TypeNames {
   }
 
   /**
-   * Splits at the commas outside of quotes and brackets. Empty if one is left open, because DuckDB
-   * truncates the names of large types.
+   * Splits at the commas outside quotes and brackets. Returns an empty list if a quote or bracket
+   * is unbalanced, which happens because DuckDB truncates the names of large types.
    */
   public static List<String> arguments(String text) {
     List<String> parts = new ArrayList<>();
@@ -120,7 +120,10 @@ public final class TypeNames {
     };
   }
 
-  /** For a database that does not enforce its types: only what a name nearly always means. */
+  /**
+   * Maps a type name of a database that does not enforce its types. Only names that nearly always
+   * mean the same are mapped; all others become {@code ANY}.
+   */
   public static ColumnType loose(String name) {
     return ColumnType.of(
         switch (name.toUpperCase(Locale.ROOT)) {

@@ -28,7 +28,8 @@ public sealed interface Value {
   }
 
   /**
-   * A value in its text form: what does not fit the others without loss, in the form its kind says.
+   * A value in text form, for types that the other variants cannot represent without loss. The kind
+   * determines the format.
    */
   record Text(Kind kind, String value) implements Value {
     public static Text of(String value) {
@@ -43,7 +44,8 @@ public sealed interface Value {
   }
 
   /**
-   * What a text stands for; temporal kinds are in ISO 8601. Ordinals are part of the disk format.
+   * The type that a {@link Text} represents. Temporal kinds use ISO 8601. The ordinals are part of
+   * the disk format.
    */
   enum Kind {
     STRING,

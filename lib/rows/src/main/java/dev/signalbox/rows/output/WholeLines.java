@@ -4,9 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Joins the frames of an attempt's standard output into the lines that have a prefix. */
+/** Reassembles lines from an attempt's stdout frames, and selects those with a given prefix. */
 public final class WholeLines {
-  /** The dbt runner wraps its lines, so a longer one is not a child task's. */
+  /**
+   * Longer lines are skipped. The dbt runner wraps its lines, so a longer one cannot come from a
+   * child task.
+   */
   private static final int LINE_BYTES_MAX = 16 * 1024;
 
   private final String prefix;

@@ -1,6 +1,7 @@
 /**
- * What an attempt produces, as frames in a file: log bytes and typed rows, and nothing else. Knows
- * the bytes and the values' form in JSON, not where they are kept nor who reads them.
+ * The output of an attempt as a file of frames: log bytes and typed rows only. Owns the binary
+ * encoding of frames and the JSON form of values. Must not know where frames are stored or who
+ * reads them.
  */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.rows.output;

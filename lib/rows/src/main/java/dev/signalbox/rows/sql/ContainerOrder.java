@@ -10,11 +10,12 @@ import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
- * What the SQL child in a container is told, in a file that is kept as secrets are.
+ * The request for a SQL child process that runs in a container. The worker passes it as a secret
+ * file.
  *
- * @param connection how the data source is opened, passwords included
- * @param memoryBytes what its engine may take
- * @param outputBytesMax what its frames may have together
+ * @param connection the settings that open the data source, including passwords
+ * @param memoryBytes the memory limit of the database engine
+ * @param outputBytesMax the limit on the total size of the output frames
  * @param statementRetry how the child retries a failed read-only statement
  */
 public record ContainerOrder(
@@ -24,7 +25,7 @@ public record ContainerOrder(
     long memoryBytes,
     long outputBytesMax,
     RetryPolicy statementRetry) {
-  /** The variable that names the file. */
+  /** The environment variable that holds the path of the request file. */
   public static final String VARIABLE = "SIGNALBOX_SQL_ORDER";
 
   private static final int VERSION = 1;
@@ -32,7 +33,9 @@ public record ContainerOrder(
   /** Used only with statement retries, so that older children can read all other orders. */
   private static final int VERSION_WITH_RETRY = 2;
 
-  /** Makes an older image fail, which would ignore the {@link CopyOrder}. */
+  /**
+   * Used only for copies, so that an older image fails instead of ignoring the {@link CopyOrder}.
+   */
   private static final int VERSION_WITH_COPY = 3;
 
   private static final int BYTES_MAX = 64 * 1024 * 1024;
@@ -42,7 +45,10 @@ public record ContainerOrder(
     connection = Bounds.copy(connection);
   }
 
-  /** Compressed, since a program may be longer than what Kubernetes stores in one object. */
+  /**
+   * Encodes and compresses the request, because a SQL program may exceed the size limit of a
+   * Kubernetes object.
+   */
   public byte[] toBytes() {
     int version =
         connection.containsKey(CopyOrder.SETTING)
@@ -60,9 +66,9 @@ public record ContainerOrder(
   }
 
   /**
-   * Reads what {@link #toBytes} wrote.
+   * Decodes the output of {@link #toBytes}.
    *
-   * @throws MalformedException if the bytes are no order, or one of another version
+   * @throws MalformedException if the bytes are invalid or have an unsupported version
    */
   public static ContainerOrder fromBytes(byte[] bytes) {
     ByteReader packed = new ByteReader(bytes);
@@ -81,7 +87,7 @@ public record ContainerOrder(
         version == VERSION ? RetryPolicy.NONE : RetryPolicy.read(in));
   }
 
-  /** Without the passwords. */
+  /** Omits the connection settings, which contain passwords. */
   @Override
   public String toString() {
     return "the order of a SQL program";

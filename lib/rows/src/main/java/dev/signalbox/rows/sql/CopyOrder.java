@@ -8,11 +8,11 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * Tells the SQL process to copy a result. It travels among the connection's settings, because it
- * has a password.
+ * A request to the SQL process to copy a result into a table. It is passed as one of the connection
+ * settings, because it contains a password.
  *
- * @param id the same for all attempts that must append only once
- * @param target the settings that open the table's data source
+ * @param id shared by all attempts that together must append the rows only once
+ * @param target the connection settings of the target table's data source
  */
 public record CopyOrder(CopySpec spec, String id, Map<String, String> target) {
   public static final String SETTING = "SIGNALBOX_SQL_COPY";
@@ -33,7 +33,7 @@ public record CopyOrder(CopySpec spec, String id, Map<String, String> target) {
     return new CopyOrder(CopySpec.read(in), in.string(), in.map());
   }
 
-  /** Without the password. */
+  /** Omits the target's settings, which contain a password. */
   @Override
   public String toString() {
     return "the copy " + id;

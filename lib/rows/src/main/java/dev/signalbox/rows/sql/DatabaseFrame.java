@@ -15,18 +15,18 @@ import java.util.Optional;
  */
 @SuppressWarnings("EnumOrdinal") // The order of the constants is the protocol.
 public enum DatabaseFrame {
-  /** The next piece of the database. */
+  /** The next chunk of the database file. */
   FILE,
-  /** The next piece of its write-ahead log. */
+  /** The next chunk of the database's write-ahead log. */
   LOG,
   /** Sent every second while SQL programs hold the database. */
   WAITING,
-  /** Only a sender that has succeeded sends this. Its data is text for people. */
+  /** The last frame, sent only on success. Its data is a human-readable message. */
   END;
 
   private static final int BYTES_MAX = 256 * 1024;
 
-  /** Takes frames in order. */
+  /** Receives frames in order. */
   public interface Receiver {
     void accept(DatabaseFrame kind, byte[] data) throws IOException;
   }
@@ -53,7 +53,8 @@ public enum DatabaseFrame {
   }
 
   /**
-   * Passes on the frames before {@link #END}, and returns its text; empty if the stream ends early.
+   * Forwards the frames before {@link #END} to the receiver. Returns the message of the end frame,
+   * or empty if the stream ends early.
    */
   public static Optional<String> read(InputStream from, Receiver to) throws IOException {
     var in = new DataInputStream(from);
@@ -76,7 +77,7 @@ public enum DatabaseFrame {
     }
   }
 
-  /** The name of the file to which a piece of this kind belongs. */
+  /** The name of the file to which a chunk of this kind belongs. */
   public String fileOf(String database) {
     return this == LOG ? database + ".wal" : database;
   }

@@ -19,7 +19,7 @@ public final class DialectOption {
     return option.find() ? Optional.of(option.group(2)) : Optional.empty();
   }
 
-  /** The URL as a driver gets it. */
+  /** Returns the URL without the option, which is the form to pass to a driver. */
   public static String remove(String url) {
     return OPTION.matcher(url).replaceAll(option -> option.group(3) == null ? "" : "$1");
   }

@@ -6,25 +6,34 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * How frames travel in the log of a container, which is made for lines of text. All other lines
- * there are for people.
+ * A chunk of output frames, encoded as one line of a container's log, which supports only lines of
+ * text. All other lines in that log are human-readable output.
  *
- * @param offset how many bytes of frames came before: a reader notices what is missing
- * @param bytes the next ones, cut anywhere
+ * @param offset the number of frame bytes before this chunk, so that a reader can detect gaps
+ * @param bytes the chunk, which need not start or end at a frame boundary
  */
 public record FrameLine(Kind kind, long offset, byte[] bytes) {
-  /** Keeps a line below the 16 KiB at which runtimes cut it, and may put another in between. */
+  /**
+   * The maximum chunk size. It keeps an encoded line below 16 KiB, where container runtimes split a
+   * line and may interleave another one.
+   */
   public static final int BYTES_MAX = 9 * 1024;
 
-  /** The variable that says how many bytes the log may have, where it must not be rotated. */
+  /**
+   * The environment variable that limits the size of the log in bytes. It is set where the log must
+   * not be rotated.
+   */
   public static final String LOG_BYTES_VARIABLE = "SIGNALBOX_SQL_LOG_BYTES";
 
-  /** The file with the lines beyond that. The child ends when its reader has removed it. */
+  /**
+   * The file for the lines that exceed the log's limit. The child process exits once the reader has
+   * deleted this file.
+   */
   public static final String SPOOL_FILE = "/tmp/signalbox-rows";
 
   private static final String PREFIX = "#signalbox ";
 
-  /** What a line says. */
+  /** The type of a line. */
   public enum Kind {
     DATA,
     /** The next lines are in {@link #SPOOL_FILE}. */
@@ -32,13 +41,13 @@ public record FrameLine(Kind kind, long offset, byte[] bytes) {
     END
   }
 
-  /** With its line feed. */
+  /** Returns the line, including its line feed. */
   public byte[] encode() {
     String data = Base64.getEncoder().encodeToString(bytes);
     return (PREFIX + kind + " " + offset + " " + data + "\n").getBytes(US_ASCII);
   }
 
-  /** Empty if it is any other line. */
+  /** Parses a log line. Returns empty if it is not a valid frame line. */
   public static Optional<FrameLine> decode(byte[] line) {
     String text = new String(line, US_ASCII);
     String[] parts = text.split(" ", 4);

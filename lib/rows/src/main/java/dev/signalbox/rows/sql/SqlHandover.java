@@ -7,18 +7,19 @@ import dev.signalbox.core.job.Bounds;
 import java.util.Map;
 
 /**
- * How a SQL child is told to run one program: what it reads from its stdin, as often as it has
- * programs to run. No disk, no argument list and no environment sees it, so secrets may be in it.
+ * The message that asks a SQL child process to run one program. The child reads one from stdin for
+ * each program. It may contain secrets, because it never appears on disk, in an argument list or in
+ * the environment.
  *
- * @param orderFile where its {@link SqlOrder} is
- * @param workdir where the program works: what relative paths in it are relative to
- * @param connection how the data source is opened, by names that the child knows
- * @param last no other will follow: the child ends with the program's exit code
- * @param input what follows are the {@link SqlMessage messages} that are the program's input
+ * @param orderFile the path of the file with the program's {@link SqlOrder}
+ * @param workdir the working directory, against which the program's relative paths are resolved
+ * @param connection the settings that open the data source, under keys that the child recognizes
+ * @param last whether this is the last program; the child then exits with the program's exit code
+ * @param input whether the program's input follows, as {@link SqlMessage messages}
  */
 public record SqlHandover(
     String orderFile, String workdir, Map<String, String> connection, boolean last, boolean input) {
-  /** The length of what follows is in the first bytes, most significant first. */
+  /** The size of the big-endian length prefix, whose value excludes the prefix itself. */
   public static final int LENGTH_BYTES = 4;
 
   public SqlHandover {
@@ -33,9 +34,9 @@ public record SqlHandover(
   }
 
   /**
-   * Reads what {@link #toBytes} wrote after the length.
+   * Decodes the output of {@link #toBytes}, without its length prefix.
    *
-   * @throws MalformedException if the bytes are no handover
+   * @throws MalformedException if the bytes are not a valid handover
    */
   public static SqlHandover fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

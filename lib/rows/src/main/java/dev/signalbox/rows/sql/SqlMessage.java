@@ -6,25 +6,25 @@ import dev.signalbox.core.codec.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the input of a SQL program consists of, one after the other.
+ * One message in the input stream of a SQL program.
  *
- * @param kind what to do
+ * @param kind the requested action
  * @param text the statement; empty if there is none
  */
 public record SqlMessage(Kind kind, String text) {
-  /** Without the four bytes of the length, which come first, most significant first. */
+  /** The maximum size of a message, excluding its four-byte big-endian length prefix. */
   public static final int BYTES_MAX = 4 * 1024 * 1024;
 
-  /** Ends the statements before it that have not ended yet, and nothing else. */
+  /** Cancels the earlier statements that have not finished. It has no other effect. */
   public static final SqlMessage CANCEL = new SqlMessage(Kind.CANCEL, "");
 
-  /** A byte before the text; ordinals are what travels. */
+  /** The message type. Its ordinal is sent as one byte before the text. */
   public enum Kind {
     STATEMENT,
     CANCEL
   }
 
-  /** Runs a statement on the program's connection. */
+  /** Creates a message that runs a statement on the program's connection. */
   public static SqlMessage statement(String text) {
     return new SqlMessage(Kind.STATEMENT, text);
   }
@@ -36,9 +36,9 @@ public record SqlMessage(Kind kind, String text) {
   }
 
   /**
-   * Reads what {@link #toBytes} wrote after the length.
+   * Decodes the output of {@link #toBytes}, without its length prefix.
    *
-   * @throws MalformedException if the bytes are no message
+   * @throws MalformedException if the bytes are not a valid message
    */
   public static SqlMessage fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

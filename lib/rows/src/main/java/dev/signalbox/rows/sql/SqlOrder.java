@@ -9,15 +9,15 @@ import dev.signalbox.core.job.RetryPolicy;
 import java.util.Map;
 
 /**
- * What the SQL executor tells the child process that runs one program; it travels in a file, so
- * that neither the program nor a secret in the data source shows up in an argument list.
+ * The SQL executor's request to the child process that runs one program. It is passed in a file, so
+ * that neither the program nor a secret in the data source appears in an argument list.
  *
  * @param sql the statements as the user wrote them, and where and how to run them
  * @param params the run's parameters, which the program reads as variables
- * @param defaultDatabasePath where the file of the {@code default} data source lies
- * @param valuesFile for what the program hands on to later tasks
+ * @param defaultDatabasePath the path of the {@code default} data source's file
+ * @param valuesFile the file to which the program writes its task outputs for later tasks
  * @param statementRetry how the child retries a failed read-only statement
- * @param programFile has the statements instead of {@code sql}, if it is not empty
+ * @param programFile if not empty, the file that holds the statements in place of {@code sql}
  */
 public record SqlOrder(
     Action.Sql sql,
@@ -37,7 +37,7 @@ public record SqlOrder(
     params = Bounds.copy(params);
   }
 
-  /** With the statements in the order itself. */
+  /** Creates an order that contains its statements and has no program file. */
   public SqlOrder(
       Action.Sql sql,
       Map<String, String> params,
@@ -47,13 +47,13 @@ public record SqlOrder(
     this(sql, params, defaultDatabasePath, valuesFile, statementRetry, "");
   }
 
-  /** With the statements that were read from its file. */
+  /** Returns a copy that contains the statements that were read from the program file. */
   public SqlOrder withProgram(String text) {
     Action.Sql read = new Action.Sql(text, sql.datasource(), sql.setup());
     return new SqlOrder(read, params, defaultDatabasePath, valuesFile, statementRetry);
   }
 
-  /** With another data source. */
+  /** Returns a copy with another data source. */
   public SqlOrder on(String datasource) {
     return new SqlOrder(
         sql.withDatasource(datasource),
@@ -71,7 +71,7 @@ public record SqlOrder(
             : statementRetry.count() > 0 ? VERSION_WITH_RETRY : VERSION;
     ByteWriter out = new ByteWriter(sql.text().length() + 256);
     out.u8(version).string(sql.datasource()).string(sql.text());
-    // A child that was started by the version before reads up to here, and leaves the rest.
+    // A child process from the previous release reads up to here and ignores the rest.
     out.string(sql.setup()).map(params).string(defaultDatabasePath).string(valuesFile);
     if (version >= VERSION_WITH_RETRY) {
       statementRetry.write(out);
@@ -83,9 +83,9 @@ public record SqlOrder(
   }
 
   /**
-   * Reads what {@link #toBytes} wrote.
+   * Decodes the output of {@link #toBytes}.
    *
-   * @throws MalformedException if the bytes are no order, or one of another version
+   * @throws MalformedException if the bytes are invalid or have an unsupported version
    */
   public static SqlOrder fromBytes(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);

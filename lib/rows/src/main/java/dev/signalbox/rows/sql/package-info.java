@@ -1,3 +1,6 @@
-/** What a SQL child is told, and what it answers. Owns these messages; knows no database. */
+/**
+ * The messages to and from a SQL child process, and their encoding. Must not know any database or
+ * driver.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.signalbox.rows.sql;
