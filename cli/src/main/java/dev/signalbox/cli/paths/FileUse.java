@@ -1,7 +1,6 @@
 package dev.signalbox.cli.paths;
 
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.TaskTexts;
 import dev.signalbox.sql.split.Dialect;
@@ -36,10 +35,10 @@ public record FileUse(Set<String> reads, Set<String> writes, Set<String> databas
 
   public static FileUse of(TaskSpec task) {
     FileUse use = new FileUse(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
-    if (task.action() instanceof Action.Sql sql) {
-      use.addSql(SqlToken.of(sql.setup() + ";\n" + sql.text(), Dialect.DUCKDB));
-      if (task.get(TaskOption.COPY).loads()) {
-        use.reads.add(plain(task.get(TaskOption.COPY).load()));
+    if (task.action() instanceof Action.Database database) {
+      use.addSql(SqlToken.of(database.sql().setup() + ";\n" + database.sql().text(), Dialect.DUCKDB));
+      if (database.loadsFile()) {
+        use.reads.add(plain(database.target().load()));
       }
     } else {
       TaskTexts.of(task).forEach(use::addWords);

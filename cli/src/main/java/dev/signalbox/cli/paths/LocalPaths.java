@@ -151,7 +151,7 @@ public final class LocalPaths {
             task.container().mounts().stream().map(mount -> mount.split(":", 2)[0]))
         .filter(path -> path.startsWith("/"))
         .forEach(path -> checkAbsolute(task, path));
-    if (task.action() instanceof Action.Sql && task.workdir().isEmpty()) {
+    if (task.action() instanceof Action.Database && task.workdir().isEmpty()) {
       Stream.concat(
               Datasource.all(task)
                   .filter(Datasource::isFile)

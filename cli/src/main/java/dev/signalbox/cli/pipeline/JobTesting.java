@@ -10,7 +10,7 @@ import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
@@ -398,7 +398,7 @@ public final class JobTesting {
         run.spec().tasks().stream()
             .anyMatch(
                 each ->
-                    each.action() instanceof Action.SubJob job
+                    each.action() instanceof Action.NestedJob job
                         && !job.begun()
                         && task.startsWith(each.name() + "."));
     if (run.spec().indexOf(task) < 0 && !unknown) {
@@ -426,8 +426,8 @@ public final class JobTesting {
         };
     Submission run = new Submission(job.spec(), params, 0, 0, cause, "", Origin.ofVersion(1));
     return switch (test.kind()) {
-      case "event" -> RunFacts.startedByEvent(run);
-      case "webhook" -> RunFacts.startedByWebhook(run);
+      case "event" -> RunMetadata.startedByEvent(run);
+      case "webhook" -> RunMetadata.startedByWebhook(run);
       default -> run;
     };
   }

@@ -30,7 +30,7 @@ public record ObservedRun(
     for (int task = 0; task < run.tasks().size(); task++) {
       String name = run.taskSpec(task).name();
       tasks.put(name, run.task(task).state().name());
-      run.task(task).last().ifPresent(attempt -> values.put(name, attempt.values()));
+      run.task(task).last().ifPresent(attempt -> values.put(name, attempt.values().texts()));
     }
     return new ObservedRun(run.state().name(), tasks, order, values, () -> RunAssets.of(run))
         .withLoops(run.spec());

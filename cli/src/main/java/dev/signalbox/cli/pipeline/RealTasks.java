@@ -81,15 +81,15 @@ final class RealTasks {
       names.addAll(lineage);
       List<String> stubs = lineage.stream().flatMap(each -> stubs(each, true)).toList();
       // Otherwise any misspelled task of a nested job would pass for an item with a dot.
-      boolean nested = task.action() instanceof Action.SubJob;
+      boolean nested = task.action() instanceof Action.JobCall;
       lineage.stream()
           .flatMap(each -> stubs(each, !nested && each.equals(name)))
           .forEach(matched::add);
-      if (task.action() instanceof Action.SubJob call) {
+      if (task.action() instanceof Action.JobCall call) {
         JobSpec other = jobs.get(call.name());
         if (other != null && task.startsRun()) {
           visitStarted(name, other, !stubs.isEmpty());
-        } else if (other != null && depth < Action.SubJob.DEPTH_MAX) {
+        } else if (other != null && depth < Action.NestedJob.DEPTH_MAX) {
           visit(other, name + ".", lineage, depth + 1);
         }
       } else if (lineage.stream().noneMatch(given::containsKey)) {

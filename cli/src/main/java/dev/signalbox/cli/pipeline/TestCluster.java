@@ -5,7 +5,6 @@ import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.alert.Outbox;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DatasetRequest;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.PoolUse;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.Labels;
@@ -133,6 +132,7 @@ final class TestCluster {
     apply(new Command.RegisterWorker(WORKER, PLENTY, labels(jobs)));
     List<JobChange> changes =
         jobs.stream().map(job -> new JobChange(job.spec().name(), 0, job)).toList();
+    jobs.stream().flatMap(job -> ScheduleTimes.zoneRules(job.schedule()).stream()).distinct().forEach(zone -> apply(new Command.SetTimeZone(zone)));
     require(new Command.ChangeJobs(changes, "test"));
   }
 
@@ -206,7 +206,7 @@ final class TestCluster {
       Map<String, String> values = new TreeMap<>(run.taskSpec(task).get(TaskOption.STATE));
       if (!values.isEmpty() && !run.taskSpec(task).standsForOthers()) {
         StateKey key = StateKey.of(run, task);
-        values.replaceAll(state.taskStates().values(key)::getOrDefault);
+        values.replaceAll(state.taskStates().values(key).texts()::getOrDefault);
         all.put(key.task(), values);
       }
     }
@@ -376,7 +376,7 @@ final class TestCluster {
                 run.id(),
                 key.task(),
                 result == AttemptState.SUCCEEDED,
-                ValueType.visible(end.values()),
+                end.values(),
                 "test",
                 "")
             : new Command.ReportEnded(key, end.outcome(), 0, 0);

@@ -1,6 +1,6 @@
 package dev.signalbox.cli.pipeline;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
@@ -73,7 +73,7 @@ public record TestEnvironment(
     String name = datasource;
     for (Map.Entry<String, String> variable : variables.entrySet()) {
       String local = variable.getKey().substring(variable.getKey().indexOf('/') + 1);
-      name = name.replace("${" + Parameters.variable(local) + "}", variable.getValue());
+      name = name.replace("${" + ValueNames.variable(local) + "}", variable.getValue());
     }
     return Optional.of(name)
         .filter(each -> Bounds.isName(each) && !each.equals(Datasource.DEFAULT));

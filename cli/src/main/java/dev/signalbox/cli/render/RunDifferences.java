@@ -1,5 +1,6 @@
 package dev.signalbox.cli.render;
 
+import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
@@ -15,7 +16,6 @@ import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.ProtoJson;
 import dev.signalbox.cli.text.Times;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.jobfile.JobWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,7 +151,7 @@ public final class RunDifferences {
     sorted(run.getParamsMap())
         .forEach(
             (name, value) ->
-                facts.put(Parameters.isVariable(name) ? name : "params." + name, value));
+                facts.put(ValueNames.isVariable(name) ? name : "params." + name, value));
     run.getTasksList().forEach(task -> outcome(facts, task, times));
     spec(facts, run.getSpec());
     facts.values().removeIf(String::isEmpty);

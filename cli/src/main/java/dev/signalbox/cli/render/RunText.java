@@ -1,5 +1,6 @@
 package dev.signalbox.cli.render;
 
+import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.Timestamp;
 import dev.signalbox.api.v1.Attempt;
 import dev.signalbox.api.v1.Run;
@@ -11,7 +12,6 @@ import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Table;
 import dev.signalbox.cli.text.Table.Cell;
 import dev.signalbox.cli.text.Times;
-import dev.signalbox.core.expression.Parameters;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +71,7 @@ public final class RunText {
   }
 
   private static String param(String name) {
-    return Parameters.isVariable(name) ? name : "param " + name;
+    return ValueNames.isVariable(name) ? name : "param " + name;
   }
 
   /** The tasks as a tree. */

@@ -1,5 +1,7 @@
 package dev.signalbox.cli.source;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.cli.session.NamespaceOption;
 import dev.signalbox.cli.session.ProcessContext;
@@ -8,7 +10,6 @@ import dev.signalbox.cli.terminal.CliException;
 import dev.signalbox.cli.text.Durations;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -18,7 +19,6 @@ import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobFile.Result.Good;
@@ -124,7 +124,7 @@ public final class JobSource {
     override(good.spec().name(), request);
     // The server adds a schedule's parameters, so only it can check a job that needs them.
     if (good.schedule().isNone()
-        || Parameters.required(good.spec()).stream().noneMatch(Parameters.OF_SCHEDULE::contains)) {
+        || JobParameters.required(good.spec()).stream().noneMatch(ValueNames.OF_SCHEDULE::contains)) {
       check(good.spec(), request);
     }
     upload.warn(good.spec(), assets, file.shownName());
@@ -143,12 +143,12 @@ public final class JobSource {
     String given = options.datasource;
     String datasource = given == null || given.isEmpty() ? Datasource.DEFAULT : given;
     Optional<String> large = file.largeSqlFile();
-    Action sql =
+    Action.Sql sql =
         new Action.Sql(
             large.isPresent() ? "" : file.text(), datasource, "", options.parallel != null, false);
     TaskSpec task =
         TaskSpec.of(file.name(), sql).withFiles(FileSpec.NONE.withSqlFile(large.orElse("")));
-    single(task.with(TaskOption.COPY, copy(datasource)), Path.of(file.directory()), request);
+    single(task.withAction(sql.into(copy(datasource))), Path.of(file.directory()), request);
   }
 
   private CopySpec copy(String datasource) {
@@ -177,7 +177,7 @@ public final class JobSource {
   }
 
   private static void check(JobSpec job, RunRequest.Builder request) {
-    Parameters.problem(job, new TreeMap<>(request.getParamsMap()))
+    JobParameters.problem(job, new TreeMap<>(request.getParamsMap()))
         .ifPresent(
             problem -> {
               throw CliException.usage(ErrorCode.CLI_INVALID_PARAMETER, problem);

@@ -12,7 +12,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile;
 import dev.signalbox.jobfile.JobWriter;
@@ -59,7 +58,7 @@ public final class SingleTask {
    */
   public void addTo(RunRequest.Builder request, List<String> named) {
     List<String> assets = new ArrayList<>(named);
-    if (!destination.seesFiles() && task.action() instanceof Action.Sql) {
+    if (!destination.seesFiles() && task.action() instanceof Action.Database) {
       List<String> read = LocalPaths.readBy(task, directory);
       announce(read);
       if (!task.files().sqlFile().isEmpty() && named.size() == 1) {
@@ -72,7 +71,7 @@ public final class SingleTask {
     boolean plain =
         assets.isEmpty()
             && task.files().isNone()
-            && task.get(TaskOption.COPY).isNone()
+            && !(task.action() instanceof Action.Database database && !database.target().isNone())
             && task.container().isNone();
     if (plain && (task.input() || destination.worker().isEmpty())) {
       upload.warn(JobSpec.of(job, task), new AssetFiles(directory), "");

@@ -33,7 +33,7 @@ public final class Bindings {
       }
       int parent = task.parent().isEmpty() ? -1 : job.indexOf(task.parent());
       TaskSpec bound =
-          (parent >= 0 && job.tasks().get(parent).action() instanceof Action.SubJob nested)
+          (parent >= 0 && job.tasks().get(parent).action() instanceof Action.NestedJob nested)
               ? bind(task, nested.name(), nested.params(), values)
               : bind(task, job.name(), params, values);
       if (!bound.equals(task)) {

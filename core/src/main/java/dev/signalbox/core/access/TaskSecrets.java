@@ -1,8 +1,9 @@
 package dev.signalbox.core.access;
 
+import dev.signalbox.core.expression.SecretReferences;
+import dev.signalbox.core.run.TaskDatasets;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
@@ -88,7 +89,7 @@ public record TaskSecrets(
   public static Optional<TaskSpec> programOf(Run run, int index) {
     TaskSpec task = run.taskSpec(index);
     String name = task.env().get(RunStage.SOURCE_TASK_VARIABLE);
-    if (name == null || task.container().isNone() || task.action() instanceof Action.Sql) {
+    if (name == null || task.container().isNone() || task.action() instanceof Action.Database) {
       return Optional.empty();
     }
     return Optional.of(run.spec().indexOf(task.sibling(name)))
@@ -96,11 +97,11 @@ public record TaskSecrets(
         .map(run::taskSpec)
         .filter(
             program ->
-                program.parent().equals(task.parent()) && program.action() instanceof Action.Sql);
+                program.parent().equals(task.parent()) && program.action() instanceof Action.Database);
   }
 
   private static Set<String> names(TaskSpec task, SourceLogin source, SourceLogin target) {
-    Set<String> names = Parameters.secrets(task);
+    Set<String> names = SecretReferences.names(task);
     if (!source.password().isEmpty()) {
       names.add(source.password());
     }
@@ -128,7 +129,7 @@ public record TaskSecrets(
   static List<String> fullNames(Run run, int task, SharedValues all) {
     TaskSpec spec = run.taskSpec(task);
     return names(spec, sourceOf(run, task, all), targetOf(run, task, all)).stream()
-        .map(name -> FullName.in(FullName.namespace(jobOf(run, spec)), name))
+        .map(name -> FullName.in(namespaceOf(run, task), name))
         .toList();
   }
 
@@ -140,21 +141,12 @@ public record TaskSecrets(
 
   /** The namespace whose secrets and policy apply to a task. */
   public static String namespaceOf(Run run, int task) {
-    return FullName.namespace(jobOf(run, run.taskSpec(task)));
-  }
-
-  /** A task of a job within another one has what that job's namespace has. */
-  private static String jobOf(Run run, TaskSpec task) {
-    boolean within = !task.parent().isEmpty();
-    return within
-            && run.taskSpec(run.spec().indexOf(task.parent())).action() instanceof Action.SubJob job
-        ? job.name()
-        : run.spec().name();
+    return FullName.namespace(TaskDatasets.job(run, task));
   }
 
   /** Why a task cannot start with these; empty if it can. */
   public Optional<String> problem(TaskSpec task) {
-    for (String name : Parameters.secrets(task)) {
+    for (String name : SecretReferences.names(task)) {
       if (!values.containsKey(name)) {
         return Optional.of(missing(namespace, name));
       }
@@ -177,7 +169,7 @@ public record TaskSecrets(
 
   /** What the task finds in files, by the variables that name these. */
   public Map<String, String> files(TaskSpec task) {
-    Map<String, String> files = new TreeMap<>(Parameters.secretFiles(task));
+    Map<String, String> files = new TreeMap<>(SecretReferences.files(task));
     files.replaceAll((variable, name) -> Objects.requireNonNull(values.get(name)));
     return files;
   }

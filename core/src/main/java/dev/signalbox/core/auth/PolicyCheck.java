@@ -5,7 +5,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.core.token.SecretSeal;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
 /** Checks namespace policies, and tasks against them. Workers check what depends on a machine. */
 public final class PolicyCheck {
   public static final String PROCESS = "process";
-  public static final List<String> DEFAULT_ENGINES = List.of(PROCESS, "sql", Action.WaitFor.KIND);
+  public static final List<String> DEFAULT_ENGINES = List.of(PROCESS, "sql", Action.Wait.KIND);
 
   public static final List<String> ENGINES =
       Stream.concat(DEFAULT_ENGINES.stream(), Engines.ALL.stream()).toList();
@@ -103,7 +102,7 @@ public final class PolicyCheck {
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source, List<String> target) {
     // A task that loads a file runs none of the user's SQL.
-    return problem(policy, task, task.get(TaskOption.COPY).loads() ? List.of() : source)
+    return problem(policy, task, task.action() instanceof Action.Copy copy && copy.loadsFile() ? List.of() : source)
         .or(() -> problem(policy, task, target));
   }
 
@@ -111,7 +110,7 @@ public final class PolicyCheck {
   public static Optional<String> problem(
       NamespacePolicy policy, TaskSpec task, List<String> source) {
 
-    if (policy.isUnrestricted() || task.action() instanceof Action.SubJob) {
+    if (policy.isUnrestricted() || task.action() instanceof Action.JobCall) {
       return Optional.empty();
     }
     if (policy.user().isEmpty()) {

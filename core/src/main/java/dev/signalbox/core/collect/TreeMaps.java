@@ -1,5 +1,6 @@
 package dev.signalbox.core.collect;
 
+import java.util.function.UnaryOperator;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Comparator;
@@ -80,5 +81,12 @@ public final class TreeMaps {
     public SortedMap<K, V> tailMap(K from) {
       return new TreeMap<>(this).tailMap(from);
     }
+  }
+
+  /** A copy with each value changed, in the order of the keys. */
+  public static <V> Map<String, V> mapValues(Map<String, V> map, UnaryOperator<V> change) {
+    Map<String, V> changed = new TreeMap<>(map);
+    changed.replaceAll((_, value) -> change.apply(value));
+    return changed;
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.dataset;
 
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.DatasetCondition;
 import java.util.ArrayList;
@@ -21,14 +22,6 @@ import org.jspecify.annotations.Nullable;
 public record Match(@Nullable DataWindow window, List<String> required, List<String> missing) {
   /** Leaves room below the limit of one value. */
   private static final int JSON_BYTES_MAX = Bounds.VALUE_BYTES_MAX - 4_096;
-
-  /**
-   * What a run sees of its updates.
-   *
-   * @param json an array of the latest ones, oldest first
-   * @param omitted how many others were merged into the run
-   */
-  public record Updates(String json, long omitted, List<String> causes) {}
 
   /**
    * The run for each pending entry, computed lazily. Several entries can ask for the same window.
@@ -85,7 +78,7 @@ public record Match(@Nullable DataWindow window, List<String> required, List<Str
             && (required.contains(pending.dataset()) || other.includes(window)));
   }
 
-  public Updates updates(Inbox inbox) {
+  public RunDetails.Updates updates(Inbox inbox) {
     List<Pending> consumed = inbox.pending().stream().filter(this::consumes).toList();
     List<DatasetUpdate> updates =
         consumed.stream()
@@ -102,7 +95,7 @@ public record Match(@Nullable DataWindow window, List<String> required, List<Str
       }
       items.add(item);
     }
-    return new Updates(
+    return new RunDetails.Updates(
         "[" + String.join(",", items.reversed()) + "]",
         consumed.stream().mapToLong(Pending::count).sum() - items.size(),
         Stream.concat(

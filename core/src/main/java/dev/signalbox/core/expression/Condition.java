@@ -1,279 +1,174 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.expression.ConditionParser.Token;
-import dev.signalbox.core.job.Parameter;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.ArrayList;
+import dev.signalbox.core.level.Feature;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
-import java.util.TreeSet;
-
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.text.Quoting;
+import java.util.stream.Stream;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 /**
- * What must hold for a task to start, such as {@code tasks.extract.rows > 0 && params.mode ==
- * "full"}. {@link Operand} has the rules of comparison.
+ * A parsed condition, such as {@code tasks.extract.rows > 0 && params.mode == "full"}. {@link
+ * Resolver#holds} evaluates one, and {@link Comparison} has the rules for its operands.
  */
 public sealed interface Condition {
-  /** The longest text of one. */
   int BYTES_MAX = 4 * 1024;
 
-  /** It cannot be read, or it cannot be said whether it holds; the message is for users. */
-  final class ConditionException extends Exception {
-    private static final long serialVersionUID = 1;
+  /** A text, number or boolean as it was written. */
+  record Literal(TypedValue value) implements Condition {}
 
-    ConditionException(String message) {
-      super(message);
+  record Reference(Expression expression) implements Condition {}
+
+  record Not(Condition inner) implements Condition {}
+
+  /** A comparison, {@code &&} or {@code ||}. */
+  record Binary(Operator operator, Condition left, Condition right) implements Condition {}
+
+  /** Longer signs come before the shorter ones that they start with. */
+  enum Operator {
+    AND("&&"),
+    OR("||"),
+    EQUAL("=="),
+    UNEQUAL("!="),
+    AT_MOST("<="),
+    AT_LEAST(">="),
+    LESS("<"),
+    MORE(">");
+
+    final String sign;
+
+    Operator(String sign) {
+      this.sign = sign;
     }
 
-    @Override
-    public String getMessage() {
-      return String.valueOf(super.getMessage());
+    public boolean compares() {
+      return this != AND && this != OR;
+    }
+
+    public boolean isEquality() {
+      return this == EQUAL || this == UNEQUAL;
     }
   }
 
-  /**
-   * What comes out of it.
-   *
-   * @param names gives the value of a name that it refers to
-   */
-  String value(Names names) throws ConditionException;
-
-  /** The type of its value. */
-  default ValueType type(Names names) throws ConditionException {
-    return ValueType.BOOLEAN;
-  }
-
-  /**
-   * Where the values of names come from.
-   *
-   * @param values as {@link Parameters} has them
-   * @param declared the parameters that have a type
-   * @param typed false for the rules before {@link dev.signalbox.core.level.Feature#EXACT_VALUES}
-   */
-  record Names(Map<String, String> values, List<Parameter> declared, boolean typed) {
-    public static Names of(Map<String, String> values) {
-      return new Names(values, List.of(), true);
-    }
-
-    /** The value of a name as it was written, for example {@code params.day}. */
-    String value(String name) throws ConditionException {
-      String key = Parameters.key(name);
-      String value = values.get(key);
-      if (value == null) {
-        throw new ConditionException(Parameters.missing(key));
-      }
-      return value;
-    }
-
-    ValueType type(String name) {
-      String key = Parameters.key(name);
-      return declared.stream()
-          .filter(parameter -> parameter.name().equals(key))
-          .map(parameter -> ValueType.of(parameter.type()))
-          .findFirst()
-          .orElseGet(() -> ValueType.of(values, key));
-    }
+  /** Reads a condition. With {@code expressions}, it may have fields, defaults and filters. */
+  static Condition parse(String text, boolean expressions) throws ExpressionException {
+    return new ConditionParser(text, expressions).condition();
   }
 
   /** Why the text is not a valid condition. An empty text means no condition, and is valid. */
-  static Optional<String> problem(String text) {
-    return problem(text, false);
-  }
-
-  /** The same, where the operands may be expressions. */
   static Optional<String> problem(String text, boolean expressions) {
     try {
       if (!text.isEmpty()) {
-        new ConditionParser(text, expressions ? List.of() : null).condition();
+        parse(text, expressions);
       }
       return Optional.empty();
-    } catch (ConditionException e) {
-      return Optional.ofNullable(e.getMessage());
+    } catch (ExpressionException e) {
+      return Optional.of(e.getMessage());
     }
   }
 
-  /** Reads a condition. */
-  static Condition parse(String text) throws ConditionException {
-    return new ConditionParser(text, null).condition();
-  }
-
-  /** Reads a condition whose operands may be {@link Expression}s that read these tasks. */
-  static Condition parse(String text, List<String> sources) throws ConditionException {
-    return new ConditionParser(text, sources).condition();
-  }
-
-  /** Reads a condition of a task. */
-  static Condition parse(String text, TaskSpec task) throws ConditionException {
-    return task.get(TaskOption.EXPRESSIONS) ? parse(text, task.get(TaskOption.READS)) : parse(text);
-  }
-
-  /** The operands that are not literals. Empty for a text that is not a valid condition. */
-  static List<Expression> expressions(String text) {
+  /** All parts of a condition from left to right, with itself. Empty if the text is not valid. */
+  static List<Condition> parts(String text, boolean expressions) {
+    List<Condition> parts = new ArrayList<>();
     try {
-      return text.isEmpty() ? List.of() : new ConditionParser(text, List.of()).expressions();
-    } catch (ConditionException e) {
+      if (!text.isEmpty()) {
+        collect(parse(text, expressions), parts);
+      }
+      return parts;
+    } catch (ExpressionException e) {
       return List.of();
     }
   }
 
-  /** Whether it holds. */
-  default boolean holds(Names names) throws ConditionException {
-    String value = value(names);
-    Optional<Boolean> truth =
-        names.typed() || value.equals("true") || value.equals("false")
-            ? Operand.truth(value)
-            : Optional.empty();
-    return truth.orElseThrow(
-        () -> new ConditionException(Quoting.quote(value) + " is neither true nor false"));
+  private static void collect(Condition part, List<Condition> parts) {
+    parts.add(part);
+    if (part instanceof Not(Condition inner)) {
+      collect(inner, parts);
+    } else if (part instanceof Binary binary) {
+      collect(binary.left(), parts);
+      collect(binary.right(), parts);
+    }
+  }
+
+  /** The operands that are not literals. Empty if the text is not valid. */
+  static List<Expression> references(String text, boolean expressions) {
+    return parts(text, expressions).stream()
+        .flatMap(part -> Stream.ofNullable(part instanceof Reference(Expression own) ? own : null))
+        .toList();
+  }
+
+  /** Whether {@code ==} holds for two values. */
+  static boolean areEqual(TypedValue left, TypedValue right) {
+    return new Comparison(left, right, FeatureLevel.CURRENT).areEqual();
+  }
+
+  default boolean holds(Resolver names) throws ExpressionException {
+    String text = value(names).text();
+    boolean readable = names.scope().level().has(Feature.EXACT_VALUES) || text.equals("true") || text.equals("false");
+    return Comparison.truth(text)
+        .filter(_ -> readable)
+        .orElseThrow(() -> new ExpressionException(Quoting.quote(text) + " is neither true nor false"));
   }
 
   /** Like {@link #holds}, but a comparison or a test of a name without a value is false. */
-  default boolean holdsIfPresent(Names names) throws ConditionException {
+  default boolean holdsIfPresent(Resolver names) throws ExpressionException {
     return switch (this) {
-      case Not not -> !not.inner().holdsIfPresent(names);
-      case Pair pair when pair.between() == Token.AND ->
-          pair.left().holdsIfPresent(names) && pair.right().holdsIfPresent(names);
-      case Pair pair when pair.between() == Token.OR ->
-          pair.left().holdsIfPresent(names) || pair.right().holdsIfPresent(names);
-      default ->
-          names().stream().map(Parameters::key).allMatch(names.values()::containsKey)
-              && holds(names);
+      case Not(Condition inner) -> !inner.holdsIfPresent(names);
+      case Binary both when both.operator() == Operator.AND ->
+          both.left().holdsIfPresent(names) && both.right().holdsIfPresent(names);
+      case Binary either when either.operator() == Operator.OR ->
+          either.left().holdsIfPresent(names) || either.right().holdsIfPresent(names);
+      default -> !lacksValue(names.scope().values()) && holds(names);
     };
   }
 
-  /** The names that it refers to. */
-  default Set<String> names() {
-    Set<String> names = new TreeSet<>();
-    collect(names);
-    return names;
+  /** A missing variable is an error instead, because it does not depend on the event. */
+  private boolean lacksValue(Values values) {
+    List<Condition> parts = new ArrayList<>();
+    collect(this, parts);
+    return parts.stream()
+        .anyMatch(
+            part ->
+                part instanceof Reference(Expression own)
+                    && !ValueNames.isVariable(own.path())
+                    && !values.has(ValueNames.key(own.path())));
   }
 
-  /** Adds the names that it refers to. */
-  void collect(Set<String> names);
-
-  /** A text or a number as it was written. */
-  record Literal(String text, ValueType written) implements Condition {
-    @Override
-    public ValueType type(Names names) {
-      return written;
-    }
-
-    @Override
-    public String value(Names names) {
-      return text;
-    }
-
-    @Override
-    public void collect(Set<String> names) {
-      // It refers to nothing.
-    }
+  private TypedValue value(Resolver names) throws ExpressionException {
+    return switch (this) {
+      case Literal(TypedValue value) -> value;
+      case Reference(Expression expression) -> operand(expression, names);
+      case Not(Condition inner) -> truth(!inner.holds(names));
+      case Binary(Operator operator, Condition left, Condition right) ->
+          truth(
+              switch (operator) {
+                case AND -> left.holds(names) && right.holds(names);
+                case OR -> left.holds(names) || right.holds(names);
+                default -> new Comparison(left.value(names), right.value(names), names.scope().level()).holds(operator);
+              });
+    };
   }
 
-  /** A parameter, or what is known of a task. */
-  record Reference(String name) implements Condition {
-    @Override
-    public ValueType type(Names names) {
-      return names.type(name);
-    }
-
-    @Override
-    public String value(Names names) throws ConditionException {
-      return names.value(name);
-    }
-
-    @Override
-    public void collect(Set<String> names) {
-      names.add(name);
-    }
+  private static TypedValue truth(boolean value) {
+    return new TypedValue(Boolean.toString(value), ValueType.BOOLEAN);
   }
 
-  /** An expression, with the tasks that it may read. */
-  record Computed(Expression expression, List<String> sources) implements Condition {
-    @Override
-    public ValueType type(Names names) throws ConditionException {
-      return expression.isPlain() && expression.root().equals("params")
-          ? names.type(expression.path())
-          : evaluate(names).type();
+  private static TypedValue operand(Expression expression, Resolver names) throws ExpressionException {
+    TypedValue value = names.evaluate(expression);
+    if (names.scope().isTyped()) {
+      return value;
     }
-
-    @Override
-    public String value(Names names) throws ConditionException {
-      TypedValue value = evaluate(names);
-      return value.isNull() ? "" : value.text();
-    }
-
-    private TypedValue evaluate(Names names) throws ConditionException {
-      try {
-        return expression.evaluate(names.values(), sources);
-      } catch (Parameters.UnknownParameterException e) {
-        throw new ConditionException(e.explanation());
-      }
-    }
-
-    @Override
-    public void collect(Set<String> names) {
-      if (expression.fallback() == null) {
-        names.add(expression.name(sources));
-      }
-    }
-  }
-
-  record Not(Condition inner) implements Condition {
-    @Override
-    public String value(Names names) throws ConditionException {
-      return Boolean.toString(!inner.holds(names));
-    }
-
-    @Override
-    public void collect(Set<String> names) {
-      inner.collect(names);
-    }
-  }
-
-  /** Two with something between them. */
-  record Pair(Token between, Condition left, Condition right) implements Condition {
-    @Override
-    public String value(Names names) throws ConditionException {
-      return Boolean.toString(
-          switch (between) {
-            case AND -> left.holds(names) && right.holds(names);
-            case OR -> left.holds(names) || right.holds(names);
-            default -> compared(names);
-          });
-    }
-
-    private boolean compared(Names names) throws ConditionException {
-      Operand a = new Operand(left.value(names), left.type(names));
-      Operand b = new Operand(right.value(names), right.type(names));
-      if (!names.typed()) {
-        return holdsFor(Operand.untypedOrder(a.text(), b.text()));
-      }
-      if (between == Token.EQUAL || between == Token.UNEQUAL) {
-        return a.isEqualTo(b) == (between == Token.EQUAL);
-      }
-      OptionalInt order = a.order(b);
-      return order.isPresent() && holdsFor(order.getAsInt());
-    }
-
-    private boolean holdsFor(int order) {
-      return switch (between) {
-        case EQUAL -> order == 0;
-        case UNEQUAL -> order != 0;
-        case LESS -> order < 0;
-        case AT_MOST -> order <= 0;
-        case MORE -> order > 0;
-        case AT_LEAST -> order >= 0;
-        default -> throw new IllegalStateException(between + " compares nothing");
-      };
-    }
-
-    @Override
-    public void collect(Set<String> names) {
-      left.collect(names);
-      right.collect(names);
-    }
+    // Below level 5, only conditions knew declared types, and null had two spellings.
+    return new TypedValue(
+        value.isNull() && names.hasExpressions() ? "" : value.text(),
+        names.scope()
+            .declaration(ValueNames.key(expression.path()))
+            .filter(_ -> expression.isPlain())
+            .map(Parameter.Type::basicValueType)
+            .orElse(value.type()));
   }
 }

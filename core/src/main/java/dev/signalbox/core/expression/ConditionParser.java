@@ -1,13 +1,12 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.expression.Condition.ConditionException;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.expression.Condition.Operator;
 import dev.signalbox.core.text.Quoting;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the text of a {@link Condition}: comparisons, joined by {@code && || !} and brackets. */
 final class ConditionParser {
@@ -16,55 +15,20 @@ final class ConditionParser {
 
   private static final Pattern SPACE = Pattern.compile("\\s*");
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+(\\.[0-9]+)?(?![A-Za-z0-9_.])");
-  private static final Pattern NAME =
-      Pattern.compile(
-          "("
-              + Parameters.OF_RUN
-              + "|"
-              + Parameters.OF_NAMESPACE
-              + "|"
-              + Parameters.OF_TASK
-              + ")(?![A-Za-z0-9_.-])");
+  private static final Pattern NAME = Pattern.compile("(" + Expression.PLAIN + ")(?![A-Za-z0-9_.-])");
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9_.-]+");
 
-  /** What stands between two parts; longer ones first, for some begin alike. */
-  enum Token {
-    AND("&&"),
-    OR("||"),
-    EQUAL("=="),
-    UNEQUAL("!="),
-    AT_MOST("<="),
-    AT_LEAST(">="),
-    LESS("<"),
-    MORE(">");
-
-    private final String text;
-
-    Token(String text) {
-      this.text = text;
-    }
-  }
-
   private final String text;
-
-  /** The tasks that expressions may read; null if the operands are plain references. */
-  private final @Nullable List<String> sources;
-
-  private final List<Expression> expressions = new ArrayList<>();
+  private final boolean expressions;
   private int at;
   private int depth;
 
-  ConditionParser(String text, @Nullable List<String> sources) {
+  ConditionParser(String text, boolean expressions) {
     this.text = text;
-    this.sources = sources;
+    this.expressions = expressions;
   }
 
-  List<Expression> expressions() throws ConditionException {
-    condition();
-    return expressions;
-  }
-
-  Condition condition() throws ConditionException {
+  Condition condition() throws ExpressionException {
     Condition all = either();
     if (at < text.length()) {
       throw unexpected("&&, || or a comparison such as ==");
@@ -72,43 +36,43 @@ final class ConditionParser {
     return all;
   }
 
-  private Condition either() throws ConditionException {
+  private Condition either() throws ExpressionException {
     Condition left = both();
-    while (take(Token.OR)) {
-      left = new Condition.Pair(Token.OR, left, both());
+    while (take(Operator.OR)) {
+      left = new Condition.Binary(Operator.OR, left, both());
     }
     return left;
   }
 
-  private Condition both() throws ConditionException {
+  private Condition both() throws ExpressionException {
     Condition left = comparison();
-    while (take(Token.AND)) {
-      left = new Condition.Pair(Token.AND, left, comparison());
+    while (take(Operator.AND)) {
+      left = new Condition.Binary(Operator.AND, left, comparison());
     }
     return left;
   }
 
-  private Condition comparison() throws ConditionException {
+  private Condition comparison() throws ExpressionException {
     Condition left = part();
-    for (Token token : Token.values()) {
-      if (token != Token.AND && token != Token.OR && take(token)) {
-        return new Condition.Pair(token, left, part());
+    for (Operator operator : Operator.values()) {
+      if (operator.compares() && take(operator)) {
+        return new Condition.Binary(operator, left, part());
       }
     }
     return left;
   }
 
-  private Condition part() throws ConditionException {
+  private Condition part() throws ExpressionException {
     depth++;
     if (depth > DEPTH_MAX) {
-      throw new ConditionException("nested more than " + DEPTH_MAX + " levels deep");
+      throw new ExpressionException("nested more than " + DEPTH_MAX + " levels deep");
     }
     Condition part = take("!") ? new Condition.Not(part()) : take("(") ? bracket() : value();
     depth--;
     return part;
   }
 
-  private Condition bracket() throws ConditionException {
+  private Condition bracket() throws ExpressionException {
     Condition inner = either();
     if (!take(")")) {
       throw unexpected("a closing parenthesis");
@@ -116,51 +80,48 @@ final class ConditionParser {
     return inner;
   }
 
-  private Condition value() throws ConditionException {
+  private Condition value() throws ExpressionException {
     skipSpace();
     char first = at < text.length() ? text.charAt(at) : 0;
     if (first == '"' || first == '\'') {
       int end = text.indexOf(first, at + 1);
       if (end < 0) {
-        throw new ConditionException("a string has no closing " + first);
+        throw new ExpressionException("a string has no closing " + first);
       }
       String quoted = text.substring(at + 1, end);
       at = end + 1;
       skipSpace();
-      return new Condition.Literal(quoted, ValueType.TEXT);
+      return new Condition.Literal(new TypedValue(quoted, ValueType.TEXT));
     }
     Optional<String> number = take(NUMBER);
     if (number.isPresent()) {
-      return new Condition.Literal(number.get(), ValueType.NUMBER);
+      return new Condition.Literal(new TypedValue(number.get(), ValueType.NUMBER));
     }
     int before = at;
-    Optional<Condition> name =
-        sources == null ? take(NAME).map(Condition.Reference::new) : expression(sources);
+    Optional<Condition> name = (expressions ? expression() : take(NAME).flatMap(Expression::plain)).map(Condition.Reference::new);
     if (name.isPresent()) {
       return name.get();
     }
     at = before;
     Optional<String> word = take(WORD);
     if (word.equals(Optional.of("true")) || word.equals(Optional.of("false"))) {
-      return new Condition.Literal(word.get(), ValueType.BOOLEAN);
+      return new Condition.Literal(new TypedValue(word.get(), ValueType.BOOLEAN));
     }
     at = before;
     throw unexpected("params.NAME, vars.NAME, tasks.NAME.VALUE, a number, or a quoted string");
   }
 
-  private Optional<Condition> expression(List<String> tasks) {
-    Optional<Expression> found =
+  private Optional<Expression> expression() {
+    return 
         take(Expression.BRACES)
             .map(braces -> braces.substring(2, braces.length() - 1))
             .or(() -> take(WORD))
             .flatMap(Expression::parse)
             .filter(each -> !each.root().equals("each"));
-    found.ifPresent(expressions::add);
-    return found.map(each -> new Condition.Computed(each, tasks));
   }
 
-  private boolean take(Token token) {
-    return take(token.text);
+  private boolean take(Operator operator) {
+    return take(operator.sign);
   }
 
   private boolean take(String sign) {
@@ -188,8 +149,8 @@ final class ConditionParser {
     at = space.lookingAt() ? space.end() : at;
   }
 
-  private ConditionException unexpected(String wanted) {
+  private ExpressionException unexpected(String wanted) {
     String found = at < text.length() ? Quoting.quote(text.substring(at)) : "the end";
-    return new ConditionException("expected " + wanted + ", but found " + found);
+    return new ExpressionException("expected " + wanted + ", but found " + found);
   }
 }

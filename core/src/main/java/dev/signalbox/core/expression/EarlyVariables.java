@@ -1,5 +1,6 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
@@ -19,14 +20,8 @@ import java.util.stream.Stream;
  * because they decide where its tasks run.
  */
 public final class EarlyVariables {
-  /**
-   * A hidden variable of the runs whose defaults are replaced. Runs of earlier feature levels lack
-   * it.
-   */
-  public static final String IN_DEFAULTS = ValueType.key(Parameters.variable(""));
-
   private static final Pattern REFERENCE =
-      Pattern.compile("\\$\\{(" + Parameters.OF_NAMESPACE + ")}");
+      Pattern.compile("\\$\\{(vars\\." + ValueNames.WORD + ")}");
 
   private EarlyVariables() {}
 
@@ -39,7 +34,7 @@ public final class EarlyVariables {
     return REFERENCE
         .matcher(text)
         .results()
-        .map(found -> Parameters.nameOfVariable(found.group(1)));
+        .map(found -> ValueNames.nameOfVariable(found.group(1)));
   }
 
   /** The names of those that a run with these effective parameters needs. */
@@ -92,8 +87,8 @@ public final class EarlyVariables {
    */
   public static String replace(String text, Map<String, String> params) {
     try {
-      return new Substitution(REFERENCE, params, Map.of()).in(text);
-    } catch (Parameters.UnknownParameterException e) {
+      return Resolver.ofVariables(Values.of(params)).text(text);
+    } catch (ExpressionException e) {
       return text;
     }
   }
@@ -107,7 +102,7 @@ public final class EarlyVariables {
             name ->
                 variables
                     .apply(FullName.in(namespace, name))
-                    .ifPresent(value -> found.put(Parameters.variable(name), value)));
+                    .ifPresent(value -> found.put(ValueNames.variable(name), value)));
     return replace(text, found);
   }
 

@@ -1,13 +1,8 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.expression.Parameters.UnknownParameterException;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import dev.signalbox.core.text.Quoting;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -37,9 +32,11 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
               + OF_RUN
               + ")(?::-(.*?))? *");
 
-  private static final Pattern IN_SQL =
-      Pattern.compile(
-          "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`]|name\\s*=\\s*')((?:run|self|tasks)\\.[\\w.-]+)['\"`]");
+  /** What tasks without {@link TaskOption#EXPRESSIONS} can refer to. */
+  static final String PLAIN =
+      "(?:(?:params|vars)|tasks\\.[A-Za-z0-9_][A-Za-z0-9_.-]*)\\." + ValueNames.WORD;
+
+  private static final Pattern PLAIN_PATTERN = Pattern.compile(PLAIN);
 
   public Expression {
     filters = List.copyOf(filters);
@@ -73,33 +70,9 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
                 });
   }
 
-  /** All in the task's texts, loop and conditions, as if it had {@link TaskOption#EXPRESSIONS}. */
-  public static List<Expression> allIn(TaskSpec task) {
-    List<Expression> all = new ArrayList<>();
-    for (String text : Parameters.texts(task)) {
-      if (text.contains("${")) {
-        BRACES
-            .matcher(text)
-            .results()
-            .forEach(found -> parse(found.group(1), task).ifPresent(all::add));
-      }
-    }
-    if (!task.fanOut().over().isEmpty()) {
-      parse(task.fanOut().over()).ifPresent(all::add);
-    }
-    all.addAll(Condition.expressions(task.when().condition()));
-    all.addAll(Condition.expressions(task.get(TaskOption.REPEAT).until()));
-    return all;
-  }
-
-  /** The variables about tasks and the run that a SQL program seems to read. */
-  public static List<Expression> inSql(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql
-        ? Stream.of(sql.setup(), sql.text())
-            .flatMap(text -> IN_SQL.matcher(text).results())
-            .flatMap(found -> parse(found.group(1)).stream())
-            .toList()
-        : List.of();
+  /** A parameter, variable or output without fields, a default or filters. */
+  public static Optional<Expression> plain(String text) {
+    return PLAIN_PATTERN.matcher(text).matches() ? Optional.of(new Expression(text, null, List.of())) : Optional.empty();
   }
 
   /** The first part of the path, such as {@code params}. */
@@ -111,14 +84,14 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
   public boolean isPlain() {
     return fallback == null
         && filters.isEmpty()
-        && (path.equals("each") || Parameters.isReference(path));
+        && (path.equals("each") || plain(path).isPresent());
   }
 
   /** The task whose output it reads: the one with the longest name that fits. */
   public Optional<String> source(Predicate<String> isTask) {
     int start = "tasks.".length();
     for (int end = path.lastIndexOf('.');
-        end > start && Parameters.isOfTask(path);
+        end > start && ValueNames.isOutput(path);
         end = path.lastIndexOf('.', end - 1)) {
       if (isTask.test(path.substring(start, end))) {
         return Optional.of(path.substring(start, end));
@@ -142,40 +115,5 @@ public record Expression(String path, @Nullable String fallback, List<Filter> fi
   private String upToDot(int from) {
     int dot = path.indexOf('.', from);
     return dot < 0 ? path : path.substring(0, dot);
-  }
-
-  /** Computes it from a task's inputs. */
-  public TypedValue evaluate(Map<String, String> inputs, List<String> sources)
-      throws UnknownParameterException {
-    String name = name(sources);
-    Optional<TypedValue> found = TypedValue.find(inputs, Parameters.key(name));
-    if (found.isEmpty() && fallback == null) {
-      throw new UnknownParameterException(Parameters.missing(Parameters.key(name), inputs));
-    }
-    for (String field :
-        Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList()) {
-      found = found.flatMap(value -> value.field(field)).filter(value -> !value.isNull());
-    }
-    TypedValue value =
-        fallback == null
-            ? found.orElseThrow(
-                () ->
-                    new UnknownParameterException(
-                        path
-                            + " is missing or null in "
-                            + Quoting.quote(inputs.getOrDefault(Parameters.key(name), ""))
-                            + "; give it a default, as in ${"
-                            + path
-                            + ":-none}"))
-            : found
-                .filter(each -> !each.isNullOrEmpty())
-                .orElse(new TypedValue(fallback, ValueType.UNKNOWN));
-    for (Filter filter : filters) {
-      value = filter.apply(value);
-    }
-    if (value.text().indexOf('\0') >= 0) {
-      throw new UnknownParameterException(path + " contains a NUL character");
-    }
-    return value;
   }
 }

@@ -1,6 +1,12 @@
 package dev.signalbox.core.expression;
 
-import dev.signalbox.core.expression.Parameters.UnknownParameterException;
+import org.jspecify.annotations.Nullable;
+import dev.signalbox.core.value.Numbers;
+import java.util.OptionalLong;
+import dev.signalbox.core.text.Spans;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import java.time.DateTimeException;
@@ -22,10 +28,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * One step of an {@link Expression}, such as {@code add -1d}. Times keep their offset, so no time
- * zone rules apply.
- */
+/** One step of an {@link Expression}, such as {@code add -1d}. */
 public record Filter(String name, String argument) {
   private static final Pattern FORM =
       Pattern.compile("(length|min|max|json|join|add|format)(?: +(?:'(.*)'|\"(.*)\"|(.+)))?");
@@ -54,64 +57,119 @@ public record Filter(String name, String argument) {
     return valid ? Optional.of(new Filter(form.group(1), argument)) : Optional.empty();
   }
 
-  TypedValue apply(TypedValue value) throws UnknownParameterException {
+  TypedValue apply(TypedValue value, Scope scope) throws ExpressionException {
     if (value.text().length() > CHARS_MAX) {
       throw unfit(value, "a value of at most 4 MiB");
     }
     return switch (name) {
-      case "json" -> new TypedValue(value.json(), ValueType.UNKNOWN);
+      case "json" -> TypedValue.untyped(scope.isTyped() ? value.exactJson() : value.json());
       case "length" -> new TypedValue(Integer.toString(items(value).size()), ValueType.NUMBER);
       case "min", "max" -> extreme(value);
       case "join" -> new TypedValue(String.join(argument, items(value)), ValueType.TEXT);
-      default -> new TypedValue(applyToTime(value), ValueType.TEXT);
+      default -> switch (value.type()) {
+        case DURATION -> addToDuration(value);
+        case TIME_OF_DAY -> applyToTimeOfDay(value);
+        default -> applyToTime(value, value.type() == ValueType.RUN_TIME ? scope.zone() : null);
+      };
     };
   }
 
-  private List<String> items(TypedValue value) throws UnknownParameterException {
+  private List<String> items(TypedValue value) throws ExpressionException {
     return JsonArray.items(value.json()).orElseThrow(() -> unfit(value, "a JSON array"));
   }
 
-  private TypedValue extreme(TypedValue value) throws UnknownParameterException {
+  private TypedValue extreme(TypedValue value) throws ExpressionException {
     List<String> items = items(value);
-    if (items.isEmpty() || !items.stream().allMatch(Operand::isNumber)) {
+    if (items.isEmpty() || !items.stream().allMatch(Numbers::isNumber)) {
       throw unfit(value, "a list of at least one number");
     }
-    Comparator<String> order = Comparator.comparing(item -> Operand.number(item).orElseThrow());
+    Comparator<String> order = Comparator.comparing(item -> Numbers.parse(item).orElseThrow());
     return new TypedValue(
         Collections.min(items, name.equals("min") ? order : order.reversed()), ValueType.NUMBER);
   }
 
-  private String applyToTime(TypedValue value) throws UnknownParameterException {
-    Matcher parts = TIME.matcher(value.text());
-    if (!parts.matches()) {
+  private TypedValue addToDuration(TypedValue value) throws ExpressionException {
+    OptionalLong ms = Spans.parse(value.text(), Long.MAX_VALUE);
+    if (!name.equals("add") || ms.isEmpty() || unit().compareTo(ChronoUnit.WEEKS) > 0) {
+      throw unfit(value, "an ISO date or time");
+    }
+    long sum = ms.getAsLong() + amount() * unit().getDuration().toMillis();
+    if (sum < 0) {
+      throw unfit(value, "a duration that it does not make negative");
+    }
+    return new TypedValue(Spans.text(sum), ValueType.DURATION);
+  }
+
+  /** A sum wraps around at midnight. */
+  private TypedValue applyToTimeOfDay(TypedValue value) throws ExpressionException {
+    boolean adds = name.equals("add");
+    if (value.text().isEmpty() || (adds ? unit().isDateBased() : argument.replaceAll("%[HMST%]", "").contains("%"))) {
       throw unfit(value, "an ISO date or time");
     }
     try {
-      boolean isDate = parts.group(2) == null;
-      OffsetDateTime time =
-          OffsetDateTime.of(
-              LocalDate.parse(parts.group(1)),
-              isDate ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(2)),
-              parts.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(3)));
-      if (name.equals("format")) {
-        return format(time, argument);
-      }
-      int last = argument.length() - 1;
-      ChronoUnit unit = unit(argument.charAt(last));
-      return time.plus(Long.parseLong(argument.substring(0, last)), unit)
-          .format(
-              isDate && unit.isDateBased()
-                  ? DateTimeFormatter.ISO_LOCAL_DATE
-                  : parts.group(3) == null
-                      ? DateTimeFormatter.ISO_LOCAL_DATE_TIME
-                      : DateTimeFormatter.ISO_OFFSET_DATE_TIME);
+      LocalTime time = LocalTime.parse(value.text());
+      return adds
+          ? new TypedValue(time.plus(amount(), unit()).toString(), ValueType.TIME_OF_DAY)
+          : new TypedValue(format(OffsetDateTime.of(LocalDate.EPOCH, time, ZoneOffset.UTC), argument), ValueType.TEXT);
     } catch (DateTimeException e) {
       throw unfit(value, "a valid date or time");
     }
   }
 
-  private static ChronoUnit unit(char letter) {
-    return switch (letter) {
+  /** Without a zone, or with an offset that is not the zone's, the time keeps its offset. */
+  private TypedValue applyToTime(TypedValue value, @Nullable TimeZoneRules zone) throws ExpressionException {
+    Matcher parts = TIME.matcher(value.text());
+    if (!parts.matches()) {
+      throw unfit(value, "an ISO date or time");
+    }
+    try {
+      OffsetDateTime time = time(parts);
+      if (zone != null && parts.group(3) != null && zone.atLocalTime(time).equals(time)) {
+        return applyInZone(time, zone);
+      }
+      if (name.equals("format")) {
+        return new TypedValue(format(time, argument), ValueType.TEXT);
+      }
+      DateTimeFormatter form =
+          parts.group(2) == null && unit().isDateBased()
+              ? DateTimeFormatter.ISO_LOCAL_DATE
+              : parts.group(3) == null ? DateTimeFormatter.ISO_LOCAL_DATE_TIME : DateTimeFormatter.ISO_OFFSET_DATE_TIME;
+      return new TypedValue(time.plus(amount(), unit()).format(form), ValueType.TEXT);
+    } catch (DateTimeException e) {
+      throw unfit(value, "a valid date or time");
+    }
+  }
+
+  /** Days and longer units keep the local time, and shorter units are elapsed time. */
+  private TypedValue applyInZone(OffsetDateTime time, TimeZoneRules zone) {
+    if (name.equals("add")) {
+      OffsetDateTime sum = time.plus(amount(), unit());
+      sum = zone.atInstant(unit().isDateBased() ? zone.atLocalTime(sum) : sum);
+      return new TypedValue(sum.format(DateTimeFormatter.ISO_OFFSET_DATE_TIME), ValueType.RUN_TIME);
+    }
+    String text = format(time, argument);
+    Matcher parts = TIME.matcher(text);
+    if (!argument.endsWith("%z") || !parts.matches()) {
+      return new TypedValue(text, ValueType.TEXT);
+    }
+    // A pattern such as %FT09:00%z names another time, at which the offset may differ.
+    return new TypedValue(
+        text.substring(0, parts.start(3)) + zone.atLocalTime(time(parts)).getOffset().getId(), ValueType.RUN_TIME);
+  }
+
+  private static OffsetDateTime time(Matcher parts) {
+    return OffsetDateTime.of(
+        LocalDate.parse(parts.group(1)),
+        parts.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(2)),
+        parts.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(3)));
+  }
+
+  private long amount() {
+    return Long.parseLong(argument.substring(0, argument.length() - 1));
+  }
+
+  private ChronoUnit unit() {
+    return switch (argument.charAt(argument.length() - 1)) {
       case 's' -> ChronoUnit.SECONDS;
       case 'm' -> ChronoUnit.MINUTES;
       case 'h' -> ChronoUnit.HOURS;
@@ -152,8 +210,8 @@ public record Filter(String name, String argument) {
     return "0".repeat(Math.max(0, width - number.length())) + number;
   }
 
-  private UnknownParameterException unfit(TypedValue value, String needed) {
-    return new UnknownParameterException(
+  private ExpressionException unfit(TypedValue value, String needed) {
+    return new ExpressionException(
         "the filter " + name + " needs " + needed + ", but got " + Quoting.quote(value.text()));
   }
 }

@@ -1,54 +1,172 @@
 package dev.signalbox.core.job;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
-
-/** What a task does. Each kind travels as data; an executor turns it into work. */
+import dev.signalbox.core.text.Spans;
+import java.util.TreeMap;
+import dev.signalbox.core.collect.TreeMaps;
+import java.util.function.UnaryOperator;
+import dev.signalbox.core.value.Values;
+/**
+ * What a task does. Each kind of task is a record here, and {@link ActionCodec} stores it. Code that
+ * treats several kinds alike asks for their family, such as {@link Wait}.
+ */
 public sealed interface Action {
-  /** The word for it in job files, lists and messages. */
+  /** The word for it in lists, messages and the API. Several kinds can share one. */
   String kind();
 
-  /**
-   * A program and its arguments.
-   *
-   * @param argv the program first; at least one element
-   */
-  record Command(List<String> argv) implements Action {
+  /** The same action with each text changed in which references are replaced. */
+  Action map(UnaryOperator<String> change);
+
+  /** The texts in which references are replaced. */
+  default List<String> texts() {
+    List<String> texts = new ArrayList<>();
+    var _ =
+        map(
+            text -> {
+              texts.add(text);
+              return text;
+            });
+    return texts;
+  }
+
+  /** The code that it runs. References are never replaced there, so a value cannot become code. */
+  default List<String> code() {
+    return List.of();
+  }
+
+  /** Whether an attempt takes one of a worker's slots. */
+  default boolean takesSlot() {
+    return !(this instanceof Wait || this instanceof DetachedJob);
+  }
+
+  /** Runs as a process or in a container. */
+  sealed interface Program extends Action {}
+
+  /** Runs in the SQL process. */
+  sealed interface Database extends Program {
+    Sql sql();
+
+    /** Where it writes a result or models; {@link CopySpec#NONE} if only its statements write. */
+    CopySpec target();
+
+    /** Whether it runs no statements of the user, and takes its rows from a file. */
+    default boolean loadsFile() {
+      return target().loads();
+    }
+
+    default Database withDatasource(String other) {
+      Sql own = sql();
+      return new Sql(own.text(), other, own.setup(), own.parallel(), own.retryStatement())
+          .into(target());
+    }
+
+    @Override
+    default String kind() {
+      return "sql";
+    }
+
+    @Override
+    default List<String> code() {
+      return List.of(sql().text(), sql().setup());
+    }
+  }
+
+  /** Runs in a Python environment that the worker creates. */
+  sealed interface PythonProgram extends Program {
+    /** The job file's keys, such as {@code requirements}. */
+    Map<String, String> options();
+
+    /** The function's arguments, or dbt's variables. */
+    Map<String, Argument> params();
+  }
+
+  /** Calls a registered job. */
+  sealed interface JobCall extends Action {
+    /** The job's full name. */
+    String name();
+
+    Map<String, String> params();
+
+    @Override
+    default String kind() {
+      return "job";
+    }
+  }
+
+  /** Does no work. If its worker is lost, it continues on another one. */
+  sealed interface Wait extends Action {
+    String KIND = "wait-for";
+
+    /** What it waits for, without the part of a URL that may be secret. */
+    String subject();
+
+    @Override
+    default String kind() {
+      return KIND;
+    }
+  }
+
+  /** A program and its arguments, of which there is at least one. */
+  record Command(List<String> argv) implements Program {
     public Command {
-      argv = Bounds.copy(argv);
+      argv = List.copyOf(argv);
     }
 
     @Override
     public String kind() {
       return "command";
     }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return ActionCodec.ofCommand(argv.stream().map(change).toList());
+    }
   }
 
-  /**
-   * A script for /bin/sh, or for the interpreter that its first line names with {@code #!}.
-   *
-   * @param text the script
-   */
-  record Script(String text) implements Action {
+  /** A script for /bin/sh, or for the interpreter in its {@code #!} line. */
+  record Script(String text) implements Program {
     @Override
     public String kind() {
       return "script";
     }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+
+    @Override
+    public List<String> code() {
+      return List.of(text);
+    }
   }
 
   /**
-   * A program of SQL statements.
+   * SQL statements that run in order.
    *
-   * @param text the program
-   * @param datasource its data source's name or URL; {@code default} unless told otherwise
-   * @param setup statements that run before it, and are no part of it
-   * @param parallel accepted for compatibility; statements always run in order
+   * @param datasource a name or URL
+   * @param setup statements that run first, and whose results are not shown
+   * @param parallel accepted for compatibility; has no effect
    * @param retryStatement the task's retries repeat a failed read-only statement, never the program
+   * @param modelSource the data source for the models and results of extended statements; empty for
+   *     its own
    */
-  record Sql(String text, String datasource, String setup, boolean parallel, boolean retryStatement)
-      implements Action {
+  record Sql(
+      String text,
+      String datasource,
+      String setup,
+      boolean parallel,
+      boolean retryStatement,
+      String modelSource)
+      implements Database {
+    public Sql(String text, String datasource, String setup, boolean parallel, boolean retryStatement) {
+      this(text, datasource, setup, parallel, retryStatement, "");
+    }
+
     public Sql(String text, String datasource, String setup) {
       this(text, datasource, setup, false, false);
     }
@@ -57,8 +175,11 @@ public sealed interface Action {
       this(text, datasource, "");
     }
 
-    public Sql withDatasource(String other) {
-      return new Sql(text, other, setup, parallel, retryStatement);
+    /** These statements with the {@code into} of a job file. */
+    public Database into(CopySpec target) {
+      boolean copies = !target.isNone() && !target.storesModels();
+      Sql own = new Sql(text, datasource, setup, parallel, retryStatement, copies ? "" : target.datasource());
+      return copies ? new Copy(own, target) : own;
     }
 
     public boolean hasOptions() {
@@ -66,92 +187,43 @@ public sealed interface Action {
     }
 
     @Override
-    public String kind() {
-      return "sql";
-    }
-  }
-
-  /**
-   * A scripted outcome for tests.
-   *
-   * @param script see the fake executor
-   */
-  record Fake(String script) implements Action {
-    @Override
-    public String kind() {
-      return "fake";
-    }
-  }
-
-  /**
-   * Another job that the cluster keeps: its tasks become tasks of the run.
-   *
-   * @param name the job's
-   * @param params what it is given; once it has begun, all its parameters
-   * @param version the one whose tasks are in the run; 0 until it begins
-   * @param assets the files of that version, for its tasks
-   */
-  record SubJob(String name, Map<String, String> params, int version, Assets assets)
-      implements Action {
-    /** So many may be within each other. */
-    public static final int DEPTH_MAX = 8;
-
-    public SubJob {
-      params = Bounds.copy(params);
-    }
-
-    public SubJob(String name, Map<String, String> params) {
-      this(name, params, 0, Assets.NONE);
-    }
-
-    SubJob withAssets(Assets others) {
-      return new SubJob(name, params, version, others);
-    }
-
-    public boolean begun() {
-      return version > 0;
+    public Sql sql() {
+      return this;
     }
 
     @Override
-    public String kind() {
-      return "job";
+    public CopySpec target() {
+      return modelSource.isEmpty() ? CopySpec.NONE : CopySpec.ofModels(modelSource);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
     }
   }
 
-  /**
-   * Nothing but to wait until something is there, which is looked at again and again.
-   *
-   * @param file a path that must exist; empty if it waits for an answer
-   * @param url what must answer with success; empty if it waits for a file
-   * @param contains a text that the answer must have in it; empty for any answer
-   * @param everyMs from one look to the next
-   * @param time an ISO time to wait for, or empty
-   * @param delayMs a duration to wait for, or 0
-   * @param question what an approval asks, or empty
-   * @param dataset a dataset to wait for, or empty
-   */
-  record WaitFor(
-      String file,
-      String url,
-      String contains,
-      long everyMs,
-      String time,
-      long delayMs,
-      String question,
-      String dataset)
-      implements Action {
-    public static final String KIND = "wait-for";
-    public static final long EVERY_MS_DEFAULT = 30_000;
-    public static final long EVERY_MS_MIN = 1_000;
-
-    private static final Pattern URL = Pattern.compile("(https?://[^/@\\s]+(/\\S*)?|\\$\\{\\S+)");
-
-    public WaitFor(String file, String url, String contains, long everyMs) {
-      this(file, url, contains, everyMs, "", 0, "", "");
+  /** Writes the last result of its statements, or the rows of a file, to a table or an artifact. */
+  record Copy(Sql sql, CopySpec target) implements Database {
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Copy(sql, target.map(change));
     }
+  }
 
-    public static WaitFor ofDataset(String dataset) {
-      return new WaitFor("", "", "", EVERY_MS_DEFAULT, "", 0, "", dataset);
+  /** An argument of a {@link PythonProgram}: a string, or the JSON of any other value. */
+  record Argument(String text, boolean json) {
+    private static Map<String, Argument> map(Map<String, Argument> all, UnaryOperator<String> change) {
+      return TreeMaps.mapValues(all, each -> new Argument(change.apply(each.text), each.json));
+    }
+  }
+
+  /** Calls a Python function, or runs a script. Its option {@code target} names which. */
+  record Python(Map<String, String> options, Map<String, Argument> params) implements PythonProgram {
+    public static final String KIND = "python";
+
+    public Python {
+      options = Bounds.copy(options);
+      params = Collections.unmodifiableMap(new TreeMap<>(params));
     }
 
     @Override
@@ -159,50 +231,229 @@ public sealed interface Action {
       return KIND;
     }
 
-    /** Whether it checks a file or a URL. */
-    public boolean isProbe() {
-      return time.isEmpty() && delayMs == 0 && question.isEmpty() && dataset.isEmpty();
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Python(TreeMaps.mapValues(options, change), Argument.map(params, change));
+    }
+  }
+
+  /** Runs a dbt project, whose nodes become child tasks. */
+  record Dbt(Map<String, String> options, Map<String, Argument> params) implements PythonProgram {
+    public static final String KIND = "dbt";
+
+    public Dbt {
+      options = Bounds.copy(options);
+      params = Collections.unmodifiableMap(new TreeMap<>(params));
     }
 
-    /** Whether the text may be its URL. Log lines and messages name it, so it has no password. */
+    @Override
+    public String kind() {
+      return KIND;
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Dbt(TreeMaps.mapValues(options, change), Argument.map(params, change));
+    }
+  }
+
+  /** Packs the jobs of a git commit, for its server to apply. It is written as a command. */
+  record Sync(List<String> arguments) implements Program {
+    public static final String PROGRAM = "signalbox-sync";
+
+    public Sync {
+      arguments = List.copyOf(arguments);
+    }
+
+    @Override
+    public String kind() {
+      return "command";
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Sync(arguments.stream().map(change).toList());
+    }
+  }
+
+  /**
+   * A job whose tasks become tasks of the run.
+   *
+   * @param values its arguments; once it has begun, all its parameters and variables
+   * @param version the one whose tasks are in the run; 0 until it begins
+   * @param assets the files of that version
+   */
+  record NestedJob(String name, Values values, int version, Assets assets) implements JobCall {
+    /** How deeply jobs can be nested. */
+    public static final int DEPTH_MAX = 8;
+
+    public NestedJob(String name, Map<String, String> params) {
+      this(name, Values.of(params), 0, Assets.NONE);
+    }
+
+    NestedJob withAssets(Assets others) {
+      return new NestedJob(name, values, version, others);
+    }
+
+    public boolean begun() {
+      return version > 0;
+    }
+
+    @Override
+    public Map<String, String> params() {
+      return values.texts();
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return begun() ? this : new NestedJob(name, TreeMaps.mapValues(values.encoded(), change));
+    }
+  }
+
+  /** Starts a job as a separate run, and ends at once. */
+  record DetachedJob(String name, Map<String, String> params) implements JobCall {
+    public DetachedJob {
+      params = Bounds.copy(params);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new DetachedJob(name, TreeMaps.mapValues(params, change));
+    }
+  }
+
+  /** Waits until a person answers a question. */
+  record Approval(String question, ApprovalForm form) implements Wait {
+    @Override
+    public String subject() {
+      return Bounds.message(question);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Approval(change.apply(question), form);
+    }
+  }
+
+  /** Waits until a time, or for a duration. */
+  sealed interface Timer extends Wait {}
+
+  /** Waits until an ISO time. */
+  record Until(String time) implements Timer {
+    @Override
+    public String subject() {
+      return Bounds.message(time);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return new Until(change.apply(time));
+    }
+  }
+
+  /** Waits for a duration of at least one millisecond. */
+  record Delay(long ms) implements Timer {
+    @Override
+    public String subject() {
+      return Spans.text(ms);
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+  }
+
+  /**
+   * Checks at intervals whether a file exists, or a URL responds with success.
+   *
+   * @param file empty if it checks the URL
+   * @param contains a text that the response must contain; empty for any response
+   */
+  record Probe(String file, String url, String contains, long everyMs) implements Wait {
+    public static final long EVERY_MS_DEFAULT = 30_000;
+    public static final long EVERY_MS_MIN = 1_000;
+
+    private static final Pattern URL = Pattern.compile("(https?://[^/@\\s]+(/\\S*)?|\\$\\{\\S+)");
+
+    /** Whether the text may be its URL. Logs and messages show it, so it has no password. */
     public static boolean isUrl(String text) {
       return URL.matcher(text).matches();
     }
 
-    /** Whether the path is absolute, or may be when its parameters are known. */
+    /** Whether the path is absolute, or may be once its references are replaced. */
     public static boolean isAbsolute(String path) {
       return path.startsWith("/") || path.startsWith("${");
     }
 
-    /** All in which parameters are replaced, by their names. */
-    public Map<String, String> texts() {
-      TreeMap<String, String> texts = new TreeMap<>();
-      texts.put("file", file);
-      texts.put("url", url);
-      texts.put("contains", contains);
-      if (!isProbe()) {
-        texts.put("time", time);
-        texts.put("question", question);
-      }
-      return texts;
+    @Override
+    public String subject() {
+      return Bounds.message(url.isEmpty() ? file : url.replaceFirst("[?#].*", ""));
     }
 
-    public WaitFor with(Map<String, String> texts) {
-      return new WaitFor(
-          texts.getOrDefault("file", ""),
-          texts.getOrDefault("url", ""),
-          texts.getOrDefault("contains", ""),
-          everyMs,
-          texts.getOrDefault("time", ""),
-          delayMs,
-          texts.getOrDefault("question", ""),
-          dataset);
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      // Runs store the first missing reference, so this order cannot change.
+      String text = change.apply(contains);
+      return new Probe(change.apply(file), change.apply(url), text, everyMs);
+    }
+  }
+
+  /** Waits until a dataset is updated for the run's window. */
+  record DatasetWait(String dataset) implements Wait {
+    @Override
+    public String subject() {
+      return dataset;
     }
 
-    /** For people: without what may be a secret in a URL. */
-    public String what() {
-      return Bounds.message(
-          url.isEmpty() ? file + time + question + dataset : url.replaceFirst("[?#].*", ""));
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+  }
+
+  /**
+   * What remains of a task after its loop is expanded. It has no attempts, and ends with its items.
+   *
+   * @param itemOptions the stored options of its items' kind, which {@link ActionCodec} repeats here
+   */
+  record Loop(Map<TaskOption<?>, Object> itemOptions) implements Action {
+    @Override
+    public String kind() {
+      return "command";
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+
+    @Override
+    public List<String> texts() {
+      return TaskOption.COPY.valueIn(itemOptions).texts();
+    }
+
+    @Override
+    public boolean takesSlot() {
+      return !TaskOption.DETACHED.valueIn(itemOptions);
+    }
+  }
+
+  /** A scripted outcome for tests. */
+  record Fake(String script) implements Action {
+    @Override
+    public String kind() {
+      return "fake";
+    }
+
+    @Override
+    public Action map(UnaryOperator<String> change) {
+      return this;
+    }
+
+    @Override
+    public List<String> code() {
+      return List.of(script);
     }
   }
 }

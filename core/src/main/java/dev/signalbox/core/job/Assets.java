@@ -170,21 +170,21 @@ public final class Assets {
 
   private static boolean areWithin(JobSpec job) {
     return job.tasks().stream()
-        .anyMatch(task -> task.action() instanceof Action.SubJob sub && !sub.assets().isNone());
+        .anyMatch(task -> task.action() instanceof Action.NestedJob sub && !sub.assets().isNone());
   }
 
   /** Whether all that a job has, and jobs within it, are here. */
   public static boolean areWhole(JobSpec job) {
     return job.assets().isWhole()
         && job.tasks().stream()
-            .allMatch(task -> !(task.action() instanceof Action.SubJob s) || s.assets().isWhole());
+            .allMatch(task -> !(task.action() instanceof Action.NestedJob s) || s.assets().isWhole());
   }
 
   /** Visits those of the job, and of the jobs within it. */
   public static void forEach(JobSpec job, Consumer<Assets> action) {
     action.accept(job.assets());
     for (TaskSpec task : job.tasks()) {
-      if (task.action() instanceof Action.SubJob sub) {
+      if (task.action() instanceof Action.NestedJob sub) {
         action.accept(sub.assets());
       }
     }
@@ -199,7 +199,7 @@ public final class Assets {
   }
 
   private static TaskSpec map(TaskSpec task, UnaryOperator<Assets> change) {
-    return task.action() instanceof Action.SubJob sub && !sub.assets().isNone()
+    return task.action() instanceof Action.NestedJob sub && !sub.assets().isNone()
         ? task.withAction(sub.withAssets(change.apply(sub.assets())))
         : task;
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.job;
 
+import java.util.function.UnaryOperator;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import java.util.List;
@@ -66,21 +67,9 @@ public record CopySpec(
     return isNone() ? List.of() : List.of(load, table, artifact);
   }
 
-  /** The task with other {@link #texts}. */
-  public static TaskSpec withTexts(TaskSpec task, List<String> texts) {
-    CopySpec old = task.get(TaskOption.COPY);
-    return old.isNone()
-        ? task
-        : task.with(
-            TaskOption.COPY,
-            new CopySpec(
-                texts.get(0),
-                old.datasource,
-                texts.get(1),
-                old.mode,
-                old.keys,
-                texts.get(2),
-                old.atomic));
+  /** With its {@link #texts} changed. */
+  CopySpec map(UnaryOperator<String> change) {
+    return new CopySpec(change.apply(load), datasource, change.apply(table), mode, keys, change.apply(artifact), atomic);
   }
 
   public CopySpec withDatasource(String other) {

@@ -29,7 +29,7 @@ public record DatasetUse(List<String> reads, List<String> produces) {
 
   /** The dataset that a wait-for task waits for, as it is written. */
   public static Optional<String> awaitedBy(TaskSpec task) {
-    return (task.action() instanceof Action.WaitFor wait && !wait.dataset().isEmpty())
+    return task.action() instanceof Action.DatasetWait wait
         ? Optional.of(wait.dataset())
         : Optional.empty();
   }

@@ -73,8 +73,8 @@ public final class Datasource {
 
   /** The data source that a task names; empty if it has none. */
   public static String of(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql
-        ? sql.datasource()
+    return task.action() instanceof Action.Database database
+        ? database.sql().datasource()
         : task.get(TaskOption.DATASOURCE);
   }
 
@@ -83,40 +83,38 @@ public final class Datasource {
     if (source.equals(of(task))) {
       return task;
     }
-    return task.action() instanceof Action.Sql sql
-        ? task.withAction(sql.withDatasource(source))
+    return task.action() instanceof Action.Database database
+        ? task.withAction(database.withDatasource(source))
         : task.with(TaskOption.DATASOURCE, source.equals(DEFAULT) ? "" : source);
   }
 
   /** The data source that a task copies its result into; empty if there is none. */
   public static String target(TaskSpec task) {
-    return task.get(TaskOption.COPY).datasource();
+    return task.action() instanceof Action.Database database ? database.target().datasource() : "";
   }
 
   /** All data sources that the user has named in a task. */
   public static Stream<String> all(TaskSpec task) {
-    return Stream.of(task.get(TaskOption.COPY).loads() ? "" : of(task), target(task))
+    boolean loads = task.action() instanceof Action.Copy copy && copy.loadsFile();
+    return Stream.of(loads ? "" : of(task), target(task))
         .filter(each -> !each.isEmpty());
   }
 
   /** The task with its data source and its target changed. */
   public static TaskSpec map(TaskSpec task, UnaryOperator<String> change) {
     TaskSpec changed = replace(task, change.apply(of(task)));
-    return target(task).isEmpty()
-        ? changed
-        : changed.with(
-            TaskOption.COPY, task.get(TaskOption.COPY).withDatasource(change.apply(target(task))));
+    return changed.action() instanceof Action.Database database && !target(task).isEmpty() ? changed.withAction(database.sql().into(database.target().withDatasource(change.apply(target(task))))) : changed;
   }
 
   /** Whether the task is SQL that opens the default database. */
   public static boolean usesDefault(TaskSpec task) {
-    return task.action() instanceof Action.Sql
+    return task.action() instanceof Action.Database
         && (of(task).equals(DEFAULT) || target(task).equals(DEFAULT));
   }
 
   /** Whether the task would open a database file on its worker's own disk. */
   public static boolean seesWorkerFiles(TaskSpec task) {
-    return task.container().isNone() || !(task.action() instanceof Action.Sql);
+    return task.container().isNone() || !(task.action() instanceof Action.Database);
   }
 
   /** The path in the URL of a database file, with any options. */

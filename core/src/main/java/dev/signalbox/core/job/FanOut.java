@@ -1,7 +1,7 @@
 package dev.signalbox.core.job;
 
+import java.util.TreeMap;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,30 +77,12 @@ public record FanOut(String over, List<String> items, int atMost, String of) {
   }
 
   private static TaskSpec task(TaskSpec task, String name, String item) {
-    if (task.action() instanceof Action.SubJob job) {
-      Map<String, String> params = new LinkedHashMap<>();
-      job.params().forEach((param, value) -> params.put(param, value.replace(ITEM, item)));
-      return task.withName(name).withAction(new Action.SubJob(job.name(), params));
+    TaskSpec copy = task.withName(name).mapTexts(text -> text.replace(ITEM, item));
+    if (task.action() instanceof Action.JobCall || task.action() instanceof Action.Wait) {
+      return copy;
     }
-    if (task.action() instanceof Action.WaitFor wait) {
-      Map<String, String> texts = new LinkedHashMap<>();
-      wait.texts().forEach((key, text) -> texts.put(key, text.replace(ITEM, item)));
-      return task.withName(name).withAction(wait.with(texts));
-    }
-    Map<String, String> env = new LinkedHashMap<>();
-    env.put(VARIABLE, item);
-    task.env().forEach((variable, value) -> env.put(variable, value.replace(ITEM, item)));
-    Action action =
-        task.action() instanceof Action.Command(List<String> argv)
-            ? new Action.Command(argv.stream().map(text -> text.replace(ITEM, item)).toList())
-            : task.action();
-    List<String> copy =
-        task.get(TaskOption.COPY).texts().stream().map(text -> text.replace(ITEM, item)).toList();
-    return CopySpec.withTexts(task, copy)
-        .withName(name)
-        .withEnv(env)
-        .withAction(action)
-        .withWorkdir(task.workdir().replace(ITEM, item))
-        .withFiles(task.files().replaced(text -> text.replace(ITEM, item)));
+    Map<String, String> env = new TreeMap<>(copy.env());
+    env.putIfAbsent(VARIABLE, item);
+    return copy.withEnv(env);
   }
 }

@@ -88,7 +88,7 @@ public record JobSpec(
   /** The names of the jobs that its tasks run. */
   public List<String> subJobs() {
     return tasks.stream()
-        .flatMap(task -> task.action() instanceof Action.SubJob job ? Stream.of(job.name()) : null)
+        .flatMap(task -> task.action() instanceof Action.JobCall job ? Stream.of(job.name()) : null)
         .distinct()
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.job;
 
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
@@ -50,9 +51,32 @@ public record Parameter(
       this.form = form;
     }
 
+    /** Describes its values, with an example. */
+    public String form() {
+      return form;
+    }
+
     /** The word for it in job files. */
     public String word() {
       return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The type that its values have in references. */
+    public ValueType valueType() {
+      return switch (this) {
+        case TEXT -> ValueType.PARAMETER_TEXT;
+        case DATE, DATETIME -> ValueType.TEXT;
+        case TIME -> ValueType.TIME_OF_DAY;
+        case DURATION -> ValueType.DURATION;
+        case INTEGER, NUMBER -> ValueType.NUMBER;
+        case BOOLEAN -> ValueType.BOOLEAN;
+        case LIST, OBJECT -> ValueType.JSON;
+      };
+    }
+
+    /** The same below {@link Feature#TYPED_VALUES}, which had one type for all texts. */
+    public ValueType basicValueType() {
+      return valueType().isText() ? ValueType.TEXT : valueType();
     }
 
     public boolean isJson() {

@@ -1,34 +1,17 @@
 package dev.signalbox.core.job;
 
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.level.Feature;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The bytes of a job's spec. What a task leaves at its default takes one bit. This layout is
  * frozen: new fields are {@link Extensions}, for a task through {@link TaskOption}.
  */
 public final class SpecCodec {
-  private static final int COMMAND = 1;
-  private static final int SCRIPT = 2;
-  private static final int SQL = 3;
-  private static final int FAKE = 4;
-  private static final int SQL_WITH_SETUP = 5;
-  private static final int SUB_JOB = 6;
-
-  /** Before the action: the task that this one belongs to. What a task has fills its eight bits. */
-  private static final int PARENT = 7;
-
-  private static final int WAIT_FOR = 8;
-  private static final int SUB_JOB_WITH_ASSETS = 9;
-  private static final int WAIT_FOR_TIME_OR_APPROVAL = 10;
-  private static final int WAIT_FOR_DATASET = 11;
-
   /** Where the job's name is to come: its assets come first. No name is like it. */
   private static final String ASSETS = "/";
 
@@ -161,7 +144,7 @@ public final class SpecCodec {
     FanOut each = task.fanOut();
     out.string(each.over()).strings(each.items(), each.items().size());
     out.varint(each.atMost()).string(each.of());
-    if (each.atMost() > 0 && task.action() instanceof Action.SubJob) {
+    if (each.atMost() > 0 && task.action() instanceof Action.JobCall) {
       out.uses(Feature.POOLS);
     }
   }
@@ -193,8 +176,8 @@ public final class SpecCodec {
     String name = in.word();
     List<String> needs = in.strings();
     int kind = in.u8();
-    String parent = kind == PARENT ? in.word() : "";
-    Action action = readAction(kind == PARENT ? in.u8() : kind, in);
+    String parent = kind == ActionCodec.PARENT ? in.word() : "";
+    Action action = ActionCodec.read(kind == ActionCodec.PARENT ? in.u8() : kind, in, options);
     var env = in.map();
     String workdir = in.string();
     int has = in.u8();
@@ -207,90 +190,30 @@ public final class SpecCodec {
             : new ResourceLimits(in.varint(), in.varint(), in.varint(), in.varint(), in.string());
     boolean input = (has & HAS_INPUT) != 0;
     List<String> runsOn = (has & HAS_RUNS_ON) == 0 ? List.of() : in.strings();
-    List<TriggerRule> rules =
-        (has & HAS_RULE) == 0 ? Trigger.SUCCESS.rules() : Trigger.readRules(in);
-    String condition = (has & HAS_CONDITION) == 0 ? "" : in.string();
-    Trigger when =
-        (has & (HAS_RULE | HAS_CONDITION)) == 0 ? Trigger.SUCCESS : new Trigger(rules, condition);
+    Trigger when = readTrigger(has, in);
     Container container = (has & HAS_CONTAINER) == 0 ? Container.NONE : readContainer(in);
     FanOut fanOut =
         (has & HAS_FAN_OUT) == 0
             ? FanOut.NONE
             : new FanOut(in.string(), in.strings(), in.count(Integer.MAX_VALUE), in.string());
-    return new TaskSpec(
-        name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
-        container, fanOut, parent, options);
+    action = fanOut.standsForOthers(name) ? ActionCodec.readLoop(options) : action;
+ return new TaskSpec(name, needs, when, action, env, workdir, retry, timeoutMs, graceMs, limits, input, runsOn,
+        container, fanOut, parent,  ActionCodec.withoutKindOptions(options));
+  }
+
+  private static Trigger readTrigger(int has, ByteReader in) {
+    if ((has & (HAS_RULE | HAS_CONDITION)) == 0) {
+      return Trigger.SUCCESS;
+    }
+    return new Trigger(
+        (has & HAS_RULE) == 0 ? Trigger.SUCCESS.rules() : Trigger.readRules(in),
+        (has & HAS_CONDITION) == 0 ? "" : in.string());
   }
 
   private static void writeAction(TaskSpec task, ByteWriter out) {
     if (!task.parent().isEmpty()) {
-      out.u8(PARENT).string(task.parent());
+      out.u8(ActionCodec.PARENT).string(task.parent());
     }
-    switch (task.action()) {
-      case Action.Command(List<String> argv) -> out.u8(COMMAND).strings(argv, argv.size());
-      case Action.Script(String text) -> out.u8(SCRIPT).string(text);
-      case Action.Sql sql -> writeSql(sql, out);
-      case Action.Fake(String script) -> out.u8(FAKE).string(script);
-      case Action.SubJob(String name, Map<String, String> params, int version, Assets assets) -> {
-        out.u8(assets.isNone() ? SUB_JOB : SUB_JOB_WITH_ASSETS).string(name).map(params);
-        out.varint(version);
-        if (!assets.isNone()) {
-          assets.write(out);
-        }
-      }
-      case Action.WaitFor wait when !wait.dataset().isEmpty() ->
-          out.uses(Feature.DATASETS).u8(WAIT_FOR_DATASET).string(wait.dataset());
-      case Action.WaitFor wait when wait.isProbe() ->
-          out.u8(WAIT_FOR)
-              .string(wait.file())
-              .string(wait.url())
-              .string(wait.contains())
-              .varint(wait.everyMs());
-      case Action.WaitFor wait ->
-          out.uses(Feature.CONTROL_FLOW)
-              .u8(WAIT_FOR_TIME_OR_APPROVAL)
-              .string(wait.time())
-              .varint(wait.delayMs())
-              .string(wait.question());
-    }
-  }
-
-  private static void writeSql(Action.Sql sql, ByteWriter out) {
-    boolean plain = sql.setup().isEmpty() && !sql.hasOptions();
-    out.u8(plain ? SQL : SQL_WITH_SETUP).string(sql.text()).string(sql.datasource());
-    if (!plain) {
-      out.string(sql.setup()).bool(sql.parallel()).bool(sql.retryStatement());
-    }
-    if (sql.hasOptions()) {
-      out.uses(Feature.SQL_OPTIONS);
-    }
-  }
-
-  private static Action readAction(int kind, ByteReader in) {
-    return switch (kind) {
-      case COMMAND -> new Action.Command(in.strings());
-      case SCRIPT -> new Action.Script(in.string());
-      case SQL -> new Action.Sql(in.string(), in.string());
-      case SQL_WITH_SETUP ->
-          new Action.Sql(in.string(), in.string(), in.string(), in.bool(), in.bool());
-      case FAKE -> new Action.Fake(in.string());
-      case SUB_JOB ->
-          new Action.SubJob(in.word(), in.map(), in.count(Integer.MAX_VALUE), Assets.NONE);
-      case SUB_JOB_WITH_ASSETS ->
-          new Action.SubJob(in.word(), in.map(), in.count(Integer.MAX_VALUE), Assets.read(in));
-      case WAIT_FOR_TIME_OR_APPROVAL ->
-          new Action.WaitFor(
-              "",
-              "",
-              "",
-              Action.WaitFor.EVERY_MS_DEFAULT,
-              in.string(),
-              in.varint(),
-              in.string(),
-              "");
-      case WAIT_FOR_DATASET -> Action.WaitFor.ofDataset(in.string());
-      case WAIT_FOR -> new Action.WaitFor(in.string(), in.string(), in.string(), in.varint());
-      default -> throw new MalformedException("an action of kind " + kind);
-    };
+    ActionCodec.write(task.action(), out);
   }
 }

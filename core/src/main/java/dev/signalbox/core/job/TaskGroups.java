@@ -15,18 +15,16 @@ import java.util.TreeSet;
 public final class TaskGroups {
   private final JobSpec job;
 
-  /** How many {@code job} and {@code wait-for} tasks have each prefix. */
-  private final Map<String, Integer> prefixes = new TreeMap<>();
+  /** The number of items of each loop over a plain list. */
+  private final Map<String, Integer> itemCounts = new TreeMap<>();
 
   /** The task that each earlier stage of a TO RUN program belongs to. */
   private final Map<String, String> programs = new TreeMap<>();
 
   public TaskGroups(JobSpec job) {
     this.job = job;
-    job.tasks().stream()
-        .filter(TaskGroups::hasNoEnvironment)
-        .forEach(task -> prefixes.merge(prefix(task), 1, Integer::sum));
     for (TaskSpec task : job.tasks()) {
+      itemCounts.merge(task.listLoop(), 1, Integer::sum);
       String stages = task.env().get(RunStage.EARLIER_VARIABLE);
       if (stages != null) {
         String nested = task.parent().isEmpty() ? "" : task.parent() + ".";
@@ -46,7 +44,7 @@ public final class TaskGroups {
       written = job.tasks().get(program);
       names.add(written.name());
     }
-    String loop = loop(written, 1);
+    String loop = loop(written);
     // The parser removes a task whose list it expands, so a task with that name is another one.
     if (!loop.isEmpty() && (written.fanOut().isOfItem() || job.indexOf(loop) < 0)) {
       names.add(loop);
@@ -65,7 +63,7 @@ public final class TaskGroups {
 
   /** Whether the task is an item of a loop. */
   public boolean isItem(TaskSpec task) {
-    return !loop(task, 1).isEmpty();
+    return !loop(task).isEmpty();
   }
 
   /** All names that select a task. */
@@ -86,14 +84,14 @@ public final class TaskGroups {
     boolean hasItems = task.fanOut().standsForOthers(task.name()) && !task.needs().isEmpty();
     int item = hasItems ? job.indexOf(task.needs().getFirst()) : -1;
     TaskSpec acting = item < 0 ? task : job.tasks().get(item);
-    return PythonTask.of(acting).map(PythonTask::kind).orElse(acting.action().kind());
+    return acting.action().kind();
   }
 
   /** The outermost for-each task or nested job; empty if there is none. */
   public String outermost(TaskSpec task) {
     int parent = parent(task);
     if (parent < 0) {
-      return loop(task, 2);
+      return shownLoop(task);
     }
     String outer = outermost(job.tasks().get(parent));
     return outer.isEmpty() ? task.parent() : outer;
@@ -103,41 +101,27 @@ public final class TaskGroups {
   public String outermostLoop(TaskSpec task) {
     int parent = parent(task);
     String outer = parent < 0 ? "" : outermostLoop(job.tasks().get(parent));
-    return outer.isEmpty() ? loop(task, 2) : outer;
+    return outer.isEmpty() ? shownLoop(task) : outer;
   }
 
   private int parent(TaskSpec task) {
     return task.parent().isEmpty() ? -1 : job.indexOf(task.parent());
   }
 
-  /**
-   * The parser expands a plain list, and leaves only the item's variable and the task's name.
-   *
-   * @param itemsMin how many tasks without an environment must share a prefix to count as a loop
-   */
-  private String loop(TaskSpec task, int itemsMin) {
-    String name = task.name();
-    if (task.fanOut().isOfItem()) {
-      return task.fanOut().standsForOthers(name) ? "" : task.fanOut().of();
+  /** The loop that the task is an item of; empty if there is none. */
+  private static String loop(TaskSpec task) {
+    if (!task.fanOut().isOfItem()) {
+      return task.listLoop();
     }
-    String item = task.env().get(FanOut.VARIABLE);
-    if (item != null) {
-      int dot =
-          name.endsWith("." + item) ? name.length() - item.length() - 1 : name.lastIndexOf('.');
-      return name.substring(0, Math.max(0, dot));
-    }
-    return hasNoEnvironment(task) && prefixes.getOrDefault(prefix(task), 0) >= itemsMin
-        ? prefix(task)
-        : "";
+    return task.action() instanceof Action.Loop ? "" : task.fanOut().of();
   }
 
-  private static boolean hasNoEnvironment(TaskSpec task) {
-    return task.action() instanceof Action.SubJob || task.action() instanceof Action.WaitFor;
-  }
-
-  /** The name up to the first dot after its parent's name; empty if there is no such dot. */
-  private static String prefix(TaskSpec task) {
-    int dot = task.name().indexOf('.', task.parent().length() + 1);
-    return task.name().substring(0, Math.max(0, dot));
+  /** In jobs from before level 5, a lone call or wait with a dot in its name is rarely an item. */
+  private String shownLoop(TaskSpec task) {
+    boolean lone =
+        !task.fanOut().isOfItem()
+            && itemCounts.getOrDefault(task.listLoop(), 0) < 2
+            && (task.action() instanceof Action.JobCall || task.action() instanceof Action.Wait);
+    return lone ? "" : loop(task);
   }
 }

@@ -59,8 +59,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** The set-up tasks that it cleans up after, as its own job names them. */
   public static final TaskOption<List<String>> TEARS_DOWN = texts(9, Feature.CONTROL_FLOW);
 
-  /** Its job starts as a separate run, instead of being nested. */
-  public static final TaskOption<Boolean> DETACHED = flag(10, Feature.CONTROL_FLOW);
+  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  static final TaskOption<Boolean> DETACHED = flag(10, Feature.CONTROL_FLOW);
 
   public static final TaskOption<PoolUse> POOL =
       of(11, Feature.POOLS, PoolUse.NONE, PoolUse::read, PoolUse::write);
@@ -71,7 +71,8 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   /** How many tasks of its job may run at a time in one run; 0 is any number. */
   public static final TaskOption<Integer> JOB_AT_MOST = number(13, Feature.POOLS);
 
-  public static final TaskOption<ApprovalForm> APPROVAL =
+  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  static final TaskOption<ApprovalForm> APPROVAL =
       of(14, Feature.APPROVALS, ApprovalForm.NONE, ApprovalForm::read, ApprovalForm::write);
 
   /** The outputs that are stored for later runs, with their initial values. */
@@ -85,10 +86,11 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
   public static final TaskOption<String> DATASOURCE =
       of(17, Feature.ENVIRONMENTS, "", ByteReader::string, (name, out) -> out.string(name));
 
-  /** Its command is an encoded {@link PythonTask}. */
-  public static final TaskOption<Boolean> PYTHON = flag(18, Feature.PYTHON_TASKS);
+  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  static final TaskOption<Boolean> PYTHON = flag(18, Feature.PYTHON_TASKS);
 
-  public static final TaskOption<CopySpec> COPY =
+  /** Stored for a kind of {@link Action}; see {@link ActionCodec}. */
+  static final TaskOption<CopySpec> COPY =
       of(19, Feature.COPYING, CopySpec.NONE, CopySpec::read, CopySpec::write);
 
   /** Its {@code reads} and {@code produces}. */
@@ -108,6 +110,12 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
 
   /** It does not get its job's assets, so its image needs no tools to unpack them. */
   public static final TaskOption<Boolean> NO_ASSETS = flag(23, Feature.CONTROL_FLOW);
+
+  /** See {@link ListLoopCodec}. */
+  static final TaskOption<List<String>> LIST_LOOP = texts(24, Feature.TYPED_VALUES);
+
+  /** Its item is a JSON string, although it looks like another JSON value. */
+  public static final TaskOption<Boolean> TEXT_ITEM = flag(25, Feature.TYPED_VALUES);
 
   private final Extensions.Field field;
   private final T fallback;
@@ -170,15 +178,27 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
 
   /** What a task's options count toward the size of its job. */
   public static long bytes(TaskSpec task) {
-    return task.options().keySet().stream().mapToLong(option -> option.sizeIn(task)).sum();
+    Map<TaskOption<?>, Object> all = stored(task);
+    return all.keySet().stream().mapToLong(option -> option.sizeIn(all)).sum();
   }
 
   static void write(TaskSpec task, ByteWriter out) {
-    if (!task.options().isEmpty()) {
+    Map<TaskOption<?>, Object> all = stored(task);
+    if (!all.isEmpty()) {
       Extensions block = new Extensions();
-      task.options().keySet().forEach(option -> option.putIn(block, task));
+      all.keySet().forEach(option -> option.putIn(block, all));
       block.write(out);
     }
+  }
+
+  private static Map<TaskOption<?>, Object> stored(TaskSpec task) {
+    Map<TaskOption<?>, Object> ofKind = ActionCodec.options(task.action());
+    if (ofKind.isEmpty()) {
+      return task.options();
+    }
+    Map<TaskOption<?>, Object> all = new TreeMap<>(task.options());
+    all.putAll(ofKind);
+    return all;
   }
 
   static Map<TaskOption<?>, Object> read(ByteReader in) {
@@ -202,12 +222,12 @@ public final class TaskOption<T> implements Comparable<TaskOption<?>> {
     return changed;
   }
 
-  private long sizeIn(TaskSpec task) {
-    return size.applyAsLong(task.get(this));
+  private long sizeIn(Map<TaskOption<?>, Object> options) {
+    return size.applyAsLong(valueIn(options));
   }
 
-  private void putIn(Extensions block, TaskSpec task) {
-    block.put(field, out -> writer.accept(task.get(this), out));
+  private void putIn(Extensions block, Map<TaskOption<?>, Object> options) {
+    block.put(field, out -> writer.accept(valueIn(options), out));
   }
 
   private Map<TaskOption<?>, Object> readInto(

@@ -1,5 +1,10 @@
 package dev.signalbox.core.job;
 
+import java.util.ArrayList;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.collect.TreeMaps;
+import java.util.function.UnaryOperator;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +107,7 @@ public record TaskSpec(
   /** How often it is started at most. */
   public int attemptsMax() {
     // A second attempt would repeat the statements that the first one committed.
-    return action instanceof Action.Sql sql && sql.retryStatement() ? 1 : retry.count() + 1;
+    return action instanceof Action.Database database && database.sql().retryStatement() ? 1 : retry.count() + 1;
   }
 
   public TaskSpec withName(String other) {
@@ -243,21 +248,21 @@ public record TaskSpec(
 
   /** Whether others were made of it, with which it ends: it has no attempt of its own. */
   public boolean standsForOthers() {
-    return fanOut.standsForOthers(name) || (action instanceof Action.SubJob job && job.begun());
+    return fanOut.standsForOthers(name) || (action instanceof Action.NestedJob job && job.begun());
   }
 
   /** Whether it is a loop that is not expanded yet, or a nested job. */
   public boolean expands() {
-    return fanOut.isDue() || (action instanceof Action.SubJob && !startsRun());
+    return fanOut.isDue() || action instanceof Action.NestedJob;
   }
 
   /** Whether it starts another job as a separate run. */
   public boolean startsRun() {
-    return get(TaskOption.DETACHED);
+    return action instanceof Action.DetachedJob;
   }
 
   public boolean isApproval() {
-    return action instanceof Action.WaitFor wait && !wait.question().isEmpty();
+    return action instanceof Action.Approval;
   }
 
   /** Whether an attempt can end it as skipped. */
@@ -301,7 +306,7 @@ public record TaskSpec(
 
   /** How long an attempt may last, by its timeout or its delay; 0 is no limit. */
   public long attemptMs() {
-    return action instanceof Action.WaitFor wait && wait.delayMs() > 0 ? wait.delayMs() : timeoutMs;
+    return action instanceof Action.Delay(long ms) ? ms : timeoutMs;
   }
 
   /**
@@ -310,5 +315,39 @@ public record TaskSpec(
    */
   public boolean isRound() {
     return get(TaskOption.REPEAT).inRounds();
+  }
+
+  /** The loop over a plain list that it is an item of, or empty. Such a loop has no task. */
+  public String listLoop() {
+    return ListLoopCodec.read(this);
+  }
+
+  /** Call this after any change of its name, action or parent. */
+  public TaskSpec withListLoop(String loop) {
+    return ListLoopCodec.write(this, loop);
+  }
+
+  /** As a cluster of this level stores it: below level 5, its name alone implies its loop. */
+  public TaskSpec storableAt(FeatureLevel level) {
+    return level.has(Feature.TYPED_VALUES) ? this : with(TaskOption.LIST_LOOP, List.of());
+  }
+
+  /** The texts in which references are replaced. */
+  public List<String> texts() {
+    List<String> texts = new ArrayList<>(env.values());
+    texts.add(workdir);
+    texts.add(files().workspace());
+    texts.addAll(files().artifacts());
+    // Runs store the first missing reference, so this order cannot change.
+    texts.addAll(action instanceof Action.Copy ? texts.size() : 0, action.texts());
+    return texts;
+  }
+
+  /** The same task with each of its {@link #texts} changed. */
+  public TaskSpec mapTexts(UnaryOperator<String> change) {
+    return withAction(action.map(change))
+        .withEnv(TreeMaps.mapValues(env, change))
+        .withWorkdir(change.apply(workdir))
+        .withFiles(files().replaced(change));
   }
 }

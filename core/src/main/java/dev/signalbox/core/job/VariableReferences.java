@@ -1,6 +1,5 @@
 package dev.signalbox.core.job;
 
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -49,8 +48,8 @@ public final class VariableReferences {
   public static void inAction(Action action, boolean exact, Set<String> names) {
     if (action instanceof Action.Script script) {
       find(ENVIRONMENT, IN_SCRIPT, script.text(), names);
-    } else if (action instanceof Action.Sql sql) {
-      for (String text : List.of(sql.text(), sql.setup())) {
+    } else if (action instanceof Action.Database) {
+      for (String text : action.code()) {
         find("vars.", exact && !text.contains(SQLITE_TABLE) ? READ_IN_SQL : IN_SQL, text, names);
       }
     }

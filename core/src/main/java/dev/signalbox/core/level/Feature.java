@@ -80,7 +80,12 @@ public enum Feature {
   OBJECT_STORAGE(FeatureLevel.L4, "output in object storage"),
   RUN_NOTES(FeatureLevel.L4, "notes on runs"),
   CA_ROTATION(FeatureLevel.L4, "renewing or replacing the CA"),
-  NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics");
+  NARROW_ROLES(FeatureLevel.L4, "the roles for backups and metrics"),
+  /**
+   * Before, only conditions knew declared types, a task's condition read its initial state, and run
+   * times kept their offset across a clock change.
+   */
+  TYPED_VALUES(FeatureLevel.L5, "declared types in all references, and time zones of run times");
 
   private final FeatureLevel since;
   private final String description;

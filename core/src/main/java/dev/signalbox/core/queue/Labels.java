@@ -51,20 +51,16 @@ public final class Labels {
 
   private static String implied(TaskSpec task) {
     // Only servers know data sources.
-    boolean isSql = task.action() instanceof Action.Sql;
+    boolean isSql = task.action() instanceof Action.Database;
     if (Engines.isInPod(task)) {
       return isSql ? SERVER : "";
     }
     if (Engines.isInContainer(task)) {
       return isSql ? Engines.DOCKER + "," + SERVER : Engines.DOCKER;
     }
-    return switch (task.action()) {
-      case Action.Sql sql -> Datasource.usesDefault(task) ? DEFAULT_DATABASE : SERVER;
-      case Action.Fake fake -> SERVER;
-      case Action.Command command -> "";
-      case Action.Script script -> "";
-      case Action.SubJob job -> "";
-      case Action.WaitFor wait -> "";
-    };
+    if (isSql) {
+      return Datasource.usesDefault(task) ? DEFAULT_DATABASE : SERVER;
+    }
+    return task.action() instanceof Action.Fake ? SERVER : "";
   }
 }

@@ -1,6 +1,6 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.run.Run;
@@ -23,8 +23,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The queues, the workers, and what waits for them. But for the settings of queues and workers it
- * is a function of the live runs: whoever changes a run takes it out before, and puts it in again.
+ * The index of queues, workers, and the runs and tasks that wait for them. Except for the settings
+ * of queues and workers, it is derived from the live runs. Callers must therefore {@code delist} a
+ * run before they change it, and {@code enlist} it again afterwards.
  */
 public final class ReadyQueues {
   private static final int OBSTACLES_SHOWN_MAX = 3;
@@ -34,13 +35,16 @@ public final class ReadyQueues {
 
   private final WorkerRanking ranking = new WorkerRanking();
 
-  /** What waits, by what it asks for. */
+  /** The ready tasks and queued runs, grouped by their requirements. */
   private final TreeMap<Requirements, Demand> demands = new TreeMap<>();
 
-  /** Those that some worker can meet. Of the others there may be many, and they cost nothing. */
+  /**
+   * The demands that a registered worker can meet, plus the one for any worker. Placement scans
+   * only these, so the others cost nothing even if there are many.
+   */
   private final TreeMap<Requirements, Demand> open = new TreeMap<>();
 
-  /** By what their runs have in common; most runs are in none. */
+  /** The runs that share a concurrency limit, by job and key. Most runs are in no group. */
   private final TreeMap<String, RunGroup> groups = new TreeMap<>();
 
   private DefaultEngines engines = DefaultEngines.NONE;
@@ -75,7 +79,7 @@ public final class ReadyQueues {
     return namespaces().all().stream().map(NamespaceLine::counts).toList();
   }
 
-  /** May be called by any thread, which may look at its concurrency only. */
+  /** Any thread may call this, but other threads may read only the queue's concurrency. */
   public Optional<QueueLine> queue(String name) {
     return Optional.ofNullable(queues.get(name));
   }
@@ -143,7 +147,7 @@ public final class ReadyQueues {
     return worker.slots() > 0 && !policy.isDrained(worker.id());
   }
 
-  /** What waits for workers that there are. */
+  /** The demands that placement must consider; see {@link #open}. */
   Collection<Demand> demands() {
     return open.values();
   }
@@ -203,9 +207,9 @@ public final class ReadyQueues {
   // ---- settings ------------------------------------------------------------------------------
 
   /**
-   * Concurrency 0 removes a queue, with its last run.
+   * Creates or updates a queue. With concurrency 0, the queue is removed once it has no live runs.
    *
-   * @param own as {@link QueueLine#own}
+   * @param own whether a command set the concurrency; see {@link QueueLine#own}
    */
   public void configure(String name, int concurrency, boolean own) {
     QueueLine queue = queues.computeIfAbsent(name, key -> new QueueLine(key, concurrency));
@@ -305,14 +309,14 @@ public final class ReadyQueues {
     }
   }
 
-  /** What may be next in a group can be another one after any change. */
+  /** Applies a change and re-indexes the group's next runs, which any change can replace. */
   private void change(RunGroup group, Runnable change) {
     group.next().forEach(this::withdraw);
     change.run();
     group.next().forEach(this::offer);
   }
 
-  /** From now on it can be chosen. */
+  /** Makes a queued run eligible for placement. */
   private void offer(Waiting run) {
     run.beginnings().forEach((asked, place) -> demand(asked).add(run.line(), place));
   }
@@ -327,7 +331,7 @@ public final class ReadyQueues {
             });
   }
 
-  /** The live runs that such a run is counted with, if there are any. */
+  /** The live runs that share a concurrency limit with this submission, if there are any. */
   public Optional<RunGroup> group(Submission run) {
     return Optional.ofNullable(groups.get(groupOf(run)));
   }
@@ -336,12 +340,12 @@ public final class ReadyQueues {
     return RunGroup.of(run, limits.apply(run));
   }
 
-  /** Empty if all runs of the job are counted together. */
+  /** The run's concurrency key; empty if all runs of the job share one limit. */
   public String concurrencyKey(Submission run) {
-    return Parameters.concurrencyKey(limits.apply(run), run.effectiveParams());
+    return JobParameters.concurrencyKey(limits.apply(run), run.effectiveParams());
   }
 
-  /** One task of a RUNNING run. */
+  /** Adds one task of a RUNNING run to the index. */
   public void enlist(Run run, int task) {
     if (assignable(run, task)) {
       demand(Requirements.of(run, task)).add(Demand.Line.begun(run), position(run, task));
@@ -378,7 +382,10 @@ public final class ReadyQueues {
     return Requirements.of(run.taskSpec(task)).slot();
   }
 
-  /** The run has ended, and is no longer in its queue. */
+  /**
+   * Removes the run's queue if it is empty and has concurrency 0. Call this after the run has ended
+   * and has been delisted.
+   */
   public void ended(Run run) {
     queue(run.spec().queue()).ifPresent(this::dropIfEmpty);
   }

@@ -24,8 +24,8 @@ public record Requirements(
 
   public static Requirements of(TaskSpec task) {
     String labels = Labels.asked(task);
-    boolean slot = !(task.action() instanceof Action.WaitFor) && !task.startsRun();
-    boolean readsFile = task.action() instanceof Action.WaitFor wait && !wait.file().isEmpty();
+    boolean slot = task.action().takesSlot();
+    boolean readsFile = task.action() instanceof Action.Probe probe && !probe.file().isEmpty();
     String engine = (slot || readsFile) ? PolicyCheck.engine(task) : "";
     return (engine.equals(PolicyCheck.PROCESS) && labels.isEmpty())
         ? ANY_WORKER

@@ -1,6 +1,6 @@
 package dev.signalbox.core.queue;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunState;
@@ -29,7 +29,7 @@ public final class RunGroup {
   /** What all runs of a group have in common; empty if the run may go on beside any other. */
   static String of(Submission run, RunLimits limits) {
     return limits.ofRuns()
-        ? run.spec().name() + "\n" + Parameters.concurrencyKey(limits, run.effectiveParams())
+        ? run.spec().name() + "\n" + JobParameters.concurrencyKey(limits, run.effectiveParams())
         : "";
   }
 

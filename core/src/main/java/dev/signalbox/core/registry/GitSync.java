@@ -1,5 +1,6 @@
 package dev.signalbox.core.registry;
 
+import java.util.List;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -13,8 +14,6 @@ import java.util.regex.Pattern;
  * REF, PATH]}. The task packs the jobs of a commit, and its server applies them (adr 32).
  */
 public record GitSync(String url, String ref, String path) {
-  public static final String PROGRAM = "signalbox-sync";
-
   /** The task's artifact: a directory with {@link #REQUEST}, and archives named by their hashes. */
   public static final String PACK = "pack";
 
@@ -38,7 +37,7 @@ public record GitSync(String url, String ref, String path) {
   private static final Pattern SCP = Pattern.compile(USER + HOST + ":(?!//|-)" + PATH);
 
   public static boolean isTask(TaskSpec task) {
-    return task.action() instanceof Action.Command command && command.argv().indexOf(PROGRAM) == 0;
+    return task.action() instanceof Action.Sync;
   }
 
   public static boolean isJob(JobSpec job) {
@@ -48,11 +47,7 @@ public record GitSync(String url, String ref, String path) {
   /** Empty unless the job has the form of a sync. */
   public static Optional<GitSync> of(JobSpec job) {
     return job.tasks().size() == 1
-            && isJob(job)
-            && job.tasks().getFirst().action() instanceof Action.Command command
-            && command.argv().size() == 4
-        ? Optional.of(
-            new GitSync(command.argv().get(1), command.argv().get(2), command.argv().get(3)))
+            && job.tasks().getFirst().action() instanceof Action.Sync(List<String> arguments) && arguments.size() == 3 ? Optional.of(new GitSync(arguments.get(0), arguments.get(1), arguments.get(2)))
         : Optional.empty();
   }
 

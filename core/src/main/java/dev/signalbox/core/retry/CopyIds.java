@@ -1,14 +1,14 @@
 package dev.signalbox.core.retry;
 
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.CopySpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ public final class CopyIds {
             .count();
     return String.join(
         "/",
-        run.submission().origin().facts().getOrDefault(RunFacts.COPY + spec.name(), stamp(run)),
+        RunMetadata.of(run).appends().getOrDefault(spec.name(), stamp(run)),
         spec.name(),
         EarlierResults.item(run, task),
         Long.toString(repetition));
@@ -37,12 +37,12 @@ public final class CopyIds {
    * parameters, they may have other rows.
    */
   public static Submission inherit(Run earlier, Submission retry) {
-    Map<String, String> facts = inDoubt(earlier);
-    Map<String, String> params = retry.effectiveParams();
+    Map<String, String> appends = inDoubt(earlier);
+    Map<String, String> params = ValueNames.withoutVariables(retry.effectiveValues()).texts();
     Map<String, String> before = earlier.submission().effectiveParams();
     // A retry's variables are not filled in yet.
-    if (facts.isEmpty()
-        || Parameters.withoutVariables(params).entrySet().stream()
+    if (appends.isEmpty()
+        || params.entrySet().stream()
             .anyMatch(
                 param ->
                     !EarlyVariables.areIn(param.getValue())
@@ -51,20 +51,18 @@ public final class CopyIds {
                             .equals(before.getOrDefault(param.getKey(), param.getValue())))) {
       return retry;
     }
-    facts.putAll(retry.origin().facts());
-    return retry.withOrigin(retry.origin().withFacts(facts));
+    return RunMetadata.withAppends(retry, appends);
   }
 
   private static Map<String, String> inDoubt(Run run) {
-    Map<String, String> open = new TreeMap<>(run.submission().origin().facts());
-    open.keySet().removeIf(key -> !key.startsWith(RunFacts.COPY));
+    Map<String, String> open = new TreeMap<>(RunMetadata.of(run).appends());
     for (int task = 0; task < run.tasks().size(); task++) {
       TaskSpec spec = run.taskSpec(task);
       if (run.task(task).state() == TaskState.SUCCEEDED) {
-        open.remove(RunFacts.COPY + spec.name());
-      } else if (spec.get(TaskOption.COPY).mode() == CopySpec.Mode.APPEND
+        open.remove(spec.name());
+      } else if (spec.action() instanceof Action.Copy copy && copy.target().mode() == CopySpec.Mode.APPEND
           && !run.task(task).attempts().isEmpty()) {
-        open.putIfAbsent(RunFacts.COPY + spec.name(), stamp(run));
+        open.putIfAbsent(spec.name(), stamp(run));
       }
     }
     return open;

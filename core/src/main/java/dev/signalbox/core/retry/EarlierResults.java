@@ -1,5 +1,10 @@
 package dev.signalbox.core.retry;
 
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.run.ChildTasks;
 import dev.signalbox.core.run.Origin;
@@ -11,7 +16,6 @@ import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Triggers;
 import dev.signalbox.core.run.Upstream;
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.FanOut;
@@ -68,7 +72,7 @@ public final class EarlierResults {
     params =
         runs.isEmpty()
             ? Map.of()
-            : Parameters.withoutVariables(runs.getFirst().submission().effectiveParams());
+            : ValueNames.withoutVariables(runs.getFirst().submission().effectiveValues()).texts();
     for (Run run : runs) {
       TaskGroups groups = new TaskGroups(run.spec());
       Reuse reuse = run.submission().origin().reuse();
@@ -135,11 +139,11 @@ public final class EarlierResults {
         results.put(
             spec.name(),
             new Reuse.Result(
-                Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Map.of(), null));
+                Reuse.Kind.FAILED, run.id(), run.endedMs(), item(run, task), Values.NONE, null));
       } else if (!ChildTasks.done(run, task).isEmpty()) {
         checkpoints.put(spec.name(), String.join(",", ChildTasks.done(run, task)));
-      } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Sql) {
-        Optional.ofNullable(run.values(task).get(SqlSteps.RESUME_VALUE))
+      } else if (Engines.isInWorkflow(spec) && spec.action() instanceof Action.Database) {
+        run.values(task).text(SqlSteps.RESUME_VALUE)
             .or(() -> Optional.ofNullable(spec.env().get(SqlSteps.FROM_VARIABLE)))
             .ifPresent(statement -> checkpoints.put(spec.name(), statement));
       }
@@ -175,8 +179,8 @@ public final class EarlierResults {
       } else if (NUMBERED.matcher(spec.name()).matches()) {
         items.append(
             switch (spec.action()) {
-              case Action.SubJob job -> new TreeMap<>(Parameters.withoutVariables(job.params()));
-              case Action.WaitFor wait -> wait.texts();
+              case Action.JobCall job -> itemParams(job);
+ case Action.Wait wait -> ActionCodec.fields(wait);
               default -> "";
             });
       }
@@ -186,6 +190,17 @@ public final class EarlierResults {
         ? ""
         : Hashes.sha256Hex(items.toString().getBytes(StandardCharsets.UTF_8))
             .substring(0, ITEM_CHARS);
+  }
+
+  /** Without the types that level 5 adds, so that an item has the same hash at each level. */
+  private static Map<String, String> itemParams(Action.JobCall job) {
+    Values given = ValueNames.withoutVariables(Values.of(ActionCodec.arguments(job)));
+    Values.Builder params = Values.NONE.edit();
+    for (String name : given.texts().keySet()) {
+      TypedValue value = given.find(name).orElseThrow();
+      params.put(name, value.type() == ValueType.JSON ? value : TypedValue.untyped(value.text()));
+    }
+    return params.build().encoded();
   }
 
   boolean isEmpty() {

@@ -1,12 +1,15 @@
 package dev.signalbox.core.retry;
 
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Inputs;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.run.Upstream;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.FanOut;
@@ -142,23 +145,22 @@ public final class PartialRetry {
         .filter(task -> run.task(task).state() == TaskState.SKIPPED)
         .mapToObj(run::taskSpec)
         .filter(task -> retry.indexOf(task.name()) < 0 && !task.when().condition().isEmpty())
-        .filter(task -> Parameters.references(task).stream().anyMatch(changed::contains))
+        .filter(task -> References.of(task).stream().anyMatch(changed::contains))
         .map(TaskSpec::name)
         .findFirst();
   }
 
   /** What the tasks that are left out have handed on to those that are not. */
-  public static Map<String, String> handedOn(Run run, JobSpec again) {
-    Map<String, String> values = new TreeMap<>();
+  public static Values outputsFor(Run run, JobSpec again) {
+    Values.Builder values = Values.NONE.edit();
     for (TaskSpec task : again.tasks()) {
       // Once tasks were made of one, the run's own job no longer says what that one needed.
       JobSpec submitted = run.submission().spec();
       JobSpec job =
           task.standsForOthers() || submitted.indexOf(task.name()) < 0 ? run.spec() : submitted;
-      values.putAll(Inputs.handedOn(run, job.tasks().get(job.indexOf(task.name()))));
+      values.putAll("", new Inputs(run, FeatureLevel.CURRENT).ofDependencies(job.tasks().get(job.indexOf(task.name()))));
     }
-    again.tasks().forEach(task -> values.keySet().removeIf(name -> Parameters.isOf(task, name)));
-    return values;
+    return values.build().filter(name -> again.indexOf(ValueNames.taskOf(name)) < 0);
   }
 
   private Optional<JobSpec> job() {
@@ -183,14 +185,14 @@ public final class PartialRetry {
 
   /** The steps of a program that have succeeded are done, as tasks are. */
   private TaskSpec fromFailedStep(TaskSpec task) {
-    if (!Engines.isInWorkflow(task) || !(task.action() instanceof Action.Sql)) {
+    if (!Engines.isInWorkflow(task) || !(task.action() instanceof Action.Database)) {
       return task;
     }
     Map<String, String> env = new TreeMap<>(task.env());
     if (task.needs().isEmpty()) {
       run.task(run.spec().indexOf(task.name()))
           .last()
-          .map(attempt -> attempt.values().get(SqlSteps.RESUME_VALUE))
+          .flatMap(attempt -> attempt.values().text(SqlSteps.RESUME_VALUE))
           .ifPresent(statement -> env.put(SqlSteps.FROM_VARIABLE, statement));
     } else {
       // What it needs runs again, and may give other data.
@@ -242,7 +244,7 @@ public final class PartialRetry {
     List<String> expanding =
         job.tasks().stream()
             .filter(task -> again.contains(task.name()) && !task.standsForOthers())
-            .filter(task -> task.fanOut().isDue() || task.action() instanceof Action.SubJob)
+            .filter(task -> task.fanOut().isDue() || task.action() instanceof Action.JobCall)
             .map(TaskSpec::name)
             .toList();
     remade.addAll(named(run.spec(), expanding));

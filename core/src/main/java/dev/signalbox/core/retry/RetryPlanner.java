@@ -1,18 +1,20 @@
 package dev.signalbox.core.retry;
 
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.run.Artifacts;
 import dev.signalbox.core.run.Reuse;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunContext;
 import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.RunEvolution;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskState;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
@@ -186,7 +188,7 @@ public final class RetryPlanner {
         }
       }
     } else if (!decided.get(task)
-        && (anyNeed(task, stale) || (RunFacts.areReadBy(spec) && !chosen.isEmpty()))) {
+        && (anyNeed(task, stale) || (RunMetadata.isReadBy(spec) && !chosen.isEmpty()))) {
       // The assumed results have skipped it, but the real ones may not.
       decide(task);
     }
@@ -253,7 +255,7 @@ public final class RetryPlanner {
     TaskSpec spec = trial.taskSpec(task);
     if (chosen.isEmpty() && !stale.get(task)) {
       earlier
-          .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task)))
+          .checkpointFor(EarlyVariables.replace(spec, trial.inputs(task).texts()))
           .ifPresent(statement -> checkpoints.put(spec.name(), statement));
     }
     // A new task does not undo the successes that follow it.
@@ -263,7 +265,7 @@ public final class RetryPlanner {
     if (isChosen || !(added.contains(spec.name()) || onlyRepeated)) {
       stale.set(task);
     }
-    Map<String, String> values = recorded.map(Reuse.Result::values).orElse(Map.of());
+    Values values = recorded.map(Reuse.Result::values).orElse(Values.NONE);
     return new Reuse.Result(Reuse.Kind.DONE, null, 0, "", values, null);
   }
 
@@ -305,12 +307,12 @@ public final class RetryPlanner {
     String nested = spec.parent().isEmpty() ? "" : spec.parent() + ".";
     TaskSpec unconditional = spec.withWhen(Trigger.SUCCESS);
     for (String name : Artifacts.outputsReadBy(unconditional)) {
-      int source = trial.spec().indexOf(nested + Parameters.taskOf(name));
+      int source = trial.spec().indexOf(nested + ValueNames.taskOf(name));
       // SQL reads a missing output as NULL, and may expect that of a task that has run.
       boolean required =
           source >= 0
-              && (Parameters.requiredReferences(unconditional).contains(name) || isLeftOut(source));
-      if (required && !running.get(source) && !trial.inputs(task).containsKey(name)) {
+              && (References.required(unconditional).contains(name) || isLeftOut(source));
+      if (required && !running.get(source) && !trial.inputs(task).has(name)) {
         problems.add(
             "task %s reads %s, but %s does not run and has no such output"
                 .formatted(spec.name(), name, trial.taskSpec(source).name()));

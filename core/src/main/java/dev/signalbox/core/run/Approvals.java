@@ -1,12 +1,14 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Parameter;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.text.Spans;
@@ -31,29 +33,25 @@ public final class Approvals {
   }
 
   /** The question with its references replaced; as written if one has no value. */
-  public static String question(Run run, int task) {
-    TaskSpec spec = run.taskSpec(task);
+  public static String question(Action.Approval approval, Resolver resolver) {
     try {
-      return ((Action.WaitFor) Parameters.resolve(spec, run.inputs(task)).action()).question();
-    } catch (Parameters.UnknownParameterException e) {
-      return ((Action.WaitFor) spec.action()).question();
+      return resolver.text(approval.question());
+    } catch (ExpressionException e) {
+      return approval.question();
     }
   }
 
-  /** The inputs must be valid for the task's form. */
-  public static Outcome approved(
-      TaskSpec task, Map<String, String> inputs, String by, String reason) {
-    ApprovalForm form = task.get(TaskOption.APPROVAL);
-    Map<String, String> values = new TreeMap<>();
+  /** The inputs must be valid for the form. */
+  public static Outcome approved(ApprovalForm form, Map<String, String> inputs, String by, String reason, FeatureLevel level) {
+    Values.Builder values = Values.NONE.edit();
     for (Parameter input : form.inputs()) {
-      String text =
-          inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
-      new TypedValue(text, ValueType.of(input.type())).putInto(values, input.name());
+      String text = inputs.getOrDefault(input.name(), form.defaults().getOrDefault(input.name(), ""));
+      // A text that a person enters is one item, whatever it contains.
+      boolean exact = level.has(Feature.TYPED_VALUES) && input.type() != Parameter.Type.TEXT;
+      values.put(input.name(), new TypedValue(text, exact ? input.type().valueType() : input.type().basicValueType()));
     }
-    values.put("by", by);
-    values.put("reason", reason);
     return new Outcome(AttemptState.SUCCEEDED, 0, 0, message("approved", by, reason))
-        .with(values)
+        .with(values.putText("by", by).putText("reason", reason).build())
         .silently();
   }
 
@@ -64,9 +62,8 @@ public final class Approvals {
     return Outcome.failed(message("rejected", by, reason)).with(values).silently();
   }
 
-  static Outcome byDefault(TaskSpec task) {
-    return approved(
-        task, Map.of(), "", "by default, after no answer within " + Spans.text(task.timeoutMs()));
+  static Outcome byDefault(Action.Approval approval, long timeoutMs, FeatureLevel level) {
+    return approved(approval.form(), Map.of(), "", "by default, after no answer within " + Spans.text(timeoutMs), level);
   }
 
   private static String message(String verb, String by, String reason) {
@@ -80,9 +77,8 @@ public final class Approvals {
 
   private static boolean isOrContains(TaskSpec task, JobRegistry jobs, Set<String> seen) {
     return task.isApproval()
-        || (task.action() instanceof Action.SubJob nested
+        || (task.action() instanceof Action.NestedJob nested
             && !nested.begun()
-            && !task.startsRun()
             && seen.add(nested.name())
             && jobs.get(nested.name()).stream()
                 .flatMap(job -> job.spec().tasks().stream())

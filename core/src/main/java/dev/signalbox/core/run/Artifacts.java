@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.Assets;
@@ -121,7 +121,7 @@ public final class Artifacts {
     return !reader.needs().isEmpty()
         && hasOwnDirectory(reader)
         && outputsReadBy(reader).stream()
-            .map(reference -> run.spec().indexOf(reader.sibling(Parameters.taskOf(reference))))
+            .map(reference -> run.spec().indexOf(reader.sibling(ValueNames.taskOf(reference))))
             .anyMatch(task -> task >= 0 && run.artifacts(task).isPresent());
   }
 
@@ -135,7 +135,7 @@ public final class Artifacts {
     for (int dependent : run.spec().tasks().readers(task)) {
       TaskSpec reader = run.taskSpec(dependent);
       for (String reference : hasOwnDirectory(reader) ? outputsReadBy(reader) : Set.<String>of()) {
-        if (reader.sibling(Parameters.taskOf(reference)).equals(producer.name())) {
+        if (reader.sibling(ValueNames.taskOf(reference)).equals(producer.name())) {
           names.add(reference.substring(reference.lastIndexOf('.') + 1));
         }
       }
@@ -148,14 +148,14 @@ public final class Artifacts {
   }
 
   public static Set<String> outputsReadBy(TaskSpec reader) {
-    Set<String> references = new TreeSet<>(Parameters.references(reader));
-    if (reader.action() instanceof Action.Sql sql && sql.text().contains("'tasks.")) {
-      OUTPUT_IN_SQL.matcher(sql.text()).results().forEach(each -> references.add(each.group(1)));
+    Set<String> references = new TreeSet<>(References.of(reader));
+    if (reader.action() instanceof Action.Database database && database.sql().text().contains("'tasks.")) {
+      OUTPUT_IN_SQL.matcher(database.sql().text()).results().forEach(each -> references.add(each.group(1)));
     }
     if (reader.get(TaskOption.EXPRESSIONS)) {
-      Expression.inSql(reader).forEach(each -> references.add(each.path()));
+      References.inSql(reader).forEach(each -> references.add(each.path()));
     }
-    references.removeIf(name -> !Parameters.isOfTask(name));
+    references.removeIf(name -> !ValueNames.isOutput(name));
     return references;
   }
 

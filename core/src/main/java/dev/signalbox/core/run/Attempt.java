@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Blob;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,7 @@ public record Attempt(
     int signal,
     String message,
     boolean silent,
-    Map<String, String> values,
+    Values values,
     @Nullable Blob artifacts,
     long outputBytes) {
 
@@ -58,7 +58,7 @@ public record Attempt(
         0,
         "",
         false,
-        Map.of(),
+        Values.NONE,
         null,
         0);
   }
@@ -79,7 +79,7 @@ public record Attempt(
       AttemptState now, StopCause cause, long assigned, long started, String text) {
     return new Attempt(
         number, ordinal, worker, fence, now, cause, assigned, started, 0, -1, 0, text, false,
-        Map.of(), null, 0);
+        Values.NONE, null, 0);
   }
 
   /** As if the clock had always been so much further. */

@@ -1,7 +1,7 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ExitCodes;
 import dev.signalbox.core.job.OnTimeout;
@@ -25,12 +25,11 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
   Outcome recorded(Outcome reported) {
     TaskSpec spec = run.taskSpec(task);
     boolean succeeds =
-        spec.action() instanceof Action.WaitFor wait
-            && (wait.delayMs() > 0 || spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
+        spec.action() instanceof Action.Delay || (spec.action() instanceof Action.Wait && spec.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED);
     if (!succeeds || !hasTimedOut(reported)) {
       return bounded(reported);
     }
-    Outcome success = spec.isApproval() ? Approvals.byDefault(spec) : Outcome.exited(0);
+    Outcome success = spec.action() instanceof Action.Approval approval ? Approvals.byDefault(approval, spec.timeoutMs(), context.level()) : Outcome.exited(0);
     return bounded(reported.silent() ? success.silently() : success);
   }
 
@@ -101,7 +100,7 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
     // A task that only waits has lost nothing with its worker, and continues on another one.
     if (retries
         || (outcome.state() == AttemptState.LOST
-            && spec.action() instanceof Action.WaitFor
+            && spec.action() instanceof Action.Wait
             && hasRoom())) {
       return new Next.Again(
           codes.retryAfterMs().getOrDefault(exitCode, spec.retry().delayMs(tries, random)));
@@ -143,11 +142,10 @@ record AttemptRules(Run run, int task, long nowMs, RunContext context) {
 
   private Optional<Next.End> endByCondition(Repeat repeat) {
     try {
-      if (Condition.parse(repeat.until(), run.taskSpec(task))
-          .holds(Triggers.names(run, task, context))) {
+      if (context.resolver(run, task).holds(repeat.until())) {
         return Optional.of(new Next.End(TaskState.SUCCEEDED, ""));
       }
-    } catch (Condition.ConditionException e) {
+    } catch (ExpressionException e) {
       return Optional.of(
           new Next.End(
               TaskState.FAILED,

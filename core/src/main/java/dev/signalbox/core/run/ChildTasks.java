@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -68,7 +69,7 @@ public final class ChildTasks {
   /** The fingerprints of the work that the task's next attempt, or a retry, need not repeat. */
   public static List<String> done(Run run, int task) {
     TaskSpec spec = run.taskSpec(task);
-    if (!spec.get(TaskOption.PYTHON) || !spec.get(TaskOption.REPEAT).isNone()) {
+    if (!(spec.action() instanceof Action.PythonProgram) || !spec.get(TaskOption.REPEAT).isNone()) {
       return List.of();
     }
     List<ChildTask> children = run.task(task).children();

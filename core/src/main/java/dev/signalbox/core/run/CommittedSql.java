@@ -24,7 +24,7 @@ final class CommittedSql {
   private CommittedSql() {}
 
   static boolean lostItsRows(TaskSpec task, Outcome outcome) {
-    return task.action() instanceof Action.Sql
+    return task.action() instanceof Action.Database
         && CODES.stream().anyMatch(code -> code.isCodeOf(outcome.message()));
   }
 }

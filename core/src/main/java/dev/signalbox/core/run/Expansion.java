@@ -1,11 +1,17 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.text.JsonArray;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.expression.Items;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
@@ -27,22 +33,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What becomes of a run's job when others are made of some of its tasks: one for each of several
- * items, or those of another job. They are added at its end, under the names of those that they are
- * made of, which wait for them. All that are due together are done at once, since it costs as much
- * as the run has tasks.
+ * Expands loops and nested jobs. Their tasks are appended to the run's job, and the task that was
+ * expanded then depends on them. All that are due together are expanded at once, because each
+ * expansion copies and checks the whole job.
  */
 final class Expansion {
-  /** Nothing can be made of one of them, and the message says why. */
-  private static final class Impossible extends Exception {
+  /** A task cannot be expanded. The run stores the message. */
+  private static final class ExpansionFailure extends Exception {
     private static final long serialVersionUID = 1;
 
-    Impossible(String why) {
+    ExpansionFailure(String why) {
       super(why);
     }
   }
@@ -52,7 +56,6 @@ final class Expansion {
           + Bounds.SPEC_BYTES_MAX
           + " bytes allowed; use fewer items, or move long scripts and arguments into assets";
 
-  private static final Action NOTHING = new Action.Command(List.of("true"));
 
   /**
    * Below {@link Feature#BOUNDED_EXPANSION}, tasks were made first and measured afterwards. Replay
@@ -76,41 +79,41 @@ final class Expansion {
     tasks.forEach(task -> names.add(task.name()));
   }
 
-  /** Why nothing could be made of some of them, by their indices. */
+  /** Why tasks could not be expanded, by index. */
   Map<Integer, String> refused() {
     return refused;
   }
 
-  /** The run's job with the tasks that are made of these; without any if that is too much. */
-  JobSpec of(List<Integer> makers) {
-    for (int maker : makers) {
-      TaskSpec one = run.taskSpec(maker);
+  /** The run's job with these tasks expanded; unchanged if it would be invalid or too large. */
+  JobSpec of(List<Integer> due) {
+    for (int index : due) {
+      TaskSpec one = run.taskSpec(index);
       boolean items = one.fanOut().isDue();
       try {
-        tasks.set(maker, items ? forItems(one, run.inputs(maker)) : ofJob(one, run.inputs(maker)));
-      } catch (Impossible e) {
-        refused.put(maker, code(items).message(String.valueOf(e.getMessage())));
+        tasks.set(index, items ? forItems(one, context.resolver(run, index)) : ofJob(one, context.resolver(run, index)));
+      } catch (ExpansionFailure e) {
+        refused.put(index, code(items).message(String.valueOf(e.getMessage())));
       }
       if (isTooLarge()) {
-        return refuseAll(makers, TOO_LARGE);
+        return refuseAll(due, TOO_LARGE);
       }
     }
     JobSpec job = run.spec().withTasks(tasks);
     List<Problem> problems = new SpecCheck(job, run.submission().effectiveParams()).result();
-    return problems.isEmpty() ? job : refuseAll(makers, problems.getFirst().toString());
+    return problems.isEmpty() ? job : refuseAll(due, problems.getFirst().toString());
   }
 
-  private JobSpec refuseAll(List<Integer> makers, String why) {
-    for (int maker : makers) {
-      refused.putIfAbsent(maker, code(run.taskSpec(maker).fanOut().isDue()).message(why));
+  private JobSpec refuseAll(List<Integer> due, String why) {
+    for (int index : due) {
+      refused.putIfAbsent(index, code(run.taskSpec(index).fanOut().isDue()).message(why));
     }
     return run.spec();
   }
 
-  private void reserve(long more) throws Impossible {
+  private void reserve(long more) throws ExpansionFailure {
     bytes += more;
     if (isTooLarge()) {
-      throw new Impossible(TOO_LARGE);
+      throw new ExpansionFailure(TOO_LARGE);
     }
   }
 
@@ -123,30 +126,31 @@ final class Expansion {
     return items ? ErrorCode.TASK_FOR_EACH_FAILED : ErrorCode.TASK_JOB_FAILED;
   }
 
-  // ---- for each item -------------------------------------------------------------------------
-
-  /** Gives what stands for the tasks that it adds. */
-  private TaskSpec forItems(TaskSpec one, Map<String, String> inputs) throws Impossible {
+  /** Adds its tasks, and returns what replaces the one that is expanded. */
+  private TaskSpec forItems(TaskSpec one, Resolver inputs) throws ExpansionFailure {
     List<String> items = items(one, inputs);
     if (tasks.size() + items.size() > Bounds.TASKS_MAX) {
-      throw new Impossible(
+      throw new ExpansionFailure(
           "with " + items.size() + " items the run has more than " + Bounds.TASKS_MAX + " tasks");
     }
     if (!Bounds.isName(one.name() + "." + Bounds.TASKS_MAX)) {
-      throw new Impossible("the task's name is too long to be counted for each item");
+      throw new ExpansionFailure("the task's name is too long to be counted for each item");
     }
     FanOut done = new FanOut("", List.of(), one.fanOut().atMost(), one.name());
-    TaskSpec plain = one.withFanOut(done).withWhen(one.when().withCondition(""));
+    TaskSpec plain = one.withFanOut(done).withListLoop("").withWhen(one.when().withCondition(""));
     if (!one.fanOut().over().isEmpty() && list(one, inputs).type() == ValueType.JSON) {
       plain = plain.with(TaskOption.TYPED_ITEMS, true);
     }
     reserve(TaskSize.ofCopies(plain, items));
     List<TaskSpec> made = FanOut.tasks(plain, items, names);
-    if (one.action() instanceof Action.SubJob && context.level().has(Feature.TASK_STATE)) {
+    if (one.action() instanceof Action.JobCall && context.level().has(Feature.TASK_STATE)) {
       // The state of the nested tasks belongs to the item, whatever its position is.
       for (int i = 0; i < made.size(); i++) {
         made.set(i, made.get(i).with(TaskOption.ITEM, List.of(items.get(i))));
       }
+    }
+    if (plain.get(TaskOption.TYPED_ITEMS) && !one.fanOut().over().isEmpty() && context.level().has(Feature.TYPED_VALUES)) {
+      markStrings(made, list(one, inputs).text());
     }
     for (int i = 0; one.isRound() && i < made.size(); i++) {
       // A failed round ends the repetition, even if that is optional as a whole.
@@ -163,9 +167,9 @@ final class Expansion {
                           "!(" + one.get(TaskOption.REPEAT).until() + ")")));
     }
     tasks.addAll(made);
-    // What it would do, and the values it would take for that, are theirs now.
+    // Its action, and the references in its settings, now belong to the items.
     return plain
-        .withAction(NOTHING)
+        .withAction(ActionCodec.loopOf(one.action(), context.level()))
         .withEnv(Map.of())
         .withWorkdir("")
         .withFiles(FileSpec.NONE.withInherited(one.files().inherited()))
@@ -173,7 +177,18 @@ final class Expansion {
         .withWhen(made.isEmpty() ? TriggerRule.ALL_SUCCEEDED : TriggerRule.NONE_FAILED);
   }
 
-  private List<String> items(TaskSpec task, Map<String, String> inputs) throws Impossible {
+  /** An item is stored as text, in which the string "12" would pass for a number. */
+  private static void markStrings(List<TaskSpec> items, String list) {
+    Map<String, String> json = JsonArray.fields(list).orElse(Map.of());
+    for (int i = 0; i < items.size(); i++) {
+      TypedValue item = TypedValue.ofJson(json.getOrDefault(Integer.toString(i), "null"));
+      if (list.strip().startsWith("[") && item.type() == ValueType.TEXT && JsonArray.isJson(item.text())) {
+        items.set(i, items.get(i).with(TaskOption.TEXT_ITEM, true));
+      }
+    }
+  }
+
+  private List<String> items(TaskSpec task, Resolver inputs) throws ExpansionFailure {
     FanOut fanOut = task.fanOut();
     if (fanOut.over().isEmpty()) {
       return fanOut.items();
@@ -186,42 +201,34 @@ final class Expansion {
               ? Items.of(value.text(), value.type())
               : Items.commaSeparated(value.text());
     } catch (Items.InvalidListException e) {
-      throw new Impossible(fanOut.over() + " " + e.getMessage());
+      throw new ExpansionFailure(fanOut.over() + " " + e.getMessage());
     }
     if (items.stream().anyMatch(item -> item.contains("${"))) {
-      throw new Impossible("an item of " + fanOut.over() + " holds ${, which would be replaced");
+      throw new ExpansionFailure("an item of " + fanOut.over() + " holds ${, which would be replaced");
     }
     return items;
   }
 
-  private TypedValue list(TaskSpec task, Map<String, String> inputs) throws Impossible {
+  private TypedValue list(TaskSpec task, Resolver inputs) throws ExpansionFailure {
     String over = task.fanOut().over();
-    Optional<Expression> expression =
-        Expression.parse(over).filter(_ -> task.get(TaskOption.EXPRESSIONS));
+    boolean expressions = task.get(TaskOption.EXPRESSIONS) && Expression.parse(over).isPresent();
+    if (!expressions && !inputs.values().has(ValueNames.key(over))) {
+      throw new ExpansionFailure("there is no " + over + " to take its items from");
+    }
+    TypedValue value;
     try {
-      if (expression.isPresent()) {
-        return expression.get().evaluate(inputs, task.get(TaskOption.READS));
-      }
-    } catch (Parameters.UnknownParameterException e) {
-      throw new Impossible(e.explanation());
+      value = inputs.value(over).or(() -> inputs.values().find(ValueNames.key(over))).orElseThrow();
+    } catch (ExpressionException e) {
+      throw new ExpansionFailure(e.explanation());
     }
-    String value = inputs.get(Parameters.key(over));
-    if (value == null) {
-      throw new Impossible("there is no " + over + " to take its items from");
-    }
-    ValueType type = ValueType.of(inputs, Parameters.key(over));
-    boolean known =
-        type == ValueType.JSON
-            ? context.level().has(Feature.EXPRESSIONS)
-            : Parameters.isOfTask(over);
-    return new TypedValue(value, known ? type : ValueType.UNKNOWN);
+    // Earlier levels knew only the types of outputs, and then also those of JSON parameters.
+    boolean known = value.type() == ValueType.JSON ? context.level().has(Feature.EXPRESSIONS) : ValueNames.isOutput(over);
+    return expressions || known || context.level().has(Feature.TYPED_VALUES) ? value : TypedValue.untyped(value.text());
   }
 
-  // ---- of another job ------------------------------------------------------------------------
-
-  /** Gives what stands for the tasks that it adds. */
-  private TaskSpec ofJob(TaskSpec one, Map<String, String> inputs) throws Impossible {
-    if (!(one.action() instanceof Action.SubJob call)) {
+  /** Adds its tasks, and returns what replaces the one that is expanded. */
+  private TaskSpec ofJob(TaskSpec one, Resolver inputs) throws ExpansionFailure {
+    if (!(one.action() instanceof Action.NestedJob call)) {
       throw new IllegalStateException(one.name() + " runs no job");
     }
     String name = Quoting.quote(call.name());
@@ -229,26 +236,26 @@ final class Expansion {
         context
             .level()
             .wording("job " + name + " is not registered", "the cluster keeps no job " + name);
-    RegisteredJob kept =
+    RegisteredJob registered =
         context
             .jobs()
             .get(call.name())
-            .orElseThrow(() -> new Impossible(missing + "; apply it, or correct the name"));
-    if (depth(one) >= Action.SubJob.DEPTH_MAX) {
-      throw new Impossible(
-          "more than " + Action.SubJob.DEPTH_MAX + " jobs would run within each other");
+            .orElseThrow(() -> new ExpansionFailure(missing + "; apply it, or correct the name"));
+    if (depth(one) >= Action.NestedJob.DEPTH_MAX) {
+      throw new ExpansionFailure(
+          "more than " + Action.NestedJob.DEPTH_MAX + " jobs would run within each other");
     }
     // Counted first, because checking its parameters takes as long as the job is large.
     long reserved =
         context.level().has(Feature.BOUNDED_EXPANSION)
-            ? kept.spec().tasks().stream().mapToLong(TaskSize::of).sum()
+            ? registered.spec().tasks().stream().mapToLong(TaskSize::of).sum()
             : 0;
     reserve(reserved);
-    Map<String, String> params = params(kept, one, call, inputs);
-    JobVersion version = kept.latest();
-    List<TaskSpec> made = new ArrayList<>(kept.spec().tasks().size());
-    long size = version.assets().bytes() + TaskSize.ofTexts(params.values());
-    for (TaskSpec task : kept.spec().tasks()) {
+    Values params = params(registered, call, inputs);
+    JobVersion version = registered.latest();
+    List<TaskSpec> made = new ArrayList<>(registered.spec().tasks().size());
+    long size = version.assets().bytes() + TaskSize.ofTexts(params.encoded().values());
+    for (TaskSpec task : registered.spec().tasks()) {
       made.add(within(one, task));
       size += TaskSize.of(made.getLast());
       if (size > REPLAYED_BYTES_MAX) {
@@ -259,7 +266,7 @@ final class Expansion {
     accept(made);
     reserve(size - reserved);
     return one.withAction(
-            new Action.SubJob(call.name(), params, version.number(), version.assets()))
+            new Action.NestedJob(call.name(), params, version.number(), version.assets()))
         .withNeeds(made.stream().map(TaskSpec::name).toArray(String[]::new))
         .withWhen(new Trigger(TriggerRule.NONE_FAILED, ""));
   }
@@ -274,55 +281,59 @@ final class Expansion {
     return depth;
   }
 
-  /** All parameters of the job, which is given them as any run of it would be. */
-  private Map<String, String> params(
-      RegisteredJob kept, TaskSpec task, Action.SubJob call, Map<String, String> inputs)
-      throws Impossible {
-    JobSpec job = kept.spec();
+  /** All parameters of the nested job, checked like those of a run. */
+  private Values params(
+      RegisteredJob registered, Action.NestedJob call, Resolver inputs)
+      throws ExpansionFailure {
+    JobSpec job = registered.spec();
     try {
       Submission alone =
-          Submission.of(job).withParams(Parameters.resolve(task, call.params(), inputs));
-      if (!kept.schedule().isNone() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
-        alone = alone.withWindowOf(inputs);
+          Submission.of(job).withParams(inputs.texts(call.params()));
+      if (!registered.schedule().isNone() && context.level().has(Feature.MANUAL_RUN_WINDOWS)) {
+        alone = alone.withWindowOf(inputs.values().texts());
       }
-      String problem = Parameters.problem(job, alone.params()).orElse("");
+      String problem = JobParameters.problem(job, alone.params()).orElse("");
       if (problem.isEmpty()) {
         problem =
             SubmissionCheck.check(alone).stream().findFirst().map(Problem::toString).orElse("");
       }
       if (!problem.isEmpty()) {
-        throw new Impossible("job " + job.name() + " cannot run with these params: " + problem);
+        throw new ExpansionFailure("job " + job.name() + " cannot run with these params: " + problem);
       }
       Variables found = context.variablesOf(alone);
       if (!found.problem().isEmpty()) {
-        throw new Impossible("job " + job.name() + " cannot run: " + found.problem());
+        throw new ExpansionFailure("job " + job.name() + " cannot run: " + found.problem());
       }
-      return ValueType.withDeclared(alone.withVariables(found).effectiveParams(), job.parameters());
-    } catch (Parameters.UnknownParameterException e) {
-      throw new Impossible(Parameters.stored(e, context.level()));
+      // Below level 5, only lists and objects were stored with their types.
+      return JobParameters.typed(alone.withVariables(found).effectiveValues(), job.parameters(), type -> type.isJson() || context.level().has(Feature.TYPED_VALUES));
+    } catch (ExpressionException e) {
+      throw new ExpansionFailure(e.storedAt(context.level()));
     }
   }
 
-  /** What comes first in its job waits for what the one that runs the job has waited for. */
-  private static TaskSpec within(TaskSpec parent, TaskSpec task) throws Impossible {
+  /** A task without dependencies gets those of the task that calls its job. */
+  private TaskSpec within(TaskSpec parent, TaskSpec task) throws ExpansionFailure {
     String prefix = parent.name() + ".";
     if (!Bounds.isName(prefix + task.name())) {
-      throw new Impossible("the name " + prefix + task.name() + " would be too long");
+      throw new ExpansionFailure("the name " + prefix + task.name() + " would be too long");
     }
     TaskSpec made = task.withName(prefix + task.name()).withParent(parent.name());
+    if (context.level().has(Feature.TYPED_VALUES)) {
+      made = made.withListLoop(task.listLoop().isEmpty() ? "" : prefix + task.listLoop());
+    }
     return task.needs().isEmpty()
         ? made.withNeeds(parent.needs().toArray(String[]::new))
             .withWhen(parent.when().withCondition(task.when().condition()))
         : made.withNeeds(task.needs().stream().map(need -> prefix + need).toArray(String[]::new));
   }
 
-  private void accept(List<TaskSpec> made) throws Impossible {
+  private void accept(List<TaskSpec> made) throws ExpansionFailure {
     if (tasks.size() + made.size() > Bounds.TASKS_MAX) {
-      throw new Impossible("the run would have more than " + Bounds.TASKS_MAX + " tasks");
+      throw new ExpansionFailure("the run would have more than " + Bounds.TASKS_MAX + " tasks");
     }
     for (TaskSpec task : made) {
       if (names.contains(task.name())) {
-        throw new Impossible("the run has a task " + task.name() + " already; rename one of them");
+        throw new ExpansionFailure("the run has a task " + task.name() + " already; rename one of them");
       }
     }
     made.forEach(task -> names.add(task.name()));

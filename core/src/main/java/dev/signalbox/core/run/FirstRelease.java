@@ -4,7 +4,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -55,10 +54,7 @@ public final class FirstRelease {
   private static TaskSpec escape(TaskSpec task) {
     Map<String, String> env = new TreeMap<>(task.env());
     env.replaceAll((name, value) -> escape(value));
-    Action action =
-        task.action() instanceof Action.Command(List<String> argv)
-            ? new Action.Command(argv.stream().map(FirstRelease::escape).toList())
-            : task.action();
+    Action action = task.action().map(FirstRelease::escape);
     return task.withAction(action).withEnv(env).withWorkdir(escape(task.workdir()));
   }
 

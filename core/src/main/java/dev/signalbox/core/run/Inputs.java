@@ -1,174 +1,197 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.FanOut;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.JobParameters;
+import java.util.List;
+import java.util.Locale;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
+import java.util.Set;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
 /**
- * What a task of a run may read. A task of a job within the run reads the parameters of that job,
- * and names other tasks as that job does.
+ * Collects the values that a task can read. A task of a nested job reads that job's parameters, and
+ * names other tasks as that job does.
  */
-public final class Inputs {
-  private static final String OF_TASKS = "tasks.";
+public record Inputs(Run run, FeatureLevel level) {
+  private static final String ITEM = "each";
 
-  private Inputs() {}
-
-  static Map<String, String> of(Run run, int task) {
-    TaskSpec reader = run.taskSpec(task);
-    // SQL has no environment.
-    String item = reader.action() instanceof Action.Sql ? reader.env().get(FanOut.VARIABLE) : null;
-    if (item == null && !RunFacts.areReadBy(reader)) {
-      return withoutItem(run, task);
-    }
-    Map<String, String> all = new TreeMap<>(withoutItem(run, task));
-    if (item != null) {
-      TypedValue text = new TypedValue(item, ValueType.UNKNOWN);
-      (reader.get(TaskOption.TYPED_ITEMS) ? text.structured() : text).putInto(all, "each");
-    }
-    // A separate worker gets these among the run's parameters.
-    if (RunFacts.areReadBy(reader) && !all.containsKey("run.id")) {
-      all.putAll(RunFacts.of(run));
-      reader.get(TaskOption.ITEM).forEach(own -> all.put("each", own));
-      copy(reader.get(TaskOption.STATE), "state.", all);
-      copy(run.task(task).stored(), "state.", all);
-      for (String name : reader.get(TaskOption.STATE).keySet()) {
-        TypedValue.find(all, "state." + name)
-            .ifPresent(value -> value.structured().putInto(all, "state." + name));
-      }
-      run.task(task).attempts().forEach(attempt -> copy(attempt.values(), "self.", all));
-      if (reader.isRound() && reader.fanOut().isOfItem()) {
-        run.spec().tasks().needs(task).stream()
-            .filter(need -> run.taskSpec(need).fanOut().of().equals(reader.fanOut().of()))
-            .forEach(round -> copyOutputs(run, round, "self.", all));
-      }
-      reader.get(TaskOption.READS).forEach(source -> read(run, reader, source, all));
-    }
-    return all;
+  Resolver resolver(int task, List<Parameter> ofNestedJob) {
+    return resolver(run.taskSpec(task), of(task), ofNestedJob);
   }
 
-  private static void copy(Map<String, String> values, String prefix, Map<String, String> into) {
-    ValueType.visible(values)
-        .forEach(
-            (name, text) ->
-                new TypedValue(text, ValueType.of(values, name)).putInto(into, prefix + name));
+  private Resolver resolver(TaskSpec task, Values values, List<Parameter> ofNestedJob) {
+    List<Parameter> declared = task.parent().isEmpty() ? run.spec().parameters() : ofNestedJob;
+    return Resolver.of(task, new Scope(values, declared, RunMetadata.of(run).zone(), level));
+  }
+
+  Values of(int task) {
+    TaskSpec reader = run.taskSpec(task);
+    Values basic = parametersAndOutputs(task);
+    boolean isSql = reader.action() instanceof Action.Database;
+    if (!isSql && !RunMetadata.isReadBy(reader)) {
+      return basic;
+    }
+    Values.Builder all = basic.edit();
+    if (isSql) {
+      addSqlVariables(reader, basic, all);
+    }
+    // A separate worker gets the rest among the run's parameters.
+    if (RunMetadata.isReadBy(reader) && !basic.has("run.id")) {
+      all.putAll("run.", RunMetadata.values(run));
+      reader.get(TaskOption.ITEM).forEach(item -> all.putText(ITEM, item));
+      addOwnValues(task, all);
+      reader.get(TaskOption.READS).forEach(source -> addSource(reader, source, all));
+    }
+    return basic.has("run.id") || !isTyped() ? all.build() : withExactItem(reader, all.build());
+  }
+
+  private boolean isTyped() {
+    return level.has(Feature.TYPED_VALUES);
+  }
+
+  /** SQL has no environment for its item, and may read a parameter by its full name. */
+  private static void addSqlVariables(TaskSpec reader, Values basic, Values.Builder all) {
+    String item = reader.env().get(FanOut.VARIABLE);
+    if (item != null) {
+      TypedValue text = TypedValue.untyped(item);
+      all.put(ITEM, reader.get(TaskOption.TYPED_ITEMS) ? text.structured() : text);
+    }
+    if (reader.action().code().stream().anyMatch(text -> text.contains("params."))) {
+      for (Expression each : References.inSql(reader)) {
+        basic.find(ValueNames.key(each.path())).ifPresent(value -> all.put(each.path(), value));
+      }
+    }
+  }
+
+  /** A written item can have references itself, which {@code ${each}} would insert and replace. */
+  private Values withExactItem(TaskSpec reader, Values values) {
+    TypedValue item = values.find(ITEM).filter(_ -> !reader.get(TaskOption.ITEM).isEmpty() || reader.env().containsKey(FanOut.VARIABLE)).orElse(null);
+    if (item == null) {
+      return values;
+    }
+    try {
+      String text = resolver(reader, values, List.of()).text(item.text());
+      return values.with(ITEM, new TypedValue(text, reader.get(TaskOption.TEXT_ITEM) ? ValueType.TEXT : item.type()));
+    } catch (ExpressionException e) {
+      return values.filter(name -> !name.equals(ITEM));
+    }
+  }
+
+  /** Its state, and the outputs of its earlier attempts or rounds. */
+  private void addOwnValues(int task, Values.Builder all) {
+    TaskSpec reader = run.taskSpec(task);
+    // Each item has its own state, so a loop as a whole has none.
+    if (!isTyped() || !reader.fanOut().isDue()) {
+      Values state = Values.of(reader.get(TaskOption.STATE)).with(run.task(task).stored());
+      all.putAll("state.", state);
+      for (String name : reader.get(TaskOption.STATE).keySet()) {
+        state.find(name).ifPresent(value -> all.put("state." + name, value.structured()));
+      }
+    }
+    run.task(task).attempts().forEach(attempt -> all.putAll("self.", attempt.values()));
+    if (reader.isRound() && reader.fanOut().isOfItem()) {
+      run.spec().tasks().needs(task).stream()
+          .filter(need -> run.taskSpec(need).fanOut().of().equals(reader.fanOut().of()))
+          .forEach(round -> addOutputs(round, "self.", all));
+    }
   }
 
   /** Adds the state and the outputs of any upstream task. */
-  private static void read(Run run, TaskSpec reader, String name, Map<String, String> into) {
+  private void addSource(TaskSpec reader, String name, Values.Builder all) {
     int source = run.spec().indexOf(reader.sibling(name));
     if (source < 0) {
       return;
     }
-    String prefix = OF_TASKS + name + ".";
-    TaskState state = run.task(source).state();
-    into.put(prefix + "state", state.name().toLowerCase(Locale.ROOT));
-    copyOutputs(run, source, prefix, into);
-    if (Upstream.isLoop(run.taskSpec(source)) && state.terminal()) {
+    String prefix = ValueNames.outputsOf(name);
+    all.putText(prefix + "state", stateOf(source));
+    addOutputs(source, prefix, all);
+    if (Upstream.isLoop(run.taskSpec(source)) && run.task(source).state().terminal()) {
       for (String reference : Artifacts.outputsReadBy(reader)) {
-        if (Parameters.taskOf(reference).equals(name) && !into.containsKey(reference)) {
+        if (ValueNames.taskOf(reference).equals(name) && !all.has(reference)) {
           LoopOutputs.array(
-                  run.spec().tasks().needs(source).stream().map(item -> values(run, item)).toList(),
+                  run.spec().tasks().needs(source).stream().map(this::outputs).toList(),
                   reference.substring(prefix.length()))
-              .ifPresent(array -> array.putInto(into, reference));
+              .ifPresent(array -> all.put(reference, array));
         }
       }
     }
   }
 
-  private static void copyOutputs(Run run, int source, String prefix, Map<String, String> into) {
-    copy(LoopOutputs.ofNestedJob(run, source), prefix, into);
-    copy(values(run, source), prefix, into);
+  private void addOutputs(int source, String prefix, Values.Builder all) {
+    all.putAll(prefix, LoopOutputs.ofNestedJob(this, source)).putAll(prefix, outputs(source));
   }
 
-  private static Map<String, String> withoutItem(Run run, int task) {
+  private Values parametersAndOutputs(int task) {
     TaskSpec reader = run.taskSpec(task);
     if (!reader.parent().isEmpty()) {
-      return ofSubJob(run, task, reader.parent());
+      Values params = run.nestedJobOf(task).map(Action.NestedJob::values).orElse(Values.NONE);
+      return params.edit().putAll("tasks.", ofDependencies(reader).below(ValueNames.outputsOf(reader.parent()))).build();
     }
-    Map<String, String> params =
-        ValueType.withDeclared(run.submission().effectiveParams(), run.spec().parameters());
-    if (reader.needs().isEmpty()) {
-      return params;
-    }
-    Map<String, String> all = new TreeMap<>(params);
-    all.putAll(handedOn(run, reader));
-    return all;
+    Values params = JobParameters.typed(run.submission().effectiveValues(), run.spec().parameters(), Parameter.Type::isJson);
+    return reader.needs().isEmpty() ? params : params.with(ofDependencies(reader));
   }
 
-  private static Map<String, String> ofSubJob(Run run, int task, String parent) {
-    Map<String, String> all = new TreeMap<>();
-    if (run.taskSpec(run.spec().indexOf(parent)).action() instanceof Action.SubJob job) {
-      all.putAll(job.params());
-    }
-    String own = OF_TASKS + parent + ".";
-    handedOn(run, run.taskSpec(task))
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(own)) {
-                all.put(OF_TASKS + name.substring(own.length()), value);
-              }
-            });
-    return all;
-  }
-
-  /** What a task finds of those before it, by the names that they have in the run. */
-  public static Map<String, String> handedOn(Run run, TaskSpec reader) {
-    Map<String, String> all = new TreeMap<>(run.submission().effectiveParams());
-    all.keySet().removeIf(name -> !Parameters.isOfTask(name));
-    Set<String> asked = Parameters.references(reader);
+  /** The outputs of a task's direct dependencies, by the names that these have in the run. */
+  public Values ofDependencies(TaskSpec reader) {
+    Values.Builder all = run.submission().values().filter(ValueNames::isOutput).edit();
+    Set<String> asked = References.of(reader);
+    String nested = reader.parent() + ".";
     for (String need : reader.needs()) {
       int needed = run.spec().indexOf(need);
-      String prefix = OF_TASKS + need + ".";
-      values(run, needed).forEach((name, value) -> all.put(prefix + name, value));
-      String known = reader.parent().isEmpty() ? need : need.substring(shared(reader, need));
+      add(all, ValueNames.outputsOf(need), outputs(needed));
+      String known = ValueNames.outputsOf(need.startsWith(nested) ? need.substring(nested.length()) : need);
       // The state also explains why an output is missing.
       boolean explains =
-          run.task(needed).state() != TaskState.SUCCEEDED
-              && asked.stream().anyMatch(name -> name.startsWith(OF_TASKS + known + "."));
-      if (explains || asked.contains(OF_TASKS + known + ".state")) {
-        all.put(prefix + "state", run.task(needed).state().name().toLowerCase(Locale.ROOT));
+          run.task(needed).state() != TaskState.SUCCEEDED && asked.stream().anyMatch(name -> name.startsWith(known));
+      if (explains || asked.contains(known + "state")) {
+        all.putText(ValueNames.outputsOf(need) + "state", stateOf(needed));
       }
     }
-    return all;
+    return all.build();
   }
 
-  /** How much of a need's name the task's own job does not know. */
-  private static int shared(TaskSpec reader, String need) {
-    return need.startsWith(reader.parent() + ".") ? reader.parent().length() + 1 : 0;
-  }
-
-  /** A job within the run hands on what its tasks do; of the same name, the last one's. */
-  static Map<String, String> values(Run run, int task) {
+  /** A nested job has the outputs of its tasks. Of two with one name, the later task's counts. */
+  Values outputs(int task) {
     TaskSpec spec = run.taskSpec(task);
     if (spec.get(TaskOption.EXPRESSIONS) && run.task(task).state() != TaskState.SUCCEEDED) {
       // What its unfinished attempts have written is only for its next attempt.
-      return Map.of();
+      return Values.NONE;
     }
-    if (!(spec.action() instanceof Action.SubJob || spec.isRound())
-        || spec.startsRun()
-        || Reuse.resultOf(run, task).isPresent()) {
+    if (!(spec.action() instanceof Action.NestedJob || spec.isRound()) || Reuse.resultOf(run, task).isPresent()) {
       return run.values(task);
     }
-    Map<String, String> all = new TreeMap<>();
-    String own = OF_TASKS + spec.name() + ".";
-    run.submission()
-        .effectiveParams()
-        .forEach(
-            (name, value) -> {
-              // An earlier run has done a part of it.
-              if (name.startsWith(own)) {
-                all.put(name.substring(name.lastIndexOf('.') + 1), value);
-              }
-            });
-    spec.needs().forEach(need -> all.putAll(values(run, run.spec().indexOf(need))));
-    return all;
+    Values.Builder all = Values.NONE.edit();
+    // A partial retry has the outputs of the tasks that it leaves out among its parameters.
+    Values earlier = run.submission().values().below(ValueNames.outputsOf(spec.name()));
+    for (String name : earlier.texts().keySet()) {
+      all.put(name.substring(name.lastIndexOf('.') + 1), earlier.find(name).orElseThrow());
+    }
+    spec.needs().forEach(need -> add(all, "", outputs(run.spec().indexOf(need))));
+    return all.build();
+  }
+
+  /** Below level 5, a value without a type got that of the value which it replaced. */
+  private void add(Values.Builder all, String prefix, Values values) {
+    if (isTyped()) {
+      all.putAll(prefix, values);
+    } else {
+      all.merge(prefix, values);
+    }
+  }
+
+  private String stateOf(int task) {
+    return run.task(task).state().name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,7 +1,8 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskGroups;
 import dev.signalbox.core.job.TaskSpec;
@@ -18,9 +19,9 @@ final class LoopOutputs {
   private LoopOutputs() {}
 
   /** One output of each item, or null for an item without it. Empty if no item has it. */
-  static Optional<TypedValue> array(List<Map<String, String>> items, String output) {
+  static Optional<TypedValue> array(List<Values> items, String output) {
     List<Optional<TypedValue>> values =
-        items.stream().map(item -> TypedValue.find(item, output)).toList();
+        items.stream().map(item -> item.find(output)).toList();
     if (!values.isEmpty() && values.stream().allMatch(Optional::isEmpty)) {
       return Optional.empty();
     }
@@ -39,21 +40,22 @@ final class LoopOutputs {
 
   /** An empty output is how SQL passes on NULL. */
   private static String json(TypedValue value, boolean texts) {
-    if (value.type() != ValueType.UNKNOWN) {
+    if (value.type() != ValueType.UNKNOWN && value.type() != ValueType.BOOLEAN) {
       return value.json();
     }
     return texts ? JsonArray.quoted(value.text()) : value.text().isEmpty() ? "null" : value.json();
   }
 
   /** For each loop of a nested job, an object with the arrays of its outputs. */
-  static Map<String, String> ofNestedJob(Run run, int task) {
+  static Values ofNestedJob(Inputs inputs, int task) {
+    Run run = inputs.run();
     TaskSpec job = run.taskSpec(task);
     Map<String, String> objects = new TreeMap<>();
-    if (!(job.action() instanceof Action.SubJob nested && nested.begun())) {
-      return objects;
+    if (!(job.action() instanceof Action.NestedJob nested && nested.begun())) {
+      return Values.of(objects);
     }
     TaskGroups groups = new TaskGroups(run.spec());
-    Map<String, List<Map<String, String>>> loops = new TreeMap<>();
+    Map<String, List<Values>> loops = new TreeMap<>();
     for (int index = 0; index < run.tasks().size(); index++) {
       TaskSpec item = run.taskSpec(index);
       String loop =
@@ -63,7 +65,7 @@ final class LoopOutputs {
       if (loop.length() > job.name().length()) {
         loops
             .computeIfAbsent(loop.substring(job.name().length() + 1), _ -> new ArrayList<>())
-            .add(Inputs.values(run, index));
+            .add(inputs.outputs(index));
       }
     }
     loops.forEach(
@@ -71,12 +73,12 @@ final class LoopOutputs {
             objects.put(
                 loop,
                 items.stream()
-                    .flatMap(item -> ValueType.visible(item).keySet().stream())
+                    .flatMap(item -> item.texts().keySet().stream())
                     .distinct()
                     .map(
                         name ->
                             JsonArray.quoted(name) + ":" + array(items, name).orElseThrow().text())
                     .collect(Collectors.joining(",", "{", "}"))));
-    return objects;
+    return Values.of(objects);
   }
 }

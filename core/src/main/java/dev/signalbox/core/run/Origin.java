@@ -1,7 +1,5 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.Bounds;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param startedBy the authenticated caller that asked for it; empty if there was none
  * @param reuse what it takes from earlier runs; null if it runs all tasks of its job
  * @param ownAssets its submission has the assets, because its version is no longer registered
- * @param facts the {@link RunFacts} that do not follow from the rest of the run
+ * @param details what does not follow from its cause and its parameters
  */
 public record Origin(
     int version,
@@ -28,7 +26,7 @@ public record Origin(
     String startedBy,
     @Nullable Reuse reuse,
     boolean ownAssets,
-    Map<String, String> facts) {
+    RunDetails details) {
   /** Ordinals are part of the disk format: add at the end only. */
   public enum Scope {
     WHOLE,
@@ -50,25 +48,25 @@ public record Origin(
   }
 
   public Origin(int version, @Nullable RunId retried, long backfill, Scope scope, String note) {
-    this(version, retried, backfill, scope, note, false, "", null, false, Map.of());
+    this(version, retried, backfill, scope, note, false, "", null, false, RunDetails.NONE);
   }
 
   public Origin withImpliedWindow(boolean implied) {
     return new Origin(
-        version, retried, backfill, scope, note, implied, startedBy, reuse, ownAssets, facts);
+        version, retried, backfill, scope, note, implied, startedBy, reuse, ownAssets, details);
   }
 
   public Origin withStartedBy(String caller) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, caller, reuse, ownAssets, facts);
+        version, retried, backfill, scope, note, impliedWindow, caller, reuse, ownAssets, details);
   }
 
   public Origin withReuse(@Nullable Reuse other) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets, facts);
+        version, retried, backfill, scope, note, impliedWindow, startedBy, other, ownAssets, details);
   }
 
-  public Origin withFacts(Map<String, String> others) {
+  public Origin withDetails(RunDetails others) {
     return new Origin(
         version,
         retried,
@@ -79,12 +77,12 @@ public record Origin(
         startedBy,
         reuse,
         ownAssets,
-        Bounds.copy(others));
+        others);
   }
 
   public Origin withOwnAssets(boolean own) {
     return new Origin(
-        version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own, facts);
+        version, retried, backfill, scope, note, impliedWindow, startedBy, reuse, own, details);
   }
 
   /** False for a retry that was submitted with only the tasks that run again. */

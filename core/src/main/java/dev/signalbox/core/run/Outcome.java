@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -24,7 +25,7 @@ public record Outcome(
     int signal,
     String message,
     boolean silent,
-    Map<String, String> values,
+    Values values,
     @Nullable Blob artifacts,
     long outputBytes) {
   /** All that an attempt hands on, as it has written it. */
@@ -38,12 +39,11 @@ public record Outcome(
       throw new IllegalArgumentException("an outcome is terminal, not " + state);
     }
     message = Bounds.message(message);
-    values = Bounds.copy(values);
   }
 
   /** Of an attempt that may have written something. */
   public Outcome(AttemptState state, int exitCode, int signal, String message) {
-    this(state, exitCode, signal, message, false, Map.of(), null, 0);
+    this(state, exitCode, signal, message, false, Values.NONE, null, 0);
   }
 
   /** The same of an attempt that has written nothing. */
@@ -51,9 +51,14 @@ public record Outcome(
     return new Outcome(state, exitCode, signal, message, true, values, artifacts, outputBytes);
   }
 
-  /** The same of an attempt that hands on values. */
-  public Outcome with(Map<String, String> handedOn) {
-    return new Outcome(state, exitCode, signal, message, silent, handedOn, artifacts, outputBytes);
+  /** The same with these task outputs. */
+  public Outcome with(Values outputs) {
+    return new Outcome(state, exitCode, signal, message, silent, outputs, artifacts, outputBytes);
+  }
+
+  /** The same with outputs in their stored form, such as plain texts. */
+  public Outcome with(Map<String, String> outputs) {
+    return with(Values.of(outputs));
   }
 
   public Outcome withOutputBytes(long bytes) {

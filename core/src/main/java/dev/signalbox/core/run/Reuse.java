@@ -1,12 +1,12 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Blob;
-import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
 import java.util.ArrayList;
@@ -52,14 +52,10 @@ public final class Reuse {
       @Nullable RunId run,
       long endedMs,
       String item,
-      Map<String, String> values,
+      Values values,
       @Nullable Blob artifacts) {
-    public Result {
-      values = Bounds.copy(values);
-    }
-
     public static Result of(Kind kind, String item) {
-      return new Result(kind, null, 0, item, Map.of(), null);
+      return new Result(kind, null, 0, item, Values.NONE, null);
     }
 
     public TaskState state() {
@@ -161,7 +157,7 @@ public final class Reuse {
               task.when().needsSuccess() ? TriggerRule.NONE_FAILED : TriggerRule.ALL_DONE);
     }
     String statement = checkpoints.get(task.name());
-    if (statement == null || task.get(TaskOption.PYTHON)) {
+    if (statement == null || task.action() instanceof Action.PythonProgram) {
       return changed;
     }
     Map<String, String> env = new TreeMap<>(task.env());
@@ -178,7 +174,7 @@ public final class Reuse {
           out.string(task).u8(result.kind().ordinal()).varint(run == null ? 0 : run.value());
           out.varint(result.endedMs())
               .string(result.item())
-              .map(result.values())
+              .map(result.values().encoded())
               .bool(artifacts != null);
           if (artifacts != null) {
             artifacts.write(out);
@@ -200,7 +196,7 @@ public final class Reuse {
               run == 0 ? null : new RunId(run),
               in.varint(),
               in.string(),
-              in.map(),
+              Values.of(in.map()),
               in.bool() ? Blob.read(in) : null));
     }
     return new Reuse(

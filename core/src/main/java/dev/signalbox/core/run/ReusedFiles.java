@@ -1,8 +1,8 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Artifact;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.TaskSpec;
@@ -30,12 +30,12 @@ public record ReusedFiles(String task, String path, boolean declared, long fromM
     }
     Map<String, ReusedFiles> found = new TreeMap<>();
     for (String reference : Artifacts.outputsReadBy(reader)) {
-      int source = run.spec().indexOf(reader.sibling(Parameters.taskOf(reference)));
+      int source = run.spec().indexOf(reader.sibling(ValueNames.taskOf(reference)));
       if (source >= 0) {
         add(
             run,
             source,
-            run.values(source)
+            run.values(source).texts()
                 .getOrDefault(reference.substring(reference.lastIndexOf('.') + 1), ""),
             false,
             found);

@@ -1,5 +1,8 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
@@ -81,25 +84,35 @@ public record Run(
         !task.needs().isEmpty()
             || !task.when().condition().isEmpty()
             || !task.fanOut().isNone()
-            || task.action() instanceof Action.SubJob;
+            || task.action() instanceof Action.JobCall;
     return waits ? Task.WAITING : Task.READY;
   }
 
-  /**
-   * What a task may read: the parameters of its job, and what the tasks that it needs have handed
-   * on, by names as {@code tasks.TASK.VALUE}. Their states are there if it refers to them.
-   */
-  public Map<String, String> inputs(int task) {
-    return Inputs.of(this, task);
+  /** The values that a task can read, by their {@code ValueNames}. */
+  public Values inputs(int task) {
+    return new Inputs(this, FeatureLevel.CURRENT).of(task);
+  }
+
+  /** Evaluates a task's references. Decisions use {@link RunContext#resolver} instead. */
+  public Resolver resolver(int task) {
+    return new Inputs(this, FeatureLevel.CURRENT).resolver(task, List.of());
+  }
+
+  /** The nested job that a task belongs to. */
+  public Optional<Action.NestedJob> nestedJobOf(int task) {
+    String parent = taskSpec(task).parent();
+    return !parent.isEmpty() && taskSpec(spec.indexOf(parent)).action() instanceof Action.NestedJob job
+        ? Optional.of(job)
+        : Optional.empty();
   }
 
   /** A task's own outputs, from its last attempt or from an earlier run. */
-  public Map<String, String> values(int task) {
+  public Values values(int task) {
     return task(task)
         .last()
         .map(Attempt::values)
         .or(() -> Reuse.successOf(this, task).map(Reuse.Result::values))
-        .orElse(Map.of());
+        .orElse(Values.NONE);
   }
 
   /** The artifacts that a task passes on, from its own success or from an earlier run. */
@@ -116,12 +129,7 @@ public record Run(
     if (taskSpec(task).get(TaskOption.NO_ASSETS)) {
       return Assets.NONE;
     }
-    String parent = taskSpec(task).parent();
-    return parent.isEmpty()
-        ? spec.assets()
-        : spec.tasks().get(spec.indexOf(parent)).action() instanceof Action.SubJob job
-            ? job.assets()
-            : Assets.NONE;
+    return nestedJobOf(task).map(Action.NestedJob::assets).orElse(spec.assets());
   }
 
   /** As it is written down: the files of a kept job are there with the job. */
@@ -219,11 +227,11 @@ public record Run(
                 spec.queue(),
                 spec.timeoutMs(),
                 List.of(one.withNeeds().withFanOut(FanOut.NONE).withParent("")),
-                spec.parameters())
+                one.parent().isEmpty() ? spec.parameters() : List.of())
             .withAssets(assets(task));
     return new Run(
         id,
-        submission.withSpec(alone).withParams(reads ? inputs(task) : submission.params()),
+        submission.withSpec(alone).withValues(reads ? inputs(task) : submission.values()).withOrigin(zoneOnly()),
         alone,
         index,
         createdMs,
@@ -237,6 +245,10 @@ public record Run(
                 new Task(now.state(), "", 0, Adoption.attempts(now))
                     .withChildren(ChildTasks.forWorker(this, task)))),
         List.of());
+  }
+
+  private Origin zoneOnly() {
+    return Origin.NONE.withDetails(RunDetails.decode(Map.of(), submission.origin().details().zone()));
   }
 
   public Run started(long ms) {

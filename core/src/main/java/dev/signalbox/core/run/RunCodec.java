@@ -1,11 +1,13 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteReader.MalformedException;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.codec.Extensions;
 import dev.signalbox.core.codec.Hashes;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -61,7 +63,8 @@ public final class RunCodec {
 
   private static final Extensions.Field REUSE = ORIGIN_FIELDS.field(3, Feature.REUSED_RESULTS);
   private static final Extensions.Field OWN_ASSETS = ORIGIN_FIELDS.field(4, Feature.REUSED_RESULTS);
-  private static final Extensions.Field FACTS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
+  private static final Extensions.Field DETAILS = ORIGIN_FIELDS.field(5, Feature.EXPRESSIONS);
+  private static final Extensions.Field ZONE = ORIGIN_FIELDS.field(6, Feature.TYPED_VALUES);
 
   private static final Extensions.Schema TASK_FIELDS = new Extensions.Schema();
 
@@ -171,7 +174,7 @@ public final class RunCodec {
 
   public static void writeSubmission(Submission submission, ByteWriter out) {
     SpecCodec.write(submission.spec(), out);
-    out.map(submission.params()).zigzag(submission.priority()).varint(submission.fetchTimeoutMs());
+    out.map(submission.values().encoded()).zigzag(submission.priority()).varint(submission.fetchTimeoutMs());
     Origin origin = submission.origin();
     boolean made = !origin.equals(Origin.NONE);
     int flags = (made ? HAS_ORIGIN : 0) | (origin.backfill() > 0 ? OF_BACKFILL : 0);
@@ -206,8 +209,13 @@ public final class RunCodec {
     if (origin.ownAssets()) {
       fields.put(OWN_ASSETS, value -> {});
     }
-    if (!origin.facts().isEmpty()) {
-      fields.put(FACTS, value -> value.map(origin.facts()));
+    Map<String, String> details = origin.details().encode();
+    if (!details.isEmpty()) {
+      fields.put(DETAILS, value -> value.map(details));
+    }
+    TimeZoneRules zone = origin.details().zone();
+    if (zone != null) {
+      fields.put(ZONE, zone::write);
     }
     return fields;
   }
@@ -250,7 +258,7 @@ public final class RunCodec {
     return origin
         .withImpliedWindow(fields.get(IMPLIED_WINDOW).isPresent())
         .withReuse(fields.get(REUSE).map(Reuse::read).orElse(null))
-        .withFacts(fields.get(FACTS).map(ByteReader::map).orElse(Map.of()))
+        .withDetails(RunDetails.decode(fields.get(DETAILS).map(ByteReader::map).orElse(Map.of()), fields.get(ZONE).map(TimeZoneRules::read).orElse(null)))
         .withOwnAssets(fields.get(OWN_ASSETS).isPresent())
         .withStartedBy(fields.get(STARTED_BY).map(ByteReader::string).orElse(""));
   }
@@ -259,8 +267,8 @@ public final class RunCodec {
   public static long bodyHash(Submission submitted) {
     Submission submission =
         submitted
-            .withParams(Parameters.withoutVariables(submitted.params()))
-            .withOrigin(submitted.origin().withFacts(Map.of()))
+            .withValues(ValueNames.withoutVariables(submitted.values()))
+            .withOrigin(submitted.origin().withDetails(RunDetails.NONE))
             .withoutImpliedWindow()
             .withStartedBy("")
             .withFormOf(Assets.map(submitted.spec(), Assets::reference));
@@ -268,7 +276,7 @@ public final class RunCodec {
     if (submission.origin().version() > 0) {
       // Whoever asks again for a run of a kept job asks for the same, though the job has changed.
       RunId retried = submission.origin().retried();
-      out.string(submission.spec().name()).map(submission.params());
+      out.string(submission.spec().name()).map(submission.values().encoded());
       out.zigzag(submission.priority()).varint(submission.fetchTimeoutMs());
       out.varint(retried == null ? 0 : retried.value());
       if (!submission.origin().note().isEmpty()) {
@@ -302,7 +310,7 @@ public final class RunCodec {
   private static void writeTaskFields(Task task, ByteWriter out) {
     Extensions fields = new Extensions();
     if (!task.stored().isEmpty()) {
-      fields.put(STORED, value -> value.map(task.stored()));
+      fields.put(STORED, value -> value.map(task.stored().encoded()));
     }
     if (task.absorbsFailures()) {
       fields.put(ABSORBS, _ -> {});
@@ -315,7 +323,7 @@ public final class RunCodec {
 
   private static Task readTask(ByteReader in) {
     Extensions fields = Extensions.read(in, TASK_FIELDS);
-    Map<String, String> stored = fields.get(STORED).map(ByteReader::map).orElse(Map.of());
+    Values stored = Values.of(fields.get(STORED).map(ByteReader::map).orElse(Map.of()));
     TaskState state = in.oneOf(TaskState.values());
     String message = in.string();
     long notBeforeMs = in.varint();
@@ -409,17 +417,17 @@ public final class RunCodec {
     fields.write(out);
   }
 
-  private static int signal(int signal, boolean silent, Map<String, String> values) {
+  private static int signal(int signal, boolean silent, Values values) {
     return signal | (silent ? SILENT : 0) | (values.isEmpty() ? 0 : HAS_VALUES);
   }
 
-  private static void writeValues(Map<String, String> values, ByteWriter out) {
+  private static void writeValues(Values values, ByteWriter out) {
     if (!values.isEmpty()) {
-      out.map(values);
+      out.map(values.encoded());
     }
   }
 
-  private static Map<String, String> readValues(int signal, ByteReader in) {
-    return (signal & HAS_VALUES) == 0 ? Map.of() : in.map();
+  private static Values readValues(int signal, ByteReader in) {
+    return (signal & HAS_VALUES) == 0 ? Values.NONE : Values.of(in.map());
   }
 }

@@ -1,5 +1,9 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.level.Feature;
+import java.util.List;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobRegistry;
 import dev.signalbox.core.validation.Variables;
@@ -17,5 +21,19 @@ public record RunContext(
   /** The variables that a run of this submission gets. */
   public Variables variablesOf(Submission submission) {
     return Variables.of(submission.spec(), submission.effectiveParams(), variables, level);
+  }
+
+  /** Evaluates a task's references by the rules of this level. */
+  public Resolver resolver(Run run, int task) {
+    // A nested job that began below level 5 has not stored the types of its parameters.
+    List<Parameter> declared =
+        run.nestedJobOf(task)
+            .flatMap(
+                nested ->
+                    jobs.get(nested.name())
+                        .filter(job -> !level.has(Feature.TYPED_VALUES) || job.latest().number() == nested.version()))
+            .map(job -> job.spec().parameters())
+            .orElse(List.of());
+    return new Inputs(run, level).resolver(task, declared);
   }
 }

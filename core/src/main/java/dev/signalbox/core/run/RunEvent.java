@@ -1,8 +1,8 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.JobSpec;
 import java.util.List;
-import java.util.Map;
 
 /** What has happened to one run. Tasks are named by their index. */
 public sealed interface RunEvent {
@@ -42,7 +42,7 @@ public sealed interface RunEvent {
   }
 
   /** The next attempt of the task gets this state from earlier runs. */
-  record StateRead(RunId run, int task, Map<String, String> values) implements RunEvent {}
+  record StateRead(RunId run, int task, Values values) implements RunEvent {}
 
   /** The task now has these child tasks. */
   record ChildrenChanged(RunId run, int task, List<ChildTask> children) implements RunEvent {}

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.FrozenText;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -100,6 +101,31 @@ public final class RunRules {
   }
 
   // ---- attempts ------------------------------------------------------------------------------
+
+  /**
+   * Gives a ready task its state, for its next attempt.
+   *
+   * @return false if the task has ended instead, because of a condition on that state
+   */
+  public boolean readState(int task, Values stored) {
+    if (!Triggers.awaitsState(run, task, context)) {
+      emit(new RunEvent.StateRead(run.id(), task, stored));
+      return true;
+    }
+    // With the initial values, so that the run shows that the condition was evaluated.
+    emit(new RunEvent.StateRead(run.id(), task, Values.of(run.taskSpec(task).get(TaskOption.STATE)).with(stored)));
+    switch (Triggers.byCondition(run, task, context)) {
+      case Triggers.Verdict.Skip(String why, boolean absorbs) ->
+          emit(new RunEvent.TaskEnded(run.id(), task, TaskState.SKIPPED, why, nowMs, absorbs));
+      case Triggers.Verdict.Fail(String why) -> failBeforeStart(task, why);
+      case Triggers.Verdict.Start _, Triggers.Verdict.Wait _ -> {
+        return true;
+      }
+    }
+    settle(List.of(task));
+    finishIfDone();
+    return false;
+  }
 
   /** A reason that comes after the start is out of date. */
   public void attemptWaiting(int task, String why) {

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.job.Action;
@@ -140,11 +141,11 @@ public record SharedDirectory(
       return Optional.empty();
     }
     int parent = run.spec().indexOf(spec.parent());
-    Action.SubJob job =
-        parent >= 0 && run.taskSpec(parent).action() instanceof Action.SubJob nested
+    Action.NestedJob job =
+        parent >= 0 && run.taskSpec(parent).action() instanceof Action.NestedJob nested
             ? nested
-            : new Action.SubJob(
-                run.spec().name(), Map.of(), run.submission().origin().version(), Assets.NONE);
+            : new Action.NestedJob(
+                run.spec().name(), Values.NONE, run.submission().origin().version(), Assets.NONE);
     return jobs.get(job.name())
         .filter(_ -> job.begun())
         .map(registered -> registered.version(job.version()).orElse(registered.latest()))

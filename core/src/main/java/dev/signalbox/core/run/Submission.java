@@ -1,7 +1,9 @@
 package dev.signalbox.core.run;
 
+import java.util.TreeMap;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
@@ -13,29 +15,31 @@ import java.util.Map;
  * What was asked for, as it was accepted.
  *
  * @param spec the job
- * @param params values that override the spec's
+ * @param values the parameters that override the spec's, and the variables that the run has read
  * @param priority -100 to 100; higher goes first within a queue
  * @param fetchTimeoutMs cancel when nobody fetches for so long; 0 is never
  * @param cause why it was submitted
  * @param requestId makes it idempotent; empty if it is not
  * @param origin what it was made of
  */
-public record Submission(
-    JobSpec spec,
-    Map<String, String> params,
+public record Submission(JobSpec spec, Values values,
     int priority,
     long fetchTimeoutMs,
     Cause cause,
     String requestId,
     Origin origin) {
   public Submission {
-    params = Bounds.copy(params);
     if (Math.abs(priority) > Bounds.PRIORITY_MAX) {
       throw new IllegalArgumentException("priority " + priority);
     }
   }
 
-  /** Of a run that brings all of itself. */
+  /** With parameters as the API and the log have them. */
+  public Submission(JobSpec spec, Map<String, String> params, int priority, long fetchTimeoutMs, Cause cause, String requestId, Origin origin) {
+    this(spec, Values.of(params), priority, fetchTimeoutMs, cause, requestId, origin);
+  }
+
+  /** For a job that is not registered. */
   public Submission(
       JobSpec spec,
       Map<String, String> params,
@@ -52,16 +56,16 @@ public record Submission(
   }
 
   public Submission withRequestId(String id) {
-    return new Submission(spec, params, priority, fetchTimeoutMs, cause, id, origin);
+    return new Submission(spec, values, priority, fetchTimeoutMs, cause, id, origin);
   }
 
   public Submission withSpec(JobSpec other) {
-    return new Submission(other, params, priority, fetchTimeoutMs, cause, requestId);
+    return new Submission(other, values, priority, fetchTimeoutMs, cause, requestId, Origin.NONE);
   }
 
   /** With the same job in another form. */
   public Submission withFormOf(JobSpec same) {
-    return new Submission(same, params, priority, fetchTimeoutMs, cause, requestId, origin);
+    return new Submission(same, values, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
   /** As it is written down: the files of a kept job are there with the job. */
@@ -72,46 +76,41 @@ public record Submission(
   }
 
   public Submission withParams(Map<String, String> others) {
+    return withValues(Values.of(others));
+  }
+
+  public Submission withValues(Values others) {
     return new Submission(spec, others, priority, fetchTimeoutMs, cause, requestId, origin);
   }
 
-  /** With what a run of it finds in its namespace. */
+  /** With the variables that a run of it reads from its namespace. */
   public Submission withVariables(Variables variables) {
-    if (variables.values().isEmpty()) {
-      return this;
-    }
-    Map<String, String> all = new java.util.TreeMap<>(params);
-    all.putAll(variables.values());
-    return withParams(all);
+    return variables.values().isEmpty() ? this : withValues(values.with(variables.values()));
   }
 
   /** With the scheduled time and window of these parameters, unless it sets any of those itself. */
   public Submission withWindowOf(Map<String, String> others) {
-    if (Parameters.OF_SCHEDULE.stream().anyMatch(effectiveParams()::containsKey)) {
+    if (ValueNames.OF_SCHEDULE.stream().anyMatch(effectiveValues()::has)) {
       return this;
     }
-    Map<String, String> all = new java.util.TreeMap<>(others);
-    all.keySet().retainAll(Parameters.OF_SCHEDULE);
-    all.putAll(params);
-    return withParams(all);
+    Map<String, String> window = new TreeMap<>(others);
+    window.keySet().retainAll(ValueNames.OF_SCHEDULE);
+    return withValues(Values.of(window).with(values));
   }
 
   /** As the client sent it. A repeated request is the same, even if a scheduled time has passed. */
   Submission withoutImpliedWindow() {
-    if (!origin.impliedWindow()) {
-      return this;
-    }
-    Map<String, String> given = new java.util.TreeMap<>(params);
-    Parameters.OF_SCHEDULE.forEach(given::remove);
-    return withParams(given).withOrigin(origin.withImpliedWindow(false));
+    return origin.impliedWindow()
+        ? withValues(values.filter(name -> !ValueNames.OF_SCHEDULE.contains(name))).withOrigin(origin.withImpliedWindow(false))
+        : this;
   }
 
   public Submission withPriority(int value) {
-    return new Submission(spec, params, value, fetchTimeoutMs, cause, requestId, origin);
+    return new Submission(spec, values, value, fetchTimeoutMs, cause, requestId, origin);
   }
 
   public Submission withOrigin(Origin from) {
-    return new Submission(spec, params, priority, fetchTimeoutMs, cause, requestId, from);
+    return new Submission(spec, values, priority, fetchTimeoutMs, cause, requestId, from);
   }
 
   public Submission withStartedBy(String caller) {
@@ -128,17 +127,24 @@ public record Submission(
         : FullName.namespace(spec.name()) + "\0" + requestId;
   }
 
-  /** The spec's parameters with this submission's over them. */
+  /** The texts of its {@link #values}. */
+  public Map<String, String> params() {
+    return values.texts();
+  }
+
+  /** The texts of its {@link #effectiveValues}. */
   public Map<String, String> effectiveParams() {
-    if (params.isEmpty()) {
-      return spec.params();
+    return effectiveValues().texts();
+  }
+
+  /** The job's defaults, with this submission's values over them. */
+  public Values effectiveValues() {
+    Values all = Values.of(spec.params()).with(values);
+    if (!values.resolvesDefaults()) {
+      return all;
     }
-    Map<String, String> all = new java.util.TreeMap<>(spec.params());
-    all.putAll(params);
-    if (params.containsKey(EarlyVariables.IN_DEFAULTS)) {
-      EarlyVariables.defaults(spec, all)
-          .forEach((name, text) -> all.put(name, EarlyVariables.replace(text, params)));
-    }
-    return all;
+    Values.Builder resolved = all.edit();
+    EarlyVariables.defaults(spec, all.texts()).forEach((name, text) -> resolved.putText(name, EarlyVariables.replace(text, params())));
+    return resolved.build();
   }
 }

@@ -1,6 +1,6 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.validation.SpecCheck;
 import dev.signalbox.core.validation.SpecCheck.Problem;
@@ -16,10 +16,10 @@ public final class SubmissionCheck {
   public static List<Problem> check(Submission submission) {
     SpecCheck check = new SpecCheck(submission.spec(), submission.effectiveParams());
     Map<String, String> params = new TreeMap<>(submission.params());
-    params.keySet().removeIf(Parameters::isOfTask);
+    params.keySet().removeIf(ValueNames::isOutput);
     check.variables("params", params, Bounds.PARAMS_MAX);
     submission.params().entrySet().stream()
-        .filter(param -> Parameters.isOfTask(param.getKey()))
+        .filter(param -> ValueNames.isOutput(param.getKey()))
         .forEach(
             param ->
                 check.text("params." + param.getKey(), param.getValue(), Bounds.VALUE_BYTES_MAX));

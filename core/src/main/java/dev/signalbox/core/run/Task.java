@@ -1,9 +1,8 @@
 package dev.signalbox.core.run;
 
-import dev.signalbox.core.job.Bounds;
+import dev.signalbox.core.value.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,7 +22,7 @@ public record Task(
     String message,
     long notBeforeMs,
     List<Attempt> attempts,
-    Map<String, String> stored,
+    Values stored,
     boolean absorbsFailures,
     List<ChildTask> children) {
   /** Shared by all tasks that wait, of which there may be millions. */
@@ -34,12 +33,11 @@ public record Task(
 
   public Task {
     attempts = List.copyOf(attempts);
-    stored = Bounds.copy(stored);
     children = List.copyOf(children);
   }
 
   public Task(TaskState state, String message, long notBeforeMs, List<Attempt> attempts) {
-    this(state, message, notBeforeMs, attempts, Map.of(), false, List.of());
+    this(state, message, notBeforeMs, attempts, Values.NONE, false, List.of());
   }
 
   Task withChildren(List<ChildTask> others) {
@@ -50,7 +48,7 @@ public record Task(
     return absorbs ? new Task(state, message, notBeforeMs, attempts, stored, true, children) : this;
   }
 
-  Task withStored(Map<String, String> values) {
+  Task withStored(Values values) {
     return new Task(state, message, notBeforeMs, attempts, values, false, children);
   }
 
@@ -66,7 +64,7 @@ public record Task(
   public Task ready(long notBefore) {
     return attempts.isEmpty() && notBefore == 0
         ? READY
-        : new Task(TaskState.READY, message, notBefore, attempts, Map.of(), false, children);
+        : new Task(TaskState.READY, message, notBefore, attempts, Values.NONE, false, children);
   }
 
   public Task assigned(Attempt attempt) {

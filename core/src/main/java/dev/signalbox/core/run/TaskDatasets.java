@@ -8,7 +8,6 @@ import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Decides when a task's end updates the datasets that it produces. */
@@ -17,13 +16,13 @@ public final class TaskDatasets {
 
   /** The job in which the task is written, which may be nested in the run's. */
   public static String job(Run run, int task) {
-    return nesting(run, task).map(Action.SubJob::name).orElse(run.spec().name());
+    return run.nestedJobOf(task).map(Action.NestedJob::name).orElse(run.spec().name());
   }
 
   /** The version of that job; 0 if it is not registered. */
   public static int version(Run run, int task) {
-    return nesting(run, task)
-        .map(Action.SubJob::version)
+    return run.nestedJobOf(task)
+        .map(Action.NestedJob::version)
         .orElse(run.submission().origin().version());
   }
 
@@ -31,8 +30,8 @@ public final class TaskDatasets {
    * The parameters that hold the task's window. A nested job without its own has that of the run.
    */
   public static Map<String, String> params(Run run, int task) {
-    return nesting(run, task)
-        .map(Action.SubJob::params)
+    return run.nestedJobOf(task)
+        .map(Action.NestedJob::params)
         .filter(params -> params.containsKey("window_start"))
         .orElseGet(run.submission()::effectiveParams);
   }
@@ -40,14 +39,6 @@ public final class TaskDatasets {
   /** The full name of a dataset that the task names. */
   public static String fullName(Run run, int task, String written) {
     return FullName.in(FullName.namespace(job(run, task)), written);
-  }
-
-  private static Optional<Action.SubJob> nesting(Run run, int task) {
-    String parent = run.taskSpec(task).parent();
-    return (!parent.isEmpty()
-            && run.taskSpec(run.spec().indexOf(parent)).action() instanceof Action.SubJob job)
-        ? Optional.of(job)
-        : Optional.empty();
   }
 
   /**
@@ -123,13 +114,8 @@ public final class TaskDatasets {
 
   /** The name of the loop over a plain list that the task is an item of, or empty. */
   private static String plainLoop(TaskSpec task) {
-    String item = task.env().get(FanOut.VARIABLE);
-    String name = task.name();
-    if (item == null || !task.fanOut().isNone()) {
-      return "";
-    }
-    return name.substring(
-        0, name.endsWith("." + item) ? name.length() - item.length() : name.lastIndexOf('.') + 1);
+    // A loop of calls or waits that produces datasets is always expanded by the run.
+    return task.fanOut().isNone() && task.env().containsKey(FanOut.VARIABLE) ? task.listLoop() : "";
   }
 
   /** Whether it has succeeded in this run, instead of in one that this run retries. */

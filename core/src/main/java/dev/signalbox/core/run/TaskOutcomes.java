@@ -59,7 +59,7 @@ public final class TaskOutcomes {
         .filter(task -> run.task(task).attempts().stream().anyMatch(each -> each.startedMs() > 0))
         .filter(
             task ->
-                run.taskSpec(task).action() instanceof Action.Sql
+                run.taskSpec(task).action() instanceof Action.Database
                     || run.task(task).state() == TaskState.CANCELLED
                     || isLeaf(run, task))
         .boxed()

@@ -1,5 +1,6 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.collect.SharedList;
 import dev.signalbox.core.job.Bounds;
 import java.util.AbstractList;
@@ -71,9 +72,9 @@ public final class Tasks extends AbstractList<Task> implements RandomAccess {
   }
 
   /** What values that were handed on take, with their names. */
-  static long bytes(Map<String, String> values) {
+  static long bytes(Values values) {
     long bytes = 0;
-    for (Map.Entry<String, String> value : values.entrySet()) {
+    for (Map.Entry<String, String> value : values.encoded().entrySet()) {
       bytes += value.getKey().length() + Bounds.bytes(value.getValue());
     }
     return bytes;

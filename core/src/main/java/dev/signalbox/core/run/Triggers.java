@@ -1,12 +1,10 @@
 package dev.signalbox.core.run;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.References;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.error.FrozenText;
-import dev.signalbox.core.expression.Condition;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -115,10 +113,22 @@ public final class Triggers {
 
   public static Verdict of(Run run, int task, RunContext context) {
     Verdict verdict = byRule(run, task);
-    return verdict.equals(START) ? byCondition(run, task, context) : verdict;
+    return verdict.equals(START) && !awaitsState(run, task, context) ? byCondition(run, task, context) : verdict;
   }
 
-  private static Verdict byCondition(Run run, int task, RunContext context) {
+  /**
+   * Whether the task's condition reads its state, and so is evaluated only when the task has claimed
+   * that state. Otherwise two runs could both find that work is still to do.
+   */
+  static boolean awaitsState(Run run, int task, RunContext context) {
+    return context.level().has(Feature.TYPED_VALUES)
+        && run.task(task).stored().isEmpty()
+        && run.task(task).attempts().isEmpty()
+        && !run.taskSpec(task).fanOut().isDue()
+        && References.conditionReadsState(run.taskSpec(task));
+  }
+
+  static Verdict byCondition(Run run, int task, RunContext context) {
     String condition = run.taskSpec(task).when().condition();
     if (condition.isEmpty()) {
       return START;
@@ -126,29 +136,17 @@ public final class Triggers {
     FeatureLevel level = context.level();
     try {
       String isFalse = level.wording("condition is false: ", "it is not so that ");
-      return Condition.parse(condition, run.taskSpec(task)).holds(names(run, task, context))
+      return context.resolver(run, task).holds(condition)
           ? START
           : new Verdict.Skip(
               isFalse + Bounds.cut(condition, CONDITION_CHARS_MAX),
               !run.taskSpec(task).when().isBasic());
-    } catch (Condition.ConditionException e) {
+    } catch (ExpressionException e) {
       String verb = level.wording("evaluated", "decided");
       return new Verdict.Fail(
           ErrorCode.TASK_CONDITION_FAILED.message(
-              "its condition cannot be " + verb + ": " + Parameters.stored(e, level)));
+              "its condition cannot be " + verb + ": " + e.storedAt(level)));
     }
-  }
-
-  static Condition.Names names(Run run, int task, RunContext context) {
-    List<Parameter> declared = run.spec().parameters();
-    String parent = run.taskSpec(task).parent();
-    if (!parent.isEmpty()
-        && run.taskSpec(run.spec().indexOf(parent)).action() instanceof Action.SubJob job) {
-      declared =
-          context.jobs().get(job.name()).map(kept -> kept.spec().parameters()).orElse(List.of());
-    }
-    return new Condition.Names(
-        run.inputs(task), declared, context.level().has(Feature.EXACT_VALUES));
   }
 
   public static Verdict byRule(Run run, int task) {

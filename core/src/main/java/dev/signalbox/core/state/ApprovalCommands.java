@@ -1,9 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.TaskOption;
-import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
@@ -15,10 +14,10 @@ import java.util.Optional;
 final class ApprovalCommands {
   private ApprovalCommands() {}
 
-  static void opened(Step step, Run run, int task) {
+  static void opened(Step step, Run run, int task, Action.Approval approval) {
     State state = step.state;
     String detail =
-        Bounds.cut(Approvals.question(run, task), 1_500)
+        Bounds.cut(Approvals.question(approval, step.context().resolver(run, task)), 1_500)
             + " To answer, run: signalbox approve|reject "
             + run.id()
             + " "
@@ -37,13 +36,12 @@ final class ApprovalCommands {
     if (task < 0) {
       return Step.rejected(Decision.Reason.UNKNOWN_TASK, run.id() + "/" + answer.task());
     }
-    if (!Approvals.isOpen(run, task)) {
+    if (!(run.taskSpec(task).action() instanceof Action.Approval approval) || !Approvals.isOpen(run, task)) {
       return Step.rejected(
           ErrorCode.APPROVAL_NOT_OPEN,
           "task " + answer.task() + " of " + run.id() + " " + whyNotOpen(run, task));
     }
-    TaskSpec spec = run.taskSpec(task);
-    Optional<String> problem = spec.get(TaskOption.APPROVAL).problem(answer.inputs());
+    Optional<String> problem = approval.form().problem(answer.inputs());
     if (answer.approved() && problem.isPresent()) {
       return Step.rejected(ErrorCode.APPROVAL_INVALID, problem.get());
     }
@@ -55,7 +53,7 @@ final class ApprovalCommands {
     rules.attemptEnded(
         task,
         answer.approved()
-            ? Approvals.approved(spec, answer.inputs(), answer.by(), answer.reason())
+            ? Approvals.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), step.state.level())
             : Approvals.rejected(answer.by(), answer.reason()),
         0);
     return step.accepted(run.id());

@@ -7,7 +7,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -147,7 +147,7 @@ final class BackfillCommands {
             new Origin(job.latest().number(), null, number)
                 .withStartedBy(backfill.order().startedBy()));
     step.submit(
-        backfill.order().triggers() ? RunFacts.triggering(submission) : submission,
+        backfill.order().triggers() ? RunMetadata.triggering(submission) : submission,
         id -> step.emit(new Event.BackfillRan(number, id.value())));
     return true;
   }

@@ -149,6 +149,6 @@ final class ClientCommands {
     TaskSpec spec = run.taskSpec(task);
     return !now.state().terminal()
         && !spec.standsForOthers()
-        && (now.live().isEmpty() || (whileWaiting && spec.action() instanceof Action.WaitFor));
+        && (now.live().isEmpty() || (whileWaiting && spec.action() instanceof Action.Wait));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertChannel;
 import dev.signalbox.core.auth.AuthRecord;
@@ -228,6 +229,9 @@ public sealed interface Command {
       ticks = List.copyOf(ticks);
     }
   }
+
+  /** The leader records the rules of a schedule's time zone. */
+  record SetTimeZone(TimeZoneRules zone) implements Command {}
 
   /** Somebody wants a job's past ticks to run. */
   record BeginBackfill(BackfillOrder order) implements Command {}

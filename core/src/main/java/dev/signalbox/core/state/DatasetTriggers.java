@@ -1,5 +1,8 @@
 package dev.signalbox.core.state;
 
+import java.util.Collection;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetUpdate;
 import dev.signalbox.core.dataset.Datasets;
@@ -15,7 +18,7 @@ import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.TaskDatasets;
 import java.util.ArrayList;
@@ -38,7 +41,7 @@ public final class DatasetTriggers {
   /** Adds an update to the inboxes. The run is null for an outside caller. */
   static void deliver(Step step, DatasetUpdate update, @Nullable Run run) {
     State state = step.state;
-    List<String> causes = run == null ? List.of() : RunFacts.causes(run);
+    List<String> causes = run == null ? List.of() : RunMetadata.causes(run);
     for (String name : state.lineage().jobsOf(update.dataset(), DatasetEdge.Kind.ON)) {
       RegisteredJob job = state.jobs().get(name).orElseThrow();
       // Also an update that starts nothing can complete a window that others wait for.
@@ -53,7 +56,7 @@ public final class DatasetTriggers {
                     + " of dataset "
                     + update.dataset()
                     + ", because this job's own run led to it");
-      } else if (!own && (run == null || RunFacts.triggers(run))) {
+      } else if (!own && (run == null || RunMetadata.triggers(run))) {
         DataWindow window = job.schedule().datasets().byWindow() ? update.content().window() : null;
         inbox =
             bounded(
@@ -106,7 +109,7 @@ public final class DatasetTriggers {
       return false;
     }
     DataWindow window = match.window();
-    Match.Updates updates = match.updates(inbox);
+    RunDetails.Updates updates = match.updates(inbox);
     var submission =
         new Submission(
             spec,
@@ -117,9 +120,24 @@ public final class DatasetTriggers {
             "",
             Origin.ofVersion(job.latest().number()));
     step.submit(
-        RunFacts.startedByUpdates(submission, updates.json(), updates.omitted(), updates.causes()),
+        RunMetadata.inZone(RunMetadata.startedByUpdates(submission, updates), zoneOf(state, name, match, inbox), state.level()),
         run -> step.store(inbox.afterStart(match, run.value())));
     return true;
+  }
+
+  /** The zone of the job's own schedule, or else of the scheduled job whose window it has. */
+  private static Optional<TimeZoneRules> zoneOf(State state, String job, Match match, Inbox inbox) {
+    List<String> producers =
+        inbox.pending().stream()
+            .filter(match::consumes)
+            .map(each -> each.updates().getLast().producer().job())
+            .toList();
+    return Stream.of(List.of(job), producers, state.lineage().sourcesOf(match.required()))
+        .flatMap(Collection::stream)
+        .flatMap(name -> state.jobs().get(name).stream())
+        .filter(each -> !each.schedule().isNone())
+        .findFirst()
+        .flatMap(each -> state.zones().of(each.schedule()));
   }
 
   /** Whether a job has updates to check, and room in its namespace's quota. */

@@ -13,7 +13,7 @@ import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunRules;
 import dev.signalbox.core.run.TaskDatasets;
@@ -48,7 +48,7 @@ final class DatasetWaits {
     DataWindow window = DataWindow.of(TaskDatasets.params(run, ref.task())).orElse(null);
     Dataset dataset =
         awaited(run, ref.task())
-            .filter(name -> datasets.has(name, window, RunFacts.firstCreatedMs(run)))
+            .filter(name -> datasets.has(name, window, RunMetadata.firstCreatedMs(run)))
             .flatMap(datasets::get)
             .orElse(null);
     if (dataset == null) {

@@ -1,13 +1,15 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.run.SubmissionCheck;
@@ -22,29 +24,28 @@ final class DetachedJobs {
   private DetachedJobs() {}
 
   /** Ends the attempt that was just assigned. No worker takes part. */
-  static void start(Step step, Run run, int task) {
+  static void start(Step step, Run run, int task, Action.DetachedJob call) {
     step.rulesOf(run.id()).attemptStarted(task, step.state.clockMs());
     Outcome outcome;
     try {
-      outcome = submit(step, run, task);
-    } catch (Parameters.UnknownParameterException e) {
+      outcome = submit(step, run, task, call);
+    } catch (ExpressionException e) {
       outcome = failed(e.explanation());
     }
     step.rulesOf(run.id()).attemptEnded(task, outcome.silently(), 0);
   }
 
-  private static Outcome submit(Step step, Run run, int task)
-      throws Parameters.UnknownParameterException {
-    Action.SubJob call = (Action.SubJob) run.taskSpec(task).action();
+  private static Outcome submit(Step step, Run run, int task, Action.DetachedJob call)
+      throws ExpressionException {
     RegisteredJob job = step.state.jobs().get(call.name()).orElse(null);
     if (job == null) {
       return failed("job " + call.name() + " is not registered; apply it, or correct the name");
     }
-    Map<String, String> inputs = run.inputs(task);
-    Map<String, String> params = Parameters.resolve(run.taskSpec(task), call.params(), inputs);
+    Resolver inputs = step.context().resolver(run, task);
+    Map<String, String> params = inputs.texts(call.params());
     Submission next = Submission.of(job.spec()).withParams(params).withPriority(job.priority());
-    next = job.schedule().isNone() ? next : next.withWindowOf(inputs);
-    Optional<String> problem = Parameters.problem(next.spec(), next.params());
+    next = job.schedule().isNone() ? next : next.withWindowOf(inputs.values().texts());
+    Optional<String> problem = JobParameters.problem(next.spec(), next.params());
     if (problem.isEmpty()) {
       problem = SubmissionCheck.check(next).stream().findFirst().map(Object::toString);
     }
@@ -56,7 +57,7 @@ final class DetachedJobs {
             .withImpliedWindow(next.params().size() > params.size())
             .withStartedBy(run.submission().origin().startedBy());
     RunId id = new RunId(step.state.nextRun());
-    if (ClientCommands.submit(step, RunFacts.startedBy(run, next.withOrigin(origin)))
+    if (ClientCommands.submit(step, RunMetadata.startedBy(run, next.withOrigin(origin)))
         instanceof Decision.Rejected(Decision.Reason reason, String detail)) {
       String kind =
           reason == Decision.Reason.CODED

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.AlertCodec;
 import dev.signalbox.core.auth.AuthCodec;
@@ -89,6 +90,7 @@ public record Entry(long timeMs, List<Command> commands) {
   private static final int CAPABILITIES = 50;
   private static final int EXPIRE_OUTPUT = 51;
   private static final int CHANGE_NOTE = 52;
+  private static final int SET_TIME_ZONE = 53;
 
   public Entry {
     commands = List.copyOf(commands);
@@ -198,6 +200,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case Command.ChangeJobs c ->
           JobCodec.writeChanges(c.changes(), out.u8(CHANGE_JOBS).string(c.author()));
       case Command.PlanTicks c -> writeTicks(c, out);
+      case Command.SetTimeZone c -> c.zone().write(out.u8(SET_TIME_ZONE));
       case Command.BeginBackfill c -> BackfillCodec.write(c.order(), out.u8(BEGIN_BACKFILL));
       case Command.ControlBackfill c ->
           out.u8(CONTROL_BACKFILL).varint(c.backfill()).u8(c.action().ordinal());
@@ -410,6 +413,7 @@ public record Entry(long timeMs, List<Command> commands) {
       case CAPABILITIES ->
           new Command.ReportCapabilities(new WorkerId(in.string()), Capabilities.read(in));
       case EXPIRE_OUTPUT -> new Command.ExpireOutput(StoredOutput.Expiry.read(in));
+      case SET_TIME_ZONE -> new Command.SetTimeZone(TimeZoneRules.read(in));
       case CHANGE_NOTE -> new Command.ChangeNote(RunNote.read(in));
       case SET_POOL -> new Command.SetPool(in.string(), in.zigzagInt());
       case SET_TASK_STATE ->

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.alert.Alerts;
 import dev.signalbox.core.auth.AuthRecord;
@@ -57,6 +58,8 @@ public sealed interface Event {
 
   /** None of the job's scheduled times up to now will run. */
   record TicksSkipped(String job) implements Event {}
+
+  record TimeZoneSet(TimeZoneRules zone) implements Event {}
 
   record BackfillBegun(BackfillOrder order) implements Event {}
 

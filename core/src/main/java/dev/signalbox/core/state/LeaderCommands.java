@@ -1,6 +1,6 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.job.DatasetUse;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Placement;
 import dev.signalbox.core.queue.Requirements;
@@ -103,15 +103,16 @@ final class LeaderCommands {
     if (run.state() == RunState.QUEUED) {
       step.emit(new RunEvent.RunStarted(run.id(), state.clockMs()));
     }
-    TaskStateCommands.read(step, run, task);
+    if (!TaskStateCommands.read(step, run, task)) {
+      return;
+    }
     step.emit(
         new RunEvent.AttemptAssigned(run.id(), task, worker, state.nextFence(), state.clockMs()));
-    if (run.taskSpec(task).startsRun()) {
-      DetachedJobs.start(step, run, task);
-    } else if (run.taskSpec(task).isApproval() && run.task(task).attempts().isEmpty()) {
-      ApprovalCommands.opened(step, run, task);
-    } else if (DatasetUse.awaitedBy(run.taskSpec(task)).isPresent()) {
-      step.checkWait(new TaskRef(run.id().value(), task));
+    switch (run.taskSpec(task).action()) {
+      case Action.DetachedJob call -> DetachedJobs.start(step, run, task, call);
+      case Action.Approval approval when run.task(task).attempts().isEmpty() -> ApprovalCommands.opened(step, run, task, approval);
+      case Action.DatasetWait _ -> step.checkWait(new TaskRef(run.id().value(), task));
+      default -> {}
     }
   }
 

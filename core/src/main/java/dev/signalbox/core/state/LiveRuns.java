@@ -55,7 +55,7 @@ final class LiveRuns {
     } else if (event instanceof RunEvent.AttemptAssigned) {
       bytes += Weight.ATTEMPT_BYTES;
     } else if (event instanceof RunEvent.AttemptEnded ended) {
-      bytes += Weight.texts(ended.outcome().values());
+      bytes += Weight.texts(ended.outcome().values().encoded());
       quotas.taskChanged(before, after, ended.task());
     }
     if (after.state().terminal()) {

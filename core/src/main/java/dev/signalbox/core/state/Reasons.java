@@ -1,6 +1,6 @@
 package dev.signalbox.core.state;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.queue.Claim;
@@ -246,24 +246,23 @@ public final class Reasons {
         + (claim.weight() > pools.slots(claim) ? advice : "");
   }
 
-  private String describe(TaskSpec task, Action.WaitFor wait, String worker) {
-    if (task.isApproval()) {
-      return "waits for approval: %s To answer, run: signalbox approve|reject %s %s"
-          .formatted(wait.what(), run.id(), task.name());
-    }
-    if (!wait.isProbe()) {
-      return wait.delayMs() > 0
-          ? "waits for " + Spans.text(wait.delayMs())
-          : "waits until " + wait.what();
-    }
-    return "waits for %s; %s checks every %s and writes the results to the task's log"
-        .formatted(wait.what(), worker, Spans.text(wait.everyMs()));
+  private String describe(int task, Action.Wait wait, String worker) {
+    return switch (wait) {
+      case Action.Approval _ ->
+          "waits for approval: %s To answer, run: signalbox approve|reject %s %s"
+              .formatted(wait.subject(), run.id(), run.taskSpec(task).name());
+      case Action.Until _ -> "waits until " + wait.subject();
+      case Action.Probe probe ->
+          "waits for %s; %s checks every %s and writes the results to the task's log"
+              .formatted(wait.subject(), worker, Spans.text(probe.everyMs()));
+      default -> DatasetWaits.describe(state, run, task).orElse("waits for " + wait.subject());
+    };
   }
 
   private void running(int task) {
     TaskSpec spec = run.taskSpec(task);
     String worker = "worker " + run.liveAttempt(task).worker();
-    if (!(spec.action() instanceof Action.WaitFor)) {
+    if (!(spec.action() instanceof Action.Wait)) {
       String why = run.liveAttempt(task).message();
       if (why.isEmpty()) {
         addRoutine(spec.name(), "runs on " + worker);
@@ -273,12 +272,10 @@ public final class Reasons {
       return;
     }
     try {
-      if (Parameters.resolve(spec, run.inputs(task)).action() instanceof Action.WaitFor wait) {
-        add(
-            spec.name(),
-            DatasetWaits.describe(state, run, task).orElseGet(() -> describe(spec, wait, worker)));
+      if (run.resolver(task).action(spec.action()) instanceof Action.Wait wait) {
+ add(spec.name(), describe(task, wait, worker));
       }
-    } catch (Parameters.UnknownParameterException e) {
+    } catch (ExpressionException e) {
       add(spec.name(), "is about to fail: " + e.getMessage());
     }
   }

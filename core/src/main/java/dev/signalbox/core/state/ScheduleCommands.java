@@ -1,10 +1,11 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.StopCause;
 import dev.signalbox.core.run.Submission;
@@ -98,7 +99,7 @@ public final class ScheduleCommands {
     // Whether the run is the latest is known once the leader has found the next time.
     if (plan.wanting()
         && plan.knownMs() < state.clockMs()
-        && RunFacts.mayBeRead(job.spec(), state.level())) {
+        && RunMetadata.mayBeRead(job.spec(), state.level())) {
       return false;
     }
     Submission submission = submission(job, plan.ticks().getFirst());
@@ -163,10 +164,10 @@ public final class ScheduleCommands {
   /** Records the run's commit, and whether its job's schedule has passed a later time. */
   public static Submission withLatest(State state, Submission submitted) {
     Submission run =
-        submitted.cause() == Cause.RETRY ? submitted : RunFacts.withCommit(submitted, state.jobs());
+        submitted.cause() == Cause.RETRY ? submitted : RunMetadata.withCommit(submitted, state.jobs());
     Plan plan =
         run.origin().version() > 0 ? state.plans().get(run.spec().name()).orElse(null) : null;
-    if (plan == null || !RunFacts.mayBeRead(run.spec(), state.level())) {
+    if (plan == null || !RunMetadata.mayBeRead(run.spec(), state.level())) {
       return run;
     }
     long tickMs = Tick.timeMsOf(run.params()).orElse(Long.MAX_VALUE);
@@ -174,6 +175,18 @@ public final class ScheduleCommands {
         plan.skippedMs() > tickMs
             || Stream.concat(plan.ran().stream(), plan.ticks().stream().map(Tick::timeMs))
                 .anyMatch(ms -> ms > tickMs && ms <= state.clockMs());
-    return passed ? RunFacts.outdated(run) : run;
+    return passed ? RunMetadata.outdated(run) : run;
+  }
+
+  static Decision setZone(Step step, TimeZoneRules zone) {
+    step.emit(new Event.TimeZoneSet(zone));
+    return step.accepted();
+  }
+
+  /** Gives a run of a registered job the time zone of its schedule. */
+  static Submission withZone(State state, Submission run) {
+    return run.origin().version() == 0 || state.zones().isEmpty()
+        ? run
+        : RunMetadata.inZone(run, state.jobs().get(run.spec().name()).flatMap(job -> state.zones().of(job.schedule())), state.level());
   }
 }

@@ -39,6 +39,7 @@ final class SnapshotHead {
   private static final Extensions.Field CAPABILITIES =
       FIELDS.field(11, Feature.WORKER_CAPABILITIES);
   private static final Extensions.Field NOTES = FIELDS.field(12, Feature.RUN_NOTES);
+  private static final Extensions.Field ZONES = FIELDS.field(13, Feature.TYPED_VALUES);
 
   private SnapshotHead() {}
 
@@ -61,6 +62,7 @@ final class SnapshotHead {
     fields.get(POOLS).ifPresent(state.lines().pools()::read);
     fields.get(TASK_STATES).ifPresent(state.taskStates()::read);
     fields.get(NOTES).ifPresent(state.notes()::read);
+    fields.get(ZONES).ifPresent(state.zones()::read);
     fields.get(LINEAGE).ifPresent(state.lineageOutbox()::read);
     fields.get(STORED_OUTPUT).ifPresent(state.lines().quotas().stored()::read);
     fields.get(CAPABILITIES).ifPresent(value -> readCapabilities(value, state.lines()));
@@ -117,6 +119,9 @@ final class SnapshotHead {
       fields.put(
           CAPABILITIES,
           out -> checked.forEach(each -> each.capabilities().write(out.string(each.id().value()))));
+    }
+    if (!state.zones().isEmpty()) {
+      fields.put(ZONES, state.zones()::write);
     }
     if (!state.notes().isEmpty()) {
       fields.put(NOTES, state.notes()::write);

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.schedule.TimeZones;
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.alert.Alerts;
@@ -63,6 +64,7 @@ public final class State {
           runs.all()::containsKey,
           this::level,
           (name, tick) -> DatasetWaits.lacks(this, name, tick));
+  private final TimeZones zones = new TimeZones();
   private final Datasets datasets = new Datasets();
   private final LineageOutbox lineageOutbox = new LineageOutbox();
   private final JobResults results = new JobResults();
@@ -139,6 +141,10 @@ public final class State {
 
   public RunNotes notes() {
     return notes;
+  }
+
+  public TimeZones zones() {
+    return zones;
   }
 
   public Datasets datasets() {
@@ -299,6 +305,7 @@ public final class State {
         plans.waits(job, Plan.NEVER);
         alerts = alerts.late(jobs.get(job).orElseThrow(), why, timeMs, clockMs());
       }
+      case Event.TimeZoneSet e -> zones.put(e.zone());
       case Event.BackfillBegun e -> backfills = backfills.begin(e.order(), clockMs());
       case Event.BackfillRan(long backfill, long run) -> backfills = backfills.began(backfill, run);
       case Event.BackfillChanged(long backfill, Backfill.Action action) ->

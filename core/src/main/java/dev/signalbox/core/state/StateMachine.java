@@ -35,6 +35,7 @@ final class StateMachine {
       case Command.RaiseLevel c -> LeaderCommands.raiseLevel(step, c.level());
       case Command.ChangeJobs c -> JobCommands.change(step, c);
       case Command.PlanTicks c -> ScheduleCommands.plan(step, c);
+      case Command.SetTimeZone c -> ScheduleCommands.setZone(step, c.zone());
       case Command.BeginBackfill c -> BackfillCommands.begin(step, c.order());
       case Command.ControlBackfill c -> BackfillCommands.control(step, c.backfill(), c.action());
       case Command.PauseJob c -> JobCommands.pause(step, c);

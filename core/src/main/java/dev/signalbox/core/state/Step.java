@@ -142,7 +142,7 @@ final class Step {
     return context().variablesOf(submission);
   }
 
-  private RunContext context() {
+  RunContext context() {
     return new RunContext(state.jobs(), state.values()::variable, state.level());
   }
 
@@ -162,7 +162,7 @@ final class Step {
 
   private RunId submit(Submission submission, Variables variables, Consumer<RunId> begun) {
     RunId id = new RunId(state.nextRun());
-    Submission whole = ScheduleCommands.withLatest(state, submission).withVariables(variables);
+    Submission whole = ScheduleCommands.withZone(state, ScheduleCommands.withLatest(state, submission)).withVariables(variables);
     Run run = Run.submitted(id, whole, state.index(), state.clockMs());
     DefaultEngines engines = state.lines().engines();
     if (engines.concern(run.spec().queue())) {

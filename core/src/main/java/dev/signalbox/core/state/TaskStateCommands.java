@@ -1,20 +1,17 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.queue.Claim;
 import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunEvent;
 import dev.signalbox.core.run.StateKey;
 import dev.signalbox.core.text.Quoting;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * Reads and writes task state. An attempt holds a {@link Claim} on its state from the read to the
@@ -23,12 +20,10 @@ import java.util.TreeMap;
 final class TaskStateCommands {
   private TaskStateCommands() {}
 
-  static void read(Step step, Run run, int task) {
-    if (!run.taskSpec(task).get(TaskOption.STATE).isEmpty()) {
-      step.emit(
-          new RunEvent.StateRead(
-              run.id(), task, step.state.taskStates().values(StateKey.of(run, task))));
-    }
+  /** Returns false if the task's condition on its state has ended it. */
+  static boolean read(Step step, Run run, int task) {
+    return run.taskSpec(task).get(TaskOption.STATE).isEmpty()
+        || step.rulesOf(run.id()).readState(task, step.state.taskStates().values(StateKey.of(run, task)));
   }
 
   /** The outcome, or a failure if its state cannot be stored. */
@@ -46,13 +41,14 @@ final class TaskStateCommands {
       return Optional.empty();
     }
     StateKey key = StateKey.of(run, task);
-    Map<String, String> values = new TreeMap<>(state.taskStates().values(key));
+    Values.Builder changed = state.taskStates().values(key).edit();
     for (String name : declared) {
       // The maximum of no new rows is NULL, which must not reset a watermark.
-      TypedValue.find(outcome.values(), name)
+      outcome.values().find(name)
           .filter(value -> !value.isNullOrEmpty())
-          .ifPresent(value -> value.putInto(values, name));
+          .ifPresent(value -> changed.put(name, value));
     }
+    Values values = changed.build();
     return values.equals(state.taskStates().values(key))
         ? Optional.empty()
         : Optional.of(new TaskStates.Stored(key, values, run.id().toString(), state.clockMs()));
@@ -67,11 +63,10 @@ final class TaskStateCommands {
               + Quoting.quote(set.key().task())
               + " is running; wait for it, or cancel its run");
     }
-    Map<String, String> values =
-        new TreeMap<>(set.values().isEmpty() ? Map.of() : state.taskStates().values(set.key()));
+    Values.Builder values = (set.values().isEmpty() ? Values.NONE : state.taskStates().values(set.key())).edit();
     set.values()
-        .forEach((name, text) -> new TypedValue(text, ValueType.UNKNOWN).putInto(values, name));
-    var next = new TaskStates.Stored(set.key(), values, set.author(), state.clockMs());
+        .forEach((name, text) -> values.put(name, TypedValue.untyped(text)));
+    var next = new TaskStates.Stored(set.key(), values.build(), set.author(), state.clockMs());
     Optional<String> problem = state.taskStates().problem(next);
     if (problem.isPresent()) {
       return Step.rejected(Decision.Reason.CODED, problem.get());

@@ -1,14 +1,13 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.codec.ByteReader;
 import dev.signalbox.core.codec.ByteWriter;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.run.StateKey;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -20,16 +19,12 @@ public final class TaskStates {
   /**
    * The state of one task.
    *
-   * @param values with their hidden types; none deletes the state
+   * @param values none deletes the state
    * @param author the run or the user that has changed it last
    */
-  public record Stored(StateKey key, Map<String, String> values, String author, long timeMs) {
-    public Stored {
-      values = Bounds.copy(values);
-    }
-
+  public record Stored(StateKey key, Values values, String author, long timeMs) {
     private long chars() {
-      return values.isEmpty() ? 0 : Weight.texts(values) + key.job().length() + key.task().length();
+      return values.isEmpty() ? 0 : Weight.texts(values.encoded()) + key.job().length() + key.task().length();
     }
   }
 
@@ -43,14 +38,14 @@ public final class TaskStates {
         .toList();
   }
 
-  public Map<String, String> values(StateKey key) {
+  public Values values(StateKey key) {
     Stored stored = all.get(key);
-    return stored == null ? Map.of() : stored.values();
+    return stored == null ? Values.NONE : stored.values();
   }
 
   /** The error message, if the state would exceed a limit. */
   Optional<String> problem(Stored next) {
-    if (ValueType.visible(next.values()).entrySet().stream()
+    if (next.values().texts().entrySet().stream()
             .mapToLong(each -> each.getKey().length() + (long) Bounds.bytes(each.getValue()))
             .sum()
         > Outcome.VALUES_BYTES_MAX) {
@@ -88,14 +83,14 @@ public final class TaskStates {
         (key, each) ->
             out.string(key.job())
                 .string(key.task())
-                .map(each.values())
+                .map(each.values().encoded())
                 .string(each.author())
                 .zigzag(each.timeMs()));
   }
 
   void read(ByteReader in) {
     while (in.remaining() > 0) {
-      put(new Stored(new StateKey(in.string(), in.string()), in.map(), in.string(), in.zigzag()));
+      put(new Stored(new StateKey(in.string(), in.string()), Values.of(in.map()), in.string(), in.zigzag()));
     }
   }
 }

@@ -71,7 +71,7 @@ record Timer(long timeMs, long run, int task, Kind kind) implements Comparable<T
    */
   private static long beganMs(TaskSpec spec, Task task, Attempt live) {
     long firstMs = task.attempts().getFirst().startedMs();
-    return spec.action() instanceof Action.WaitFor && firstMs > 0
+    return spec.action() instanceof Action.Wait && firstMs > 0
         ? firstMs
         : Adoption.of(task)
             .filter(Adoption::hasStarted)

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FileSpec;
 import dev.signalbox.core.job.JobSpec;
@@ -35,7 +36,7 @@ final class Weight {
         bytes += child.bytes();
       }
       for (Attempt attempt : task.attempts()) {
-        bytes += ATTEMPT_BYTES + texts(attempt.values());
+        bytes += ATTEMPT_BYTES + texts(attempt.values().encoded());
       }
     }
     return bytes;
@@ -63,15 +64,7 @@ final class Weight {
   }
 
   private static long action(Action action) {
-    return switch (action) {
-      case Action.Command command -> texts(command.argv());
-      case Action.Script script -> text(script.text());
-      case Action.Sql sql -> text(sql.text()) + text(sql.setup());
-      case Action.Fake fake -> text(fake.script());
-      case Action.SubJob job -> text(job.name()) + texts(job.params());
-      case Action.WaitFor wait ->
-          text(wait.file()) + text(wait.url()) + text(wait.contains()) + wait.question().length();
-    };
+    return texts(action.code()) + (action instanceof Action.JobCall job ? text(job.name()) + texts(job.params()) : texts(ActionCodec.storedTexts(action)));
   }
 
   static long texts(Map<String, String> map) {

@@ -27,10 +27,8 @@ public final class Engines {
 
   /** Whether the task starts a program, as opposed to waiting or standing for others. */
   public static boolean isProgram(TaskSpec task) {
-    Action action = task.action();
-    return action instanceof Action.Command
-        || action instanceof Action.Script
-        || action instanceof Action.Sql;
+    // A loop keeps the container and the labels of its items.
+    return task.action() instanceof Action.Program || task.action() instanceof Action.Loop;
   }
 
   public static boolean isInWorkflow(TaskSpec task) {

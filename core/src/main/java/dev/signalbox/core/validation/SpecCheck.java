@@ -1,10 +1,12 @@
 package dev.signalbox.core.validation;
 
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.SecretReferences;
+import dev.signalbox.core.expression.ValueNames;
 import static dev.signalbox.core.text.Quoting.quote;
 
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -40,7 +42,7 @@ public final class SpecCheck {
   public static final int PROBLEMS_MAX = 50;
 
   /** Twice what a user may give: a sealed one is longer. */
-  private static final int DATASOURCE_BYTES_MAX = 2 * Datasource.BYTES_MAX;
+  static final int DATASOURCE_BYTES_MAX = 2 * Datasource.BYTES_MAX;
 
   private static final Pattern UMASK = Pattern.compile(Bounds.UMASK_PATTERN);
 
@@ -155,21 +157,10 @@ public final class SpecCheck {
     bytesTotal += TaskOption.bytes(task);
     count(task.name());
     needs(task, names);
-    action(task.action());
+    new ActionCheck(this, task).run();
     datasource(task.get(TaskOption.DATASOURCE));
-    if (task.action() instanceof Action.SubJob) {
-      subJob(task);
-    } else if (task.action() instanceof Action.WaitFor) {
-      require(
-          task.equals(
-              task.withoutSettings()
-                  .withTimeoutMs(task.timeoutMs())
-                  .withRunsOn(task.runsOn().toArray(String[]::new))),
-          "",
-          "a wait-for task accepts only needs, conditions, timeout and runs-on");
-    }
     require(
-        !Parameters.showsSecret(task),
+        !SecretReferences.areExposed(task),
         "",
         "everybody can read arguments, so a secret can only be in a variable: write secrets:"
             + " [NAME], or env: {VARIABLE: \"${secrets.NAME}\"}");
@@ -210,10 +201,10 @@ public final class SpecCheck {
       Condition.problem(condition, task.get(TaskOption.EXPRESSIONS))
           .ifPresent(why -> add(".if", why));
     }
-    for (String name : Parameters.references(task)) {
-      if (Parameters.isOfTask(name)
-          && !task.needs().contains(Parameters.taskOf(name))
-          && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
+    for (String name : References.of(task)) {
+      if (ValueNames.isOutput(name)
+          && !task.needs().contains(ValueNames.taskOf(name))
+          && !task.get(TaskOption.READS).contains(ValueNames.taskOf(name))
           && !params.containsKey(name)) {
         add("", name + " is of a task that it does not need: add that to its needs");
       }
@@ -274,7 +265,7 @@ public final class SpecCheck {
     Map<String, Integer> sizes = new TreeMap<>();
     params.forEach((name, value) -> sizes.put(name, Bounds.bytes(value)));
     for (TaskSpec task : spec.tasks()) {
-      long bytes = task.parent().isEmpty() ? Parameters.bytes(task, sizes) : 0;
+      long bytes = task.parent().isEmpty() ? TaskSize.withValues(task, sizes) : 0;
       require(
           bytes <= Bounds.SPEC_BYTES_MAX,
           "tasks." + task.name(),
@@ -301,77 +292,6 @@ public final class SpecCheck {
     }
   }
 
-  private void action(Action action) {
-    switch (action) {
-      case Action.Command command -> command(command.argv());
-      case Action.Script script -> program(".script", script.text());
-      case Action.Sql sql -> {
-        program(".sql", sql.text());
-        text(".sql.datasource", sql.datasource(), DATASOURCE_BYTES_MAX);
-        text(".sql.setup", sql.setup(), Bounds.PROGRAM_BYTES_MAX);
-      }
-      case Action.Fake fake -> text(".fake", fake.script(), Bounds.VALUE_BYTES_MAX);
-      case Action.SubJob job -> {
-        count(job.name());
-        bytesTotal += job.assets().bytes();
-        fullName(at + ".job", job.name()).ifPresent(problems::add);
-        variables(".params", Parameters.withoutVariables(job.params()), Bounds.PARAMS_MAX);
-        foundVariables(job);
-      }
-      case Action.WaitFor wait -> waitFor(wait);
-    }
-  }
-
-  /** Once the job has begun, its namespace's variables are among its parameters. */
-  private void foundVariables(Action.SubJob job) {
-    for (Map.Entry<String, String> param : job.params().entrySet()) {
-      if (Parameters.isVariable(param.getKey())) {
-        require(job.begun(), ".params", "a variable is set with: signalbox variable set");
-        count(param.getKey());
-        text(".params", param.getValue(), Bounds.VALUE_BYTES_MAX);
-      }
-    }
-  }
-
-  /** What else a task can have, the other job says for each of its own. */
-  private void subJob(TaskSpec task) {
-    require(
-        task.equals(task.withoutSettings()),
-        "",
-        "a nested job accepts only params, needs and conditions; set other keys in its tasks");
-    require(
-        task.when().rule() != TriggerRule.ALWAYS,
-        ".when",
-        "a cancelled run starts no nested job; use all-done");
-  }
-
-  private void waitFor(Action.WaitFor wait) {
-    text(".waitFor.file", wait.file(), Bounds.PATH_BYTES_MAX);
-    if (!wait.isProbe()) {
-      text(".waitFor", wait.time() + wait.question(), Bounds.VALUE_BYTES_MAX);
-    }
-    text(".waitFor.url", wait.url(), Bounds.PATH_BYTES_MAX);
-    text(".waitFor.contains", wait.contains(), Bounds.VALUE_BYTES_MAX);
-    require(
-        !wait.isProbe() || wait.file().isEmpty() != wait.url().isEmpty(),
-        ".waitFor",
-        "set either file or url");
-    require(
-        wait.file().isEmpty() || Action.WaitFor.isAbsolute(wait.file()),
-        ".waitFor.file",
-        () -> quote(wait.file()) + " is not an absolute path");
-    require(
-        wait.url().isEmpty() || Action.WaitFor.isUrl(wait.url()),
-        ".waitFor.url",
-        "write it as https://host/path, without a user or a password");
-    require(
-        wait.contains().isEmpty() || !wait.url().isEmpty(),
-        ".waitFor.contains",
-        "contains applies only to a url");
-    duration(".waitFor.every", wait.everyMs());
-    require(wait.everyMs() >= Action.WaitFor.EVERY_MS_MIN, ".waitFor.every", "must be at least 1s");
-  }
-
   /** Its bytes are kept nowhere: nobody could send them to a second attempt. */
   private void input(TaskSpec task, int tasks) {
     if (task.input()) {
@@ -380,20 +300,6 @@ public final class SpecCheck {
       require(
           !(task.action() instanceof Action.Fake), ".input", "a fake task cannot have an input");
     }
-  }
-
-  private void command(List<String> argv) {
-    require(
-        !argv.isEmpty() && !argv.getFirst().isEmpty(),
-        ".command",
-        "it is empty: name a program to run");
-    atMost(".command", argv.size(), Bounds.ARGV_MAX);
-    argv.forEach(argument -> text(".command", argument, Bounds.VALUE_BYTES_MAX));
-  }
-
-  private void program(String path, String text) {
-    require(!text.isBlank(), path, "it is empty");
-    text(path, text, Bounds.PROGRAM_BYTES_MAX);
   }
 
   public void variables(String path, Map<String, String> map, int max) {
@@ -456,14 +362,18 @@ public final class SpecCheck {
     require(text.indexOf('\0') < 0, path, "it holds a NUL character");
   }
 
-  private int count(String text) {
+  int count(String text) {
     int bytes = Bounds.bytes(text);
     bytesTotal += bytes + Bounds.TEXT_BYTES;
     return bytes;
   }
 
-  private void atMost(String path, int count, int max) {
+  void atMost(String path, int count, int max) {
     require(count <= max, path, () -> count + " entries are more than the " + max + " allowed");
+  }
+
+  void countBytes(long bytes) {
+    bytesTotal += bytes;
   }
 
   private void total() {
@@ -474,14 +384,14 @@ public final class SpecCheck {
             bytesTotal + " bytes together are more than the " + Bounds.SPEC_BYTES_MAX + " allowed");
   }
 
-  private void require(boolean right, String path, String message) {
+  void require(boolean right, String path, String message) {
     if (!right) {
       add(path, message);
     }
   }
 
   /** The same with a message that is only made when it is needed: nearly never. */
-  private void require(boolean right, String path, Supplier<String> message) {
+  void require(boolean right, String path, Supplier<String> message) {
     if (!right) {
       add(path, message.get());
     }

@@ -1,5 +1,11 @@
 package dev.signalbox.core.validation;
 
+import dev.signalbox.core.job.ActionCodec;
+import java.util.ArrayList;
+import dev.signalbox.core.expression.Expression;
+import java.util.Map;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FanOut;
@@ -31,15 +37,7 @@ public final class TaskSize {
   }
 
   public static long of(TaskSpec task) {
-    long program =
-        switch (task.action()) {
-          case Action.Script script -> script.text().length();
-          case Action.Sql sql -> (long) sql.text().length() + sql.setup().length();
-          case Action.Fake fake -> fake.script().length();
-          case Action.SubJob job -> job.assets().bytes();
-          case Action.Command command -> 0;
-          case Action.WaitFor wait -> 0;
-        };
+    long program = sum(task.action().code(), String::length) + (task.action() instanceof Action.NestedJob job ? job.assets().bytes() : 0);
     return Bounds.TASK_BYTES
         + program
         + TaskOption.bytes(task.options().isEmpty() ? task : task.withFiles(FileSpec.NONE))
@@ -51,22 +49,32 @@ public final class TaskSize {
         + ofTexts(task.container().mounts());
   }
 
+  /** The bytes of its arguments, environment and directory, with values of these sizes in them. */
+  static long withValues(TaskSpec task, Map<String, Integer> sizes) {
+    List<String> texts = new ArrayList<>(task.env().values());
+    texts.add(task.workdir());
+    if (!(task.action() instanceof Action.Database)) {
+      texts.addAll(ActionCodec.command(task.action()).orElseGet(task.action()::texts));
+    }
+    return sum(texts, text -> Bounds.bytes(text) + growth(text, sizes));
+  }
+
+  private static long growth(String text, Map<String, Integer> sizes) {
+    return References.braces(text)
+        .filter(name -> Expression.plain(name).isPresent())
+        .mapToLong(name -> sizes.getOrDefault(ValueNames.key(name), 0) - name.length() - (long) "${}".length())
+        .sum();
+  }
+
   /** The texts in which an item can stand. */
   private static List<String> replaced(TaskSpec task) {
-    Collection<String> action =
-        switch (task.action()) {
-          case Action.Command command -> command.argv();
-          case Action.SubJob job -> job.params().values();
-          case Action.WaitFor wait -> wait.texts().values();
-          default -> List.of();
-        };
+    Collection<String> action = ActionCodec.storedTexts(task.action());
     List<String> places = List.of(task.workdir(), task.files().workspace());
     return Stream.of(
             action,
             task.env().values(),
             task.files().artifacts(),
-            places,
-            task.get(TaskOption.COPY).texts())
+            places)
         .flatMap(Collection::stream)
         .toList();
   }

@@ -1,8 +1,11 @@
 package dev.signalbox.core.validation;
 
+import java.util.List;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
@@ -27,15 +30,11 @@ import java.util.function.Function;
  * @param values by the names that runs have them under, {@code vars.NAME}
  * @param problem why no run can be made with them; empty if one can
  */
-public record Variables(Map<String, String> values, String problem) {
-  private static final Variables NONE = new Variables(Map.of(), "");
+public record Variables(Values values, String problem) {
+  private static final Variables NONE = new Variables(Values.NONE, "");
 
   /** Of one run. */
   public static final int BYTES_MAX = 512 * 1024;
-
-  public Variables {
-    values = Bounds.copy(values);
-  }
 
   /**
    * What a run of the job is given.
@@ -51,6 +50,9 @@ public record Variables(Map<String, String> values, String problem) {
     Set<String> early =
         level.has(Feature.ENVIRONMENTS) ? EarlyVariables.names(job, params) : Set.of();
     Set<String> names = withAssets(job, false, early);
+    if (level.has(Feature.TYPED_VALUES)) {
+      names.addAll(inItems(job));
+    }
     if (names.isEmpty() || !level.has(Feature.REFERENCES)) {
       return NONE;
     }
@@ -66,14 +68,14 @@ public record Variables(Map<String, String> values, String problem) {
         continue;
       }
       if (value.isEmpty()) {
-        return new Variables(Map.of(), ErrorCode.VARIABLE_NOT_FOUND.message(missing(fullName)));
+        return new Variables(Values.NONE, ErrorCode.VARIABLE_NOT_FOUND.message(missing(fullName)));
       }
-      values.put(Parameters.variable(name), value.get());
+      values.put(ValueNames.variable(name), value.get());
       bytes += Bounds.bytes(value.get());
     }
     if (bytes > BYTES_MAX) {
       String problem = bytes + " bytes of variables are more than the " + BYTES_MAX + " of a run";
-      return new Variables(Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString()));
+      return new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString()));
     }
     return checked(job, params, values, !early.isEmpty());
   }
@@ -95,23 +97,22 @@ public record Variables(Map<String, String> values, String problem) {
                                       .stream())
                           .findFirst());
       if (invalid.isPresent()) {
-        return new Variables(Map.of(), ErrorCode.VARIABLE_INVALID.message(invalid.get()));
+        return new Variables(Values.NONE, ErrorCode.VARIABLE_INVALID.message(invalid.get()));
       }
       EarlyVariables.defaults(job, params)
-          .forEach(
-              (name, text) -> {
-                all.put(name, EarlyVariables.replace(text, values));
-                values.put(EarlyVariables.IN_DEFAULTS, "defaults");
-              });
+          .forEach((name, text) -> all.put(name, EarlyVariables.replace(text, values)));
     }
+    Values found =
+        early && !EarlyVariables.defaults(job, params).isEmpty()
+            ? Values.of(values).edit().resolvingDefaults().build()
+            : Values.of(values);
     return new SpecCheck(job, all)
         .result().stream()
             .findFirst()
             .map(
                 problem ->
-                    new Variables(
-                        Map.of(), ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
-            .orElseGet(() -> new Variables(values, ""));
+                    new Variables(Values.NONE, ErrorCode.VARIABLES_TOO_LARGE.message(problem.toString())))
+            .orElseGet(() -> new Variables(found, ""));
   }
 
   private static Optional<String> invalidDefault(
@@ -154,7 +155,7 @@ public record Variables(Map<String, String> values, String problem) {
           && (!(Bounds.isName(source) || Datasource.isPlainUrl(source))
               || EarlyVariables.names(written)
                   .anyMatch(
-                      name -> values.getOrDefault(Parameters.variable(name), "").isBlank()))) {
+                      name -> values.getOrDefault(ValueNames.variable(name), "").isBlank()))) {
         return Optional.of(
             "the variables in datasource "
                 + Quoting.quote(written)
@@ -190,6 +191,16 @@ public record Variables(Map<String, String> values, String problem) {
     return withAssets(job, true, EarlyVariables.names(job, job.params()));
   }
 
+  /** Those in the written items of loops that the run expands. */
+  private static List<String> inItems(JobSpec job) {
+    return job.tasks().stream()
+        .flatMap(task -> References.inItems(task).stream())
+        .map(each -> each.name(List.of()))
+        .filter(ValueNames::isVariable)
+        .map(ValueNames::nameOfVariable)
+        .toList();
+  }
+
   private static Set<String> withAssets(JobSpec job, boolean exact, Set<String> early) {
     Set<String> names = namedByTasks(job, exact);
     names.addAll(early);
@@ -209,9 +220,9 @@ public record Variables(Map<String, String> values, String problem) {
   }
 
   private static void named(TaskSpec task, boolean exact, Set<String> names) {
-    for (String name : exact ? Parameters.requiredReferences(task) : Parameters.references(task)) {
-      if (Parameters.isVariable(name)) {
-        names.add(Parameters.nameOfVariable(name));
+    for (String name : exact ? References.required(task) : References.of(task)) {
+      if (ValueNames.isVariable(name)) {
+        names.add(ValueNames.nameOfVariable(name));
       }
     }
     VariableReferences.inAction(task.action(), exact, names);

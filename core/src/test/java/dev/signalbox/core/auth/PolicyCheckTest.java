@@ -86,7 +86,7 @@ class PolicyCheckTest {
     assertThat(PolicyCheck.problem(POLICY, COMMAND).orElseThrow()).contains("the engine process");
     assertThat(PolicyCheck.problem(POLICY, COMMAND.withRunsOn("argo")).orElseThrow())
         .contains("the engine argo");
-    assertThat(allowed(TaskSpec.of("a", new Action.WaitFor("/file", "", "", 1_000)))).isFalse();
+    assertThat(allowed(TaskSpec.of("a", new Action.Probe("/file", "", "", 1_000)))).isFalse();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,7 +15,7 @@ class ConditionTest {
       Map.of("mode", "full", "day", "2026-01-31", "on", "true", "tasks.load.v2.rows", "10");
 
   private static boolean holds(String text) throws Exception {
-    return Condition.parse(text).holds(Condition.Names.of(VALUES));
+    return Resolver.plain(Scope.of(Values.of(VALUES))).holds(text);
   }
 
   @ParameterizedTest
@@ -59,15 +60,15 @@ class ConditionTest {
         "params.a & params.b"
       })
   void whatCannotBeReadIsSaid(String text) {
-    assertThatThrownBy(() -> Condition.parse(text))
-        .isInstanceOf(Condition.ConditionException.class)
+    assertThatThrownBy(() -> Condition.parse(text, false))
+        .isInstanceOf(ExpressionException.class)
         .hasMessageNotContainingAny("null", "Exception");
   }
 
   @Test
   void manyBracketsDoNotEndTheProgram() {
-    assertThatThrownBy(() -> Condition.parse("(".repeat(4_000)))
-        .isInstanceOf(Condition.ConditionException.class)
+    assertThatThrownBy(() -> Condition.parse("(".repeat(4_000), false))
+        .isInstanceOf(ExpressionException.class)
         .hasMessageContaining("50 levels deep");
   }
 

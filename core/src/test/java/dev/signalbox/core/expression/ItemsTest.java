@@ -1,5 +1,7 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.ValueType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,5 +1,7 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class TypedConditionTest {
   private static boolean holds(String condition, Map<String, String> values) throws Exception {
-    return Condition.parse(condition).holds(Condition.Names.of(values));
+    return Resolver.plain(Scope.of(Values.of(values))).holds(condition);
   }
 
   @ParameterizedTest
@@ -68,7 +70,7 @@ class TypedConditionTest {
   @Test
   void typesDecideWhetherTwoSpellingsAreEqual() throws Exception {
     String same = "tasks.t.a == tasks.t.b";
-    String typeOfA = ValueType.key("tasks.t.a");
+    String typeOfA = "tasks.t._sb_type_a";
     assertThat(holds(same, Map.of("tasks.t.a", "1.10", "tasks.t.b", "1.1"))).isTrue();
     assertThat(holds(same, Map.of("tasks.t.a", "1.10", "tasks.t.b", "1.1", typeOfA, "TEXT")))
         .isFalse();
@@ -76,8 +78,8 @@ class TypedConditionTest {
     assertThat(holds(same, Map.of("tasks.t.a", "0e12345", "tasks.t.b", "0e54321"))).isFalse();
 
     Parameter text = new Parameter("a", Parameter.Type.TEXT, List.of(), "");
-    var names = new Condition.Names(Map.of("a", "1.10", "b", "1.1"), List.of(text), true);
-    assertThat(Condition.parse("params.a == params.b").holds(names)).isFalse();
+    var names = new Scope(Values.of(Map.of("a", "1.10", "b", "1.1")), List.of(text), null, FeatureLevel.CURRENT);
+    assertThat(Resolver.plain(names).holds("params.a == params.b")).isFalse();
   }
 
   @Test

@@ -95,7 +95,7 @@ class ArtifactsTest {
     RunId run =
         story.submit(
             producer("each").withFanOut(FanOut.of(List.of("x", "y"), 2)),
-            TaskSpec.of("call", new Action.SubJob("inner", Map.of())).withNeeds("each"),
+            TaskSpec.of("call", new Action.NestedJob("inner", Map.of())).withNeeds("each"),
             from(task("last", "call"), "call"));
     end(run, 0, "each.x", "each.y");
     assertThat(received(run, "call.make")).containsExactly("each.x@1", "each.y@1");

@@ -89,7 +89,7 @@ class AssetsTest {
   @Test
   void theTasksOfAJobWithinAnotherHaveTheirOwn() {
     story.keep(job("load", files(1, 10)));
-    TaskSpec runs = TaskSpec.of("l", new Action.SubJob("load", Map.of()));
+    TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("load", Map.of()));
     JobSpec outer = JobSpec.of("j", runs, Story.task("b")).withAssets(files(2, 10));
     Run run = story.run(story.submit(Submission.of(outer)));
     int within = run.spec().indexOf("l.a");

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
@@ -118,7 +119,7 @@ class DiskFormatTest {
         "SubmitRun for each item",
         new Command.SubmitRun(Submission.of(JobSpec.of("j", Story.task("a"), each))));
     TaskSpec runsOther =
-        TaskSpec.of("c", new Action.SubJob("other", Map.of("p", "1"), 2, Assets.NONE));
+        TaskSpec.of("c", new Action.NestedJob("other", Values.of(Map.of("p", "1")), 2, Assets.NONE));
     all.put(
         "SubmitRun with a job within it",
         new Command.SubmitRun(
@@ -128,7 +129,7 @@ class DiskFormatTest {
         "SubmitRun that waits",
         new Command.SubmitRun(
             Submission.of(
-                JobSpec.of("j", TaskSpec.of("w", new Action.WaitFor("/a", "b", "c", 1_000))))));
+                JobSpec.of("j", TaskSpec.of("w", new Action.Probe("/a", "b", "c", 1_000))))));
     all.put(
         "ReportEnded with values",
         new Command.ReportEnded(KEY, Outcome.exited(0).with(Map.of("rows", "7")), 0, 0.5));

@@ -6,7 +6,6 @@ import dev.signalbox.core.access.Reencryption;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.access.TaskSecrets;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
@@ -69,7 +68,7 @@ class EnvironmentsTest {
                     JobSpec.of(
                         "dev/j",
                         sql("w"),
-                        TaskSpec.of("l", new Action.SubJob("prod/load", Map.of()))))));
+                        TaskSpec.of("l", new Action.NestedJob("prod/load", Map.of()))))));
     assertThat(StoredSource.target(run, 0, story.state.values())).isEqualTo("postgresql://dev/");
     assertThat(run.taskSpec(0).runsOn()).isEmpty();
     assertThat(StoredSource.target(run, 2, story.state.values())).isEqualTo("duckdb:/prod");
@@ -100,12 +99,12 @@ class EnvironmentsTest {
     set(Kind.VARIABLE, "v", "7");
     RunId run = story.submit(withDefault().withRequestId("r"));
     set(Kind.VARIABLE, "v", "seven");
-    assertThat(ValueType.visible(story.run(run).only(0).inputs(0)))
+    assertThat(story.run(run).only(0).inputs(0).texts())
         .isEqualTo(Map.of("n", "7", "vars.v", "7"));
     assertThat(story.apply(new Command.SubmitRun(withDefault().withRequestId("r"))))
         .isEqualTo(new Decision.Existing(run));
     assertThat(decision(withDefault())).contains("SB-VARIABLE-400");
-    assertThat(story.run(story.submit(withDefault().withParams(Map.of("n", "1")))).inputs(0))
+    assertThat(story.run(story.submit(withDefault().withParams(Map.of("n", "1")))).inputs(0).texts())
         .containsEntry("n", "1");
   }
 
@@ -113,7 +112,7 @@ class EnvironmentsTest {
   void level3ReplacesNothing() {
     story = Story.withSlots(8, FeatureLevel.L3);
     set(Kind.VARIABLE, "v", "7");
-    assertThat(story.run(story.submit(withDefault())).inputs(0)).containsEntry("n", "${vars.v}");
+    assertThat(story.run(story.submit(withDefault())).inputs(0).texts()).containsEntry("n", "${vars.v}");
     assertThat(Datasource.of(story.run(story.submit(sql("duckdb:${vars.v}"))).taskSpec(0)))
         .isEqualTo("duckdb:${vars.v}");
   }

@@ -2,7 +2,6 @@ package dev.signalbox.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.JobSpec;
@@ -55,7 +54,7 @@ class ExpansionTest {
 
   @Test
   void itemsKeepTheirBoundariesFromLevelThreeOn() {
-    Map<String, String> row = Map.of("v", "Smith, John", ValueType.key("v"), "TEXT");
+    Map<String, String> row = Map.of("v", "Smith, John", "_sb_type_v", "TEXT");
     assertThat(items(FeatureLevel.L3, row)).containsExactly("Smith, John");
     assertThat(items(FeatureLevel.L2, row)).containsExactly("Smith", "John");
     assertThat(items(FeatureLevel.L3, Map.of("v", "[\"a,b\",\" c\"]")))
@@ -95,7 +94,7 @@ class ExpansionTest {
     Story story = Story.withSlots(4, level);
     story.keep(
         Story.definition("large", TaskSpec.of("s", new Action.Script("x".repeat(2_000_000)))));
-    RunId run = submit(story, 4_000, TaskSpec.of("t", new Action.SubJob("large", Map.of())));
+    RunId run = submit(story, 4_000, TaskSpec.of("t", new Action.NestedJob("large", Map.of())));
     assertThat(story.run(run).state()).isEqualTo(RunState.FAILED);
     assertThat(story.run(run).message()).contains("SB-TASK-414", "use fewer items");
   }
@@ -111,7 +110,7 @@ class ExpansionTest {
         afterOutputs(
             story,
             Map.of("v", "x".repeat(16_000)),
-            TaskSpec.of("t", new Action.SubJob("other", params)));
+            TaskSpec.of("t", new Action.NestedJob("other", params)));
     assertThat(story.run(run).message()).contains("tasks.first.v", "larger than 4 MiB");
   }
 }

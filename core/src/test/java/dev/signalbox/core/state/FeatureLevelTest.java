@@ -110,7 +110,7 @@ class FeatureLevelTest {
   void sqlThatReadsAVariableIndirectlyStillGetsIt() {
     Story story = new Story();
     story.accept(new Command.ShareValue(SharedValue.Kind.VARIABLE, "x", "7", ""));
-    assertThat(story.run(story.submit(sql("select my_macro('vars.x')"))).inputs(0))
+    assertThat(story.run(story.submit(sql("select my_macro('vars.x')"))).inputs(0).texts())
         .containsEntry("vars.x", "7");
   }
 }

@@ -6,7 +6,7 @@ import dev.signalbox.core.registry.GitSource;
 import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.core.registry.JobChange;
 import dev.signalbox.core.run.AttemptState;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -41,7 +41,7 @@ class GitSourceTest {
     RunId run = story.submit("job");
     State restored = StateCodec.read(new ByteArrayInputStream(StateBytes.of(story.state)));
     assertThat(restored.jobs().get("job").orElseThrow().latest().source()).isEqualTo(source);
-    assertThat(RunFacts.of(restored.run(run).orElseThrow())).containsEntry("run.commit", "abc");
+    assertThat(RunMetadata.of(restored.run(run).orElseThrow()).commit()).isEqualTo("abc");
   }
 
   @Test

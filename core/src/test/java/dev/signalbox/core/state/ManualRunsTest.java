@@ -80,9 +80,9 @@ class ManualRunsTest {
   @CsvSource({"L2,false", "L3,true"})
   void aScheduledSubJobGetsTheWindowOfItsCaller(FeatureLevel level, boolean gets) {
     Story story = scheduled(level, CatchUp.NONE);
-    JobSpec caller = JobSpec.of("caller", TaskSpec.of("t", new Action.SubJob("job", Map.of())));
+    JobSpec caller = JobSpec.of("caller", TaskSpec.of("t", new Action.NestedJob("job", Map.of())));
     RunId run = story.submit(Submission.of(caller).withParams(FIRST.params()));
-    assertThat(story.run(run).inputs(1)).isEqualTo(gets ? FIRST.params() : Map.of());
+    assertThat(story.run(run).inputs(1).texts()).isEqualTo(gets ? FIRST.params() : Map.of());
   }
 
   @ParameterizedTest

@@ -68,7 +68,7 @@ class ManyWorkersTest {
       return new Command.ReportEnded(key, Outcome.exited(0), 1, 0.5);
     }
     TaskSpec task =
-        kind == 12 ? TaskSpec.of("a", new Action.WaitFor("/data", "", "", 30_000)) : command();
+        kind == 12 ? TaskSpec.of("a", new Action.Probe("/data", "", "", 30_000)) : command();
     return new Command.SubmitRun(
         Submission.of(JobSpec.of("job", task.withRunsOn(labels.toArray(String[]::new)))));
   }

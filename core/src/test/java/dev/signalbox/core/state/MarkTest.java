@@ -73,7 +73,7 @@ class MarkTest {
     Story other = Story.withSlots(4);
     RunId id =
         other.submit(
-            TaskSpec.of("wait", new Action.WaitFor("/file", "", "", 1_000)),
+            TaskSpec.of("wait", new Action.Probe("/file", "", "", 1_000)),
             Story.task("next", "wait"));
     other.assign(id, 0);
     other.started(id, 0);

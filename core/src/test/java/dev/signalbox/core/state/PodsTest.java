@@ -108,7 +108,7 @@ class PodsTest {
     assertThat(asked(story.submit(Submission.of(job.as("job", "pods", 0)))))
         .containsExactly("kubernetes", "", "gpu");
     story.keep(Story.definition("inner", script));
-    assertThat(asked(story.submit(TaskSpec.of("outer", new Action.SubJob("inner", Map.of())))))
+    assertThat(asked(story.submit(TaskSpec.of("outer", new Action.NestedJob("inner", Map.of())))))
         .containsExactly("", "argo");
   }
 

@@ -7,7 +7,6 @@ import dev.signalbox.core.auth.Quota;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Capabilities;
@@ -114,7 +113,7 @@ class QuotasTest {
   void aNestedJobObeysTheQuotasOfBothNamespaces(String limited) {
     limit(limited, 2, 0, 0);
     story.keep(new JobDefinition(job("b/inner", 5), 0, "", ""));
-    start(JobSpec.of("a/outer", TaskSpec.of("call", new Action.SubJob("b/inner", Map.of()))));
+    start(JobSpec.of("a/outer", TaskSpec.of("call", new Action.NestedJob("b/inner", Map.of()))));
     assertThat(List.of(usage("a").tasks(), usage("b").tasks())).containsOnly(2);
   }
 
@@ -128,8 +127,8 @@ class QuotasTest {
         start(
             JobSpec.of(
                 "a/job",
-                TaskSpec.of("call", new Action.SubJob("a/paused", Map.of()))
-                    .with(TaskOption.DETACHED, true)));
+                TaskSpec.of("call", new Action.DetachedJob("a/paused", Map.of()))
+                    ));
     assertThat(story.attempt(starter, 0).message()).contains("SB-QUOTA-429");
     start(job("a/job", 1));
     assertThat(submitted("a/job")).contains("SB-QUOTA-429", "2 of 2 live runs");

@@ -200,10 +200,10 @@ final class RandomHistory {
     }
     if (random.nextInt(4) == 0) {
       String job = job();
-      specs.add(TaskSpec.of("sub", new Action.SubJob(job, Map.of())).withNeeds("t0"));
+      specs.add(TaskSpec.of("sub", new Action.NestedJob(job, Map.of())).withNeeds("t0"));
     }
     if (random.nextInt(4) == 0) {
-      specs.add(TaskSpec.of("wait", new Action.WaitFor("/" + text(), "", "", 1_000)));
+      specs.add(TaskSpec.of("wait", new Action.Probe("/" + text(), "", "", 1_000)));
     }
     Map<String, String> params = random.nextBoolean() ? Map.of() : Map.of("b", text(), "a", "1");
     JobSpec spec =

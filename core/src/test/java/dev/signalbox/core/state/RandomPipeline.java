@@ -107,7 +107,7 @@ final class RandomPipeline {
                       .map(each -> FanOut.over(each + ".items", random.nextInt(3)))
                       .orElse(FanOut.NONE));
           case 1 -> task.withFanOut(FanOut.of(ITEMS, 2));
-          case 2 -> task.withFiles(FileSpec.NONE).withAction(new Action.SubJob("inner", Map.of()));
+          case 2 -> task.withFiles(FileSpec.NONE).withAction(new Action.NestedJob("inner", Map.of()));
           default -> task;
         };
     String condition =
@@ -187,7 +187,7 @@ final class RandomPipeline {
               .map(Artifact::archive)
               .toList();
       TaskSpec spec = run.taskSpec(task);
-      Seen seen = new Seen(run.inputs(task), spec.env().getOrDefault(FanOut.VARIABLE, ""), files);
+      Seen seen = new Seen(run.inputs(task).texts(), spec.env().getOrDefault(FanOut.VARIABLE, ""), files);
       started.put(spec.name(), seen);
       story.accept(
           new Command.ReportEnded(story.key(id, task), world.apply(spec.name(), seen), 0, 0));

@@ -156,7 +156,7 @@ class RetryPlannerTest {
     for (int task = 0; task < run.tasks().size(); task++) {
       states.put(
           run.taskSpec(task).name(),
-          run.task(task).state() + " " + new TreeMap<>(run.values(task)));
+          run.task(task).state() + " " + new TreeMap<>(run.values(task).texts()));
     }
     return states;
   }

@@ -1,12 +1,14 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
+import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.access.SharedValue;
 import dev.signalbox.core.access.SharedValue.Kind;
 import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.access.TaskSecrets;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -53,7 +55,7 @@ class SharedValuesTest {
     JobSpec spec = JobSpec.of("team-b/load", names("db"));
     story.keep(new JobDefinition(spec, 0, "name: load", ""));
     RunId run =
-        story.submit(TaskSpec.of("l", new Action.SubJob("team-b/load", Map.of("user", "ann"))));
+        story.submit(TaskSpec.of("l", new Action.NestedJob("team-b/load", Map.of("user", "ann"))));
     Run begun = story.run(run);
     assertThat(secrets(run, begun.spec().indexOf("l.t")).values()).containsEntry("db", "of team-b");
   }
@@ -72,7 +74,7 @@ class SharedValuesTest {
   void whatIsPutIntoAVariableIsNotLookedAtAgain() throws Exception {
     Map<String, String> params = Map.of("user", "${secrets.other}");
     Map<String, String> secrets = Map.of("db", "${params.user}", "other", "x");
-    assertThat(Parameters.environment(names("db"), params, secrets))
+    assertThat(Resolver.plain(Scope.of(Values.of(params))).environment(names("db"), secrets))
         .containsExactly(Map.entry("URL", "db://${secrets.other}:${params.user}@h"));
   }
 

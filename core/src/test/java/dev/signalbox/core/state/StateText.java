@@ -56,7 +56,7 @@ final class StateText {
       case Event.TicksFound e -> "TicksFound(" + e.job() + " " + e.ticks().size() + ")";
       case Event.TickDecided e -> "TickDecided(" + e.job() + " r" + e.run() + ")";
       case Event.TickLate e -> "TickLate(" + e.job() + ")";
-      case Event.PoolConfigured _, Event.TaskStateStored _, Event.NoteChanged _ -> event.toString();
+      case Event.TimeZoneSet _, Event.PoolConfigured _, Event.TaskStateStored _, Event.NoteChanged _ -> event.toString();
       case Event.TicksSkipped e -> "TicksSkipped(" + e.job() + ")";
       case Event.TickReplaced e -> "TickReplaced(" + e.job() + ")";
       case Event.TickWaits e -> "TickWaits(" + e.job() + ")";

@@ -1,5 +1,6 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.value.Values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -31,7 +32,7 @@ class SubJobsTest {
   private final Story story = Story.withSlots(8);
 
   private static TaskSpec runs(String name, String job, Map<String, String> params) {
-    return TaskSpec.of(name, new Action.SubJob(job, params));
+    return TaskSpec.of(name, new Action.NestedJob(job, params));
   }
 
   private static TaskSpec reads(TaskSpec task, String... texts) {
@@ -55,7 +56,7 @@ class SubJobsTest {
   }
 
   private Map<String, String> inputs(RunId run, String task) {
-    return story.run(run).inputs(story.run(run).spec().indexOf(task));
+    return story.run(run).inputs(story.run(run).spec().indexOf(task)).texts();
   }
 
   private void keepLoad() {
@@ -124,8 +125,8 @@ class SubJobsTest {
                 List.of(runs("a", "load-region", Map.of()))));
     RunId run = story.submit(submission);
     Map<String, String> own = Map.of("region", "", "rows", "0");
-    assertThat(story.run(run).only(1).inputs(0)).isEqualTo(own);
-    assertThat(RunCodec.decode(RunCodec.encode(story.run(run).only(1))).inputs(0)).isEqualTo(own);
+    assertThat(story.run(run).only(1).inputs(0).texts()).isEqualTo(own);
+    assertThat(RunCodec.decode(RunCodec.encode(story.run(run).only(1))).inputs(0).texts()).isEqualTo(own);
   }
 
   @Test
@@ -136,7 +137,7 @@ class SubJobsTest {
     succeed(run, "a", Map.of());
     assertThat(story.tasks(run)).isEqualTo("a=SUCCEEDED b=WAITING b.other=READY");
     assertThat(story.run(run).taskSpec(1).action())
-        .isEqualTo(new Action.SubJob("load-region", Map.of(), 2, Assets.NONE));
+        .isEqualTo(new Action.NestedJob("load-region", Values.NONE, 2, Assets.NONE));
   }
 
   @Test
@@ -294,7 +295,7 @@ class SubJobsTest {
     fail(id, "a.load");
     Run run = story.run(id);
     JobSpec rest = PartialRetry.unfinished(run).orElseThrow();
-    Submission again = Submission.of(rest).withParams(PartialRetry.handedOn(run, rest));
+    Submission again = Submission.of(rest).withValues(PartialRetry.outputsFor(run, rest));
     assertThat(SubmissionCheck.check(again)).isEmpty();
     RunId second = story.submit(again);
     assertThat(story.tasks(second)).isEqualTo("a=WAITING end=WAITING a.load=READY");

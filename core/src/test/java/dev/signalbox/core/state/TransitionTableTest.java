@@ -229,7 +229,7 @@ class TransitionTableTest {
         () -> {
           Story story = Story.withSlots(2);
           story.keep(Story.definition("other", Story.task("x"), Story.task("y", "x")));
-          TaskSpec runsOther = TaskSpec.of("b", new Action.SubJob("other", Map.of()));
+          TaskSpec runsOther = TaskSpec.of("b", new Action.NestedJob("other", Map.of()));
           story.submit(submission(Story.task("a"), runsOther.withNeeds("a")));
           story.attempt(RUN, 0, AttemptState.SUCCEEDED);
           story.assign(RUN, 2);

@@ -40,11 +40,11 @@ class ValuesTest {
             Story.task("c", "b"));
     succeed(run, 0, Map.of("rows", "7"));
     Map<String, String> read = Map.of("tasks.a.rows", "7", "tasks.a.state", "succeeded");
-    assertThat(story.run(run).inputs(1)).isEqualTo(read);
-    assertThat(story.run(run).inputs(2)).isEmpty();
+    assertThat(story.run(run).inputs(1).texts()).isEqualTo(read);
+    assertThat(story.run(run).inputs(2).texts()).isEmpty();
     story.assign(run, 1);
     // A worker elsewhere sees one task, with all that it may read.
-    assertThat(story.run(run).only(1).inputs(0)).isEqualTo(read);
+    assertThat(story.run(run).only(1).inputs(0).texts()).isEqualTo(read);
   }
 
   @Test
@@ -119,7 +119,7 @@ class ValuesTest {
     succeed(run, 0, Map.of("rows", "7"));
     story.attempt(run, 1, AttemptState.FAILED);
     JobSpec rest = PartialRetry.unfinished(story.run(run)).orElseThrow();
-    Submission again = Submission.of(rest).withParams(PartialRetry.handedOn(story.run(run), rest));
+    Submission again = Submission.of(rest).withValues(PartialRetry.outputsFor(story.run(run), rest));
     assertThat(SubmissionCheck.check(again)).isEmpty();
     assertThat(story.tasks(story.submit(again))).isEqualTo("b=READY c=WAITING");
   }

@@ -45,7 +45,7 @@ class VariablesTest {
     set("team-a/other", "not named");
     RunId run = story.submit(Submission.of(JobSpec.of("team-a/j", names("bucket"))));
     set("team-a/bucket", "another");
-    assertThat(story.run(run).inputs(0)).isEqualTo(Map.of("vars.bucket", "of team-a"));
+    assertThat(story.run(run).inputs(0).texts()).isEqualTo(Map.of("vars.bucket", "of team-a"));
   }
 
   @Test
@@ -98,12 +98,12 @@ class VariablesTest {
   @Test
   void aJobWithinAnotherHasThoseOfItsOwnNamespace() {
     story.keep(new JobDefinition(JobSpec.of("team-b/load", names("bucket")), 0, "name: load", ""));
-    TaskSpec runs = TaskSpec.of("l", new Action.SubJob("team-b/load", Map.of()));
+    TaskSpec runs = TaskSpec.of("l", new Action.NestedJob("team-b/load", Map.of()));
     RunId lacking = story.submit(runs);
     assertThat(story.run(lacking).task(0).message()).contains("set team-b/bucket VALUE");
     set("team-b/bucket", "of team-b");
     Run begun = story.run(story.submit(runs));
-    assertThat(begun.inputs(begun.spec().indexOf("l.t")))
+    assertThat(begun.inputs(begun.spec().indexOf("l.t")).texts())
         .isEqualTo(Map.of("vars.bucket", "of team-b"));
   }
 

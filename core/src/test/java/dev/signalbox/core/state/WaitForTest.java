@@ -1,8 +1,8 @@
 package dev.signalbox.core.state;
 
+import dev.signalbox.core.job.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.RetryPolicy;
 import dev.signalbox.core.job.TaskSpec;
@@ -24,7 +24,7 @@ class WaitForTest {
   private final Story story = Story.withSlots(1);
 
   private static TaskSpec wait(String name) {
-    return TaskSpec.of(name, new WaitFor("/data/" + name, "", "", 30_000));
+    return TaskSpec.of(name, new Action.Probe("/data/" + name, "", "", 30_000));
   }
 
   private void place() {
@@ -85,7 +85,7 @@ class WaitForTest {
 
   @Test
   void whyNamesWhatItWaitsForButNoSecret() {
-    WaitFor url = new WaitFor("", "https://${params.host}/ready?key=secret", "", 60_000);
+    Action.Probe url = new Action.Probe("", "https://${params.host}/ready?key=secret", "", 60_000);
     RunId run =
         story.submit(
             Submission.of(JobSpec.of("j", TaskSpec.of("w", url))).withParams(Map.of("host", "h")));
@@ -103,12 +103,12 @@ class WaitForTest {
     assertThat(problems(wait("w"))).isEmpty();
     assertThat(problems(wait("w").withRetry(new RetryPolicy(1, 0, 1, 0, 0))))
         .contains("accepts only needs");
-    assertThat(problems(TaskSpec.of("w", new WaitFor("", "", "", 1_000))))
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("", "", "", 1_000))))
         .contains("either file or url");
-    assertThat(problems(TaskSpec.of("w", new WaitFor("a", "", "", 1_000)))).contains("absolute");
-    assertThat(problems(TaskSpec.of("w", new WaitFor("/a", "", "", 999)))).contains("at least 1s");
-    assertThat(problems(TaskSpec.of("w", new WaitFor("/a", "", "x", 1_000)))).contains("url");
-    assertThat(problems(TaskSpec.of("w", new WaitFor("", "http://u:p@h/", "", 1_000))))
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("a", "", "", 1_000)))).contains("absolute");
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("/a", "", "", 999)))).contains("at least 1s");
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("/a", "", "x", 1_000)))).contains("url");
+    assertThat(problems(TaskSpec.of("w", new Action.Probe("", "http://u:p@h/", "", 1_000))))
         .contains("without a user");
   }
 

@@ -186,8 +186,8 @@ final class AssetReader {
   private static boolean isSelfContained(TaskSpec task) {
     List<String> sources = task.files().sources();
     return !task.container().isNone()
-        && !(task.action() instanceof Action.Sql)
-        && !task.get(TaskOption.PYTHON)
+        && !(task.action() instanceof Action.Database)
+        && !(task.action() instanceof Action.PythonProgram)
         && task.files().artifacts().isEmpty()
         && sources != null
         && sources.isEmpty();
@@ -197,7 +197,7 @@ final class AssetReader {
     return Engines.isProgram(task)
         && task.workdir().isEmpty()
         && task.files().workspace().isEmpty()
-        && (isProject() || task.container().isNone() || task.action() instanceof Action.Sql);
+        && (isProject() || task.container().isNone() || task.action() instanceof Action.Database);
   }
 
   private static boolean namesAssetsDirectory(TaskSpec task) {

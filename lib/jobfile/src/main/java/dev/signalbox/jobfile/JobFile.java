@@ -71,7 +71,7 @@ public final class JobFile {
      * @param priority of its runs
      * @param schedule when it runs by itself, if the cluster keeps it
      * @param alerts who is then told what of it
-     * @param scheduleHints what is valid in its schedule but probably not intended
+     * @param hints what the parser found valid but probably not intended
      */
     record Good(
         JobSpec spec,
@@ -79,7 +79,7 @@ public final class JobFile {
         Schedule schedule,
         JobAlerts alerts,
         JobMetadata metadata,
-        List<String> scheduleHints)
+        List<String> hints)
         implements Result {
       public Good(
           JobSpec spec, int priority, Schedule schedule, JobAlerts alerts, JobMetadata metadata) {
@@ -159,7 +159,8 @@ public final class JobFile {
     Assets assets = assetReader.read();
     String directory = assetReader.isProject() ? "" : defaults.directory();
     TaskListReader reader = new TaskListReader(job, directory, namespace, assetReader.sizes());
-    List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing) : List.of();
+    List<TaskSpec> tasks = job.isMap() ? reader.read(name, mayDoNothing, declared) : List.of();
+    hints.addAll(reader.hints());
     if (!problems.isEmpty()) {
       return Optional.empty();
     }

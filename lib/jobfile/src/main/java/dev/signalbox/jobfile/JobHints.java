@@ -1,8 +1,12 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.expression.References;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.PathPattern;
@@ -31,6 +35,10 @@ public final class JobHints {
   private static final Pattern SHELL_VARIABLE =
       Pattern.compile("\\$\\{?([A-Za-z_]\\w*+)(?!\\.\\w+})");
 
+  /** The keys that a hint about a comparison, or about a key without effect, needs. */
+  private static final Pattern KEYS =
+      Pattern.compile("\\b(if|until|defaults|retry|exit-codes|parallel|load|default)\\b");
+
   private static final Pattern STEP = Pattern.compile("[*?\\d]/\\d");
 
   /** Other interpreters, such as JavaScript's, may give {@code ${a.b}} a meaning of their own. */
@@ -48,7 +56,7 @@ public final class JobHints {
   public static boolean mayApply(String file) {
     return (file.contains("$") && (file.contains("env") || REFERENCE.matcher(file).find()))
         || NEAR_MISS.matcher(file).find()
-        || file.contains("run.kind")
+        || KEYS.matcher(file).find()
         || file.contains("artifacts")
         || file.contains("windows")
         || STEP.matcher(file).find();
@@ -57,9 +65,16 @@ public final class JobHints {
   /** The first ten hints. */
   public static List<String> of(JobFile.Result.Good job) {
     JobHints found = new JobHints();
-    job.scheduleHints().forEach(hint -> found.hints.put(hint, hint));
+    job.hints().forEach(hint -> found.hints.put(hint, hint));
     found.checkWindows(job);
-    job.spec().tasks().forEach(found::check);
+    ConstantHints constants = new ConstantHints(job.spec());
+    constants.in(job.schedule().on().condition()).forEach(hint -> found.hints.put(hint, "\"on\": " + hint));
+    for (TaskSpec task : job.spec().tasks()) {
+      found.check(task);
+      Stream.of(task.when().condition(), task.get(TaskOption.REPEAT).until())
+          .flatMap(condition -> constants.in(condition).stream())
+          .forEach(hint -> found.add(task, hint));
+    }
     job.spec()
         .params()
         .forEach(
@@ -83,8 +98,8 @@ public final class JobHints {
     if (job.schedule().datasets().byWindow()) {
       return;
     }
-    Set<String> names = new TreeSet<>(Parameters.required(job.spec()));
-    names.removeAll(Parameters.missingInSchedule(job.spec()));
+    Set<String> names = new TreeSet<>(JobParameters.required(job.spec()));
+    names.removeAll(JobParameters.missingInSchedule(job.spec()));
     if (!names.isEmpty()) {
       hints.put(
           "windows",
@@ -95,13 +110,20 @@ public final class JobHints {
   }
 
   private void check(TaskSpec task) {
-    if (task.action() instanceof Action.Sql sql) {
-      references(task, sql.setup() + "\n" + sql.text(), true);
+    if (task.action() instanceof Action.Database database) {
+      references(task, database.sql().setup() + "\n" + database.sql().text(), true);
     } else if (task.action() instanceof Action.Script script
         && SHELL_SCRIPT.matcher(script.text()).lookingAt()) {
       references(task, script.text(), false);
     }
-    Parameters.texts(task).forEach(text -> nearMisses(task, text));
+    task.texts().forEach(text -> nearMisses(task, text));
+    neverReplaced(task, "\"container\"", Stream.concat(task.container().entrypoint().stream(), Stream.concat(task.container().mounts().stream(), Stream.of(task.container().user(), task.container().network()))));
+    neverReplaced(task, "an initial value of \"state\"", task.get(TaskOption.STATE).values().stream());
+    if (task.action() instanceof Action.Copy copy) {
+      neverReplaced(task, "\"keys\"", copy.target().keys().stream());
+    } else if (task.action() instanceof Action.Approval approval) {
+      neverReplaced(task, "the default of an input", approval.form().defaults().values().stream());
+    }
     String condition = task.when().condition();
     if (condition.contains("run.kind") && !condition.contains("retry")) {
       add(task, "run.kind is \"retry\" when the run is retried; run.trigger stays the same");
@@ -117,6 +139,10 @@ public final class JobHints {
                         + Problems.quote(pattern)
                         + ", "
                         + PathPattern.hint(pattern)));
+  }
+
+  private void neverReplaced(TaskSpec task, String where, Stream<String> texts) {
+    texts.flatMap(References::braces).filter(text -> Expression.parse(text).isPresent()).forEach(text -> add(task, "${" + text + "} is not replaced in " + where));
   }
 
   private void nearMisses(TaskSpec task, String text) {
@@ -155,7 +181,7 @@ public final class JobHints {
     Matcher reference = REFERENCE.matcher(text);
     while (reference.find()) {
       String name = reference.group(2);
-      String variable = Parameters.key(reference.group(1) + "." + name);
+      String variable = ValueNames.key(reference.group(1) + "." + name);
       String inSql =
           "use getvariable('" + variable + "') in DuckDB, or see docs/guides/data-sources.md";
       String advice =

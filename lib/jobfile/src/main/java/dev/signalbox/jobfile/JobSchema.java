@@ -1,5 +1,9 @@
 package dev.signalbox.jobfile;
 
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.signalbox.jobfile.keys.JobKeys;
@@ -52,7 +56,25 @@ public final class JobSchema {
     object.put("additionalProperties", false);
     object.put("required", required);
     object.put("properties", properties);
+    if (tables.equals(List.of(TaskKeys.TABLE)) || tables.equals(List.of(TaskKeys.HOOK))) {
+      object.put("allOf", Stream.of(TaskKind.values()).map(kind -> restriction(kind, TaskKeys.TABLE)).toList());
+    } else if (tables.contains(JobKeys.SINGLE_TASK)) {
+      object.put("allOf", Stream.of(TaskKind.values()).map(kind -> restriction(kind, JobKeys.SINGLE_TASK)).toList());
+    }
     return object;
+  }
+
+  /** A task of this kind has none of the table's keys that the kind does not accept. */
+  private static Map<String, Object> restriction(TaskKind kind, KeyTable<TaskSpec> table) {
+    Map<String, Object> selector = new TreeMap<>(Map.of("required", List.of(kind.action())));
+    if (!kind.target().isEmpty()) {
+      selector.put("properties", Map.of(kind.action(), Map.of("required", List.of(kind.target()))));
+    } else if (kind == TaskKind.DETACHED_JOB) {
+      selector.put("required", List.of(kind.action(), TaskKeys.WAIT.name()));
+      selector.put("properties", Map.of(TaskKeys.WAIT.name(), Map.of("const", false)));
+    }
+    List<String> others = table.keys().stream().filter(key -> !kind.accepts(key)).flatMap(key -> key.names().stream()).toList();
+    return new TreeMap<>(Map.of("if", selector, "then", Map.of("propertyNames", Map.of("not", Map.of("enum", others)))));
   }
 
   /** Replaces each table by a reference to its definition. */

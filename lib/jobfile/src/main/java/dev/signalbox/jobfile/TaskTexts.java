@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.job.ActionCodec;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.stream.Stream;
@@ -11,12 +12,10 @@ public final class TaskTexts {
   public static Stream<String> of(TaskSpec task) {
     Stream<String> program =
         switch (task.action()) {
-          case Action.Command command -> Stream.of(String.join(" ", command.argv()));
-          case Action.Script script -> Stream.of(script.text());
-          case Action.Sql sql -> Stream.of(sql.text(), sql.setup());
-          case Action.WaitFor wait -> Stream.of(wait.file());
-          case Action.Fake _, Action.SubJob _ -> Stream.empty();
-        };
+ case Action.Probe probe -> Stream.of(probe.file());
+ case Action.Program other -> Stream.concat(ActionCodec.command(other).map(argv -> String.join(" ", argv)).stream(), other.code().stream());
+ default -> Stream.empty();
+};
     return Stream.concat(program, task.env().values().stream());
   }
 }

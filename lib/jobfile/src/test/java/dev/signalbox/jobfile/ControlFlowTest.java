@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.StopCause;
@@ -199,7 +199,7 @@ class ControlFlowTest {
     jobs.submit(text.formatted("'a b'"));
     jobs.output(jobs.running().getFirst(), "w", "5");
     jobs.submit(text.formatted("'c d', 'a b'"));
-    assertThat(jobs.running().stream().map(task -> jobs.task(task).stored()))
+    assertThat(jobs.running().stream().map(task -> jobs.task(task).stored().texts()))
         .containsExactly(Map.of(), Map.of("w", "5"));
   }
 
@@ -362,7 +362,7 @@ class ControlFlowTest {
     jobs.submit(text.formatted("{\"a\":1,\"b\":2}"));
     jobs.output("t.1", "w", "5");
     jobs.submit(text.formatted("{\"b\": 2, \"a\": 1}"));
-    assertThat(jobs.task("t.1").stored()).containsEntry("w", "5");
+    assertThat(jobs.task("t.1").stored().texts()).containsEntry("w", "5");
   }
 
   @Test
@@ -373,7 +373,7 @@ class ControlFlowTest {
     jobs.output("j.1.s", "w", "5");
     jobs.output("j.1.p.a", "v", "9");
     jobs.output("j.1.p.b", "v", "10");
-    assertThat(jobs.task("j.2.s").stored()).containsEntry("w", "5");
+    assertThat(jobs.task("j.2.s").stored().texts()).containsEntry("w", "5");
     jobs.succeed("j.2.s");
     jobs.output("j.2.p.a", "v", "10");
     jobs.output("j.2.p.b", "v", "11");
@@ -384,9 +384,9 @@ class ControlFlowTest {
   void aStartedJobHasTheKindOfItsParent() throws Exception {
     jobs.register("{name: inner, command: [x, '${run.kind}']}");
     jobs.submit(
-        RunFacts.startedByEvent(
+        RunMetadata.startedByEvent(
             Submission.of(JobDriver.parse("tasks: {j: {job: inner, wait: false}}"))));
-    assertThat(jobs.run().values(0)).containsEntry("run", "r2");
+    assertThat(jobs.run().values(0).texts()).containsEntry("run", "r2");
     jobs.current = new RunId(2);
     assertThat(jobs.arguments("inner")).containsExactly("event");
   }

@@ -1,10 +1,12 @@
 package dev.signalbox.jobfile;
 
+import java.util.Optional;
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetRequest;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.schedule.Tick;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.core.state.DatasetTriggers;
@@ -78,7 +80,7 @@ record DatasetDriver(JobDriver driver) {
   private static String describe(Run run) {
     Stream<String> updates =
         Pattern.compile("\"dataset\":\"(.*?)\".*?\"number\":(\\d+)")
-            .matcher(RunFacts.of(run).getOrDefault(RunFacts.UPDATES, ""))
+            .matcher(Optional.ofNullable(RunMetadata.of(run).updates()).map(RunDetails.Updates::json).orElse(""))
             .results()
             .map(each -> each.group(1) + each.group(2));
     return Stream.of(

@@ -1,9 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.expression.JobParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.JobChange;
@@ -151,8 +151,8 @@ class ExpressionsTest {
     """)
   void parametersAreChecked(String declaration, String valid, String invalid) {
     JobSpec job = JobDriver.parse("script: x\nparams: {p: {" + declaration + "}}");
-    assertThat(Parameters.problem(job, Map.of("p", valid))).isEmpty();
-    assertThat(Parameters.problem(job, Map.of("p", invalid))).isPresent();
+    assertThat(JobParameters.problem(job, Map.of("p", valid))).isEmpty();
+    assertThat(JobParameters.problem(job, Map.of("p", invalid))).isPresent();
   }
 
   @ParameterizedTest

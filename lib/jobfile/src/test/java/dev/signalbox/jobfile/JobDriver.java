@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.ExpressionException;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -45,11 +46,16 @@ import java.util.TreeMap;
 final class JobDriver {
   private static final WorkerId WORKER = new WorkerId("n1");
   private final Map<RunId, Run> ended = new TreeMap<>();
-  State state = new State();
+  State state;
   RunId current = new RunId(1);
   private long nowMs = Instant.parse("2026-03-01T10:00:00Z").toEpochMilli();
 
   JobDriver() {
+    this(FeatureLevel.CURRENT);
+  }
+
+  JobDriver(FeatureLevel level) {
+    state = new State(level);
     apply(new Command.RegisterWorker(WORKER, 100));
   }
 
@@ -176,11 +182,11 @@ final class JobDriver {
   }
 
   /** The arguments after the program, which must be the same on a separate worker. */
-  List<String> arguments(String name) throws Parameters.UnknownParameterException {
+  List<String> arguments(String name) throws ExpressionException {
     int task = run().spec().indexOf(name);
-    Action here = Parameters.resolve(run().taskSpec(task), run().inputs(task)).action();
+    Action here = run().resolver(task).task(run().taskSpec(task)).action();
     Run sent = RunCodec.decode(RunCodec.encode(run().only(task)));
-    assertThat(Parameters.resolve(sent.taskSpec(0), sent.inputs(0)).action()).isEqualTo(here);
+    assertThat(sent.resolver(0).task(sent.taskSpec(0)).action()).isEqualTo(here);
     return ((Action.Command) here).argv().stream().skip(1).toList();
   }
 }

@@ -1,5 +1,11 @@
 package dev.signalbox.jobfile;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.function.Predicate;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.jobfile.keys.JobKeys;
@@ -61,6 +67,39 @@ class JobFileReferenceTest {
     assertThat(Files.readString(PAGE))
         .as("rewrite the page with -Dsignalbox.golden=write")
         .isEqualTo(current);
+  }
+
+  @Test
+  void theTableOfKindsIsCurrent() throws IOException {
+    String current =
+        Files.readString(PAGE).replaceFirst("(?s)(<!-- kinds -->\n).*?(<!-- end -->)", "$1" + Matcher.quoteReplacement(kinds()) + "$2");
+    if ("write".equals(System.getProperty("signalbox.golden"))) {
+      Files.writeString(PAGE, current);
+    }
+    assertThat(Files.readString(PAGE)).contains(kinds());
+  }
+
+  /** Kinds that treat all keys alike share a row. */
+  private static String kinds() {
+    Map<String, List<String>> rows = new LinkedHashMap<>();
+    for (TaskKind kind : TaskKind.values()) {
+      String row =
+          names(key -> kind.accepts(key) && !key.name().equals(kind.action()) && !TaskKind.COMMON.contains(key.name()))
+              + " | "
+              + names(key -> kind.accepts(key) && TaskKeys.DEFAULTS.keys().contains(key) && !kind.inherits(key));
+      rows.computeIfAbsent(row, _ -> new ArrayList<>()).add("`" + kind.title() + "`");
+    }
+    return rows.entrySet().stream()
+        .map(row -> "| " + String.join("; ", row.getValue()) + " | " + row.getKey() + " |\n")
+        .collect(
+            Collectors.joining(
+                "",
+                "Every task accepts " + names(key -> TaskKind.COMMON.contains(key.name())) + ".\n\n| kind | further keys | not taken from `defaults` |\n|---|---|---|\n",
+                ""));
+  }
+
+  private static String names(Predicate<Key<TaskSpec, ?>> selected) {
+    return TaskKeys.TABLE.keys().stream().filter(selected).map(key -> "`" + key.name() + "`").collect(Collectors.joining(", "));
   }
 
   private String section(String name) {

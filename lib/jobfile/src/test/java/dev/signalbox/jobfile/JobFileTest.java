@@ -1,8 +1,8 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.expression.JobParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.JobSpec;
@@ -324,12 +324,12 @@ public class JobFileTest {
     JobSpec job = good(TYPED);
     assertThat(job.params())
         .containsOnly(Map.entry("shop", "north"), Map.entry("note", ""), Map.entry("rate", "1.5"));
-    assertThat(Parameters.required(job)).containsExactly("day");
-    assertThat(Parameters.problem(job, Map.of("day", "2026-02-30")))
+    assertThat(JobParameters.required(job)).containsExactly("day");
+    assertThat(JobParameters.problem(job, Map.of("day", "2026-02-30")))
         .contains("the parameter \"day\" is \"2026-02-30\"; it must be a date such as 2026-01-31");
-    assertThat(Parameters.problem(job, Map.of("day", "2026-02-28", "shop", "west")))
+    assertThat(JobParameters.problem(job, Map.of("day", "2026-02-28", "shop", "west")))
         .contains("the parameter \"shop\" is \"west\"; it must be one of north, south");
-    assertThat(Parameters.problem(job, Map.of("day", "2026-02-28"))).isEmpty();
+    assertThat(JobParameters.problem(job, Map.of("day", "2026-02-28"))).isEmpty();
     assertThat(bad("params: {n: {type: integer, default: many}}\nscript: x"))
         .containsExactly(
             "f:1:29: SB-JOB-403: \"default\" of the parameter \"n\" is \"many\"; it must be a whole"

@@ -101,7 +101,7 @@ class NamespaceTest {
   void whatIsWrittenIsReadAsTheSameJob() throws JsonProcessingException {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
     for (int i = 0; i < 500; i++) {
-      TaskSpec task = TaskSpec.of("t", new Action.SubJob(name(random), Map.of()));
+      TaskSpec task = TaskSpec.of("t", new Action.NestedJob(name(random), Map.of()));
       JobSpec job = new JobSpec(name(random), Map.of(), name(random), 0, List.of(task));
       String written = new ObjectMapper().writeValueAsString(JobWriter.document(job, 0));
       assertThat(good(written, "other").spec()).as(written).isEqualTo(job);

@@ -40,11 +40,11 @@ class NestedJobTest {
     assertThat(job.tasks())
         .extracting(TaskSpec::action)
         .containsExactly(
-            new Action.SubJob("load", Map.of("region", "north", "limit", "5")),
-            new Action.SubJob("load", Map.of("rows", "${tasks.north.rows}")),
-            new Action.SubJob("load", Map.of("region", "x")),
-            new Action.SubJob("load", Map.of("region", "y")),
-            new Action.SubJob("alert", Map.of()));
+            new Action.NestedJob("load", Map.of("region", "north", "limit", "5")),
+            new Action.NestedJob("load", Map.of("rows", "${tasks.north.rows}")),
+            new Action.NestedJob("load", Map.of("region", "x")),
+            new Action.NestedJob("load", Map.of("region", "y")),
+            new Action.NestedJob("alert", Map.of()));
     String written = new ObjectMapper().writeValueAsString(JobWriter.document(job, 0));
     assertThat(good(written)).isEqualTo(job);
   }

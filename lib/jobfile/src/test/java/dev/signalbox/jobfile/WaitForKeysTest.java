@@ -1,10 +1,10 @@
 package dev.signalbox.jobfile;
 
+import dev.signalbox.core.job.Action;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.JobFile.Result.Bad;
@@ -38,9 +38,9 @@ class WaitForKeysTest {
     assertThat(job.tasks())
         .extracting(TaskSpec::action)
         .containsExactly(
-            new WaitFor("/d/in/a.csv", "", "", 30_000),
-            new WaitFor("", "https://h/${params.day}", "done", 60_000),
-            new WaitFor("${params.dir}/x", "", "", 30_000));
+            new Action.Probe("/d/in/a.csv", "", "", 30_000),
+            new Action.Probe("", "https://h/${params.day}", "done", 60_000),
+            new Action.Probe("${params.dir}/x", "", "", 30_000));
     assertThat(job.tasks())
         .extracting(TaskSpec::timeoutMs)
         .containsExactly(21_600_000L, 300_000L, 300_000L);

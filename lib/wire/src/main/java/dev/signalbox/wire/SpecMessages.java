@@ -1,8 +1,8 @@
 package dev.signalbox.wire;
 
+import dev.signalbox.core.job.ActionCodec;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
-import dev.signalbox.api.v1.Command;
 import dev.signalbox.api.v1.Fake;
 import dev.signalbox.api.v1.JobSpec;
 import dev.signalbox.api.v1.Limits;
@@ -12,7 +12,6 @@ import dev.signalbox.api.v1.Script;
 import dev.signalbox.api.v1.SqlProgram;
 import dev.signalbox.api.v1.SubJob;
 import dev.signalbox.api.v1.TaskSpec;
-import dev.signalbox.api.v1.WaitFor;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.TaskOption;
@@ -73,39 +72,26 @@ public final class SpecMessages {
 
   private static void action(TaskSpec.Builder task, Action action) {
     switch (action) {
-      case Action.Command command ->
-          task.setCommand(Command.newBuilder().addAllArgv(command.argv()));
       case Action.Script script -> task.setScript(Script.newBuilder().setText(script.text()));
-      case Action.Sql sql ->
+      case Action.Database database ->
           task.setSql(
               SqlProgram.newBuilder()
-                  .setText(sql.text())
-                  .setDatasource(SecretSeal.shown(sql.datasource()))
-                  .setSetup(sql.setup())
-                  .setParallel(sql.parallel())
-                  .setRetryStatement(sql.retryStatement()));
+                  .setText(database.sql().text())
+                  .setDatasource(SecretSeal.shown(database.sql().datasource()))
+                  .setSetup(database.sql().setup())
+                  .setParallel(database.sql().parallel())
+                  .setRetryStatement(database.sql().retryStatement()));
       case Action.Fake fake -> task.setFake(Fake.newBuilder().setScript(fake.script()));
-      case Action.SubJob job ->
-          task.setJob(
-              SubJob.newBuilder()
-                  .setName(job.name())
-                  .putAllParams(job.params())
-                  .setVersion(job.version()));
-      case Action.WaitFor wait when wait.delayMs() > 0 ->
-          task.setWaitFor(WaitFor.newBuilder().setDelay(duration(wait.delayMs())));
-      case Action.WaitFor wait when !wait.isProbe() ->
-          task.setWaitFor(
-              WaitFor.newBuilder()
-                  .setTime(wait.time())
-                  .setApproval(wait.question())
-                  .setDataset(wait.dataset()));
-      case Action.WaitFor wait ->
-          task.setWaitFor(
-              WaitFor.newBuilder()
-                  .setFile(wait.file())
-                  .setUrl(wait.url())
-                  .setContains(wait.contains())
-                  .setEvery(duration(wait.everyMs())));
+      case Action.JobCall job ->
+          task.setJob(SubJob.newBuilder().setName(job.name()).putAllParams(job.params()).setVersion(job instanceof Action.NestedJob nested ? nested.version() : 0));
+      case Action.Delay delay -> task.getWaitForBuilder().setDelay(duration(delay.ms()));
+      case Action.Until until -> task.getWaitForBuilder().setTime(until.time());
+      case Action.Approval approval -> task.getWaitForBuilder().setApproval(approval.question());
+      case Action.DatasetWait wait -> task.getWaitForBuilder().setDataset(wait.dataset());
+      case Action.Probe probe ->
+          task.getWaitForBuilder().setFile(probe.file()).setUrl(probe.url()).setContains(probe.contains()).setEvery(duration(probe.everyMs()));
+      // Any further kind is only in the run's definition.
+      default -> ActionCodec.command(action).ifPresent(argv -> task.getCommandBuilder().addAllArgv(argv));
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.core.job.Action.WaitFor;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.run.AttemptKey;
@@ -134,7 +134,7 @@ public final class LocalWorker implements AutoCloseable {
                 staging.around(
                     "process",
                     listener -> new ProcessEngine(places, supervisors, listener, launcher("job"))))
-            .with(List.of(WaitFor.KIND), ProbeEngine::new)
+            .with(List.of(Action.Wait.KIND), ProbeEngine::new)
             .with(
                 List.of("sql"),
                 staging.around(

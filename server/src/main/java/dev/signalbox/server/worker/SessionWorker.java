@@ -1,6 +1,6 @@
 package dev.signalbox.server.worker;
 
-import dev.signalbox.core.job.Action.WaitFor;
+import dev.signalbox.core.job.Action;
 import dev.signalbox.server.platform.DataDir;
 import dev.signalbox.server.platform.config.ServerConfig;
 import dev.signalbox.server.platform.runtime.Ticker;
@@ -64,7 +64,7 @@ public final class SessionWorker implements AutoCloseable {
             .with(
                 List.of("command", "script"),
                 staging.around("process", listener -> new ProcessEngine(places, keepers, listener)))
-            .with(List.of(WaitFor.KIND), ProbeEngine::new);
+            .with(List.of(Action.Wait.KIND), ProbeEngine::new);
     new Containers(config, dataDir, staging).addTo(worker, keepers);
     keepers.begin();
   }

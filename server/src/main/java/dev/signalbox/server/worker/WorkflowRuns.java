@@ -5,7 +5,6 @@ import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.access.StoredSource;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Attempt;
 import dev.signalbox.core.run.AttemptKey;
@@ -74,15 +73,16 @@ record WorkflowRuns(CompletableFuture<ServerPort> server, DataSources sources) i
 
   private List<Integer> steps(Run run, int index) {
     TaskSpec task = run.taskSpec(index);
-    if (!(task.action() instanceof Action.Sql sql)) {
+    if (!(task.action() instanceof Action.Database database)) {
       return List.of();
     }
+    Action.Sql sql = database.sql();
     // Each step would run the setup again, and would not have the files of the step before.
     List<Integer> all =
         sql.setup().isEmpty()
                 && task.files().artifacts().isEmpty()
                 && !RunStage.isInChain(task)
-                && task.get(TaskOption.COPY).isNone()
+                && database.target().isNone()
             ? Steps.of(
                 sql.text(),
                 sources.kind(StoredSource.target(run, index, server.join().replica().values())))

@@ -1,8 +1,10 @@
 package dev.signalbox.sql.child;
 
-import dev.signalbox.core.expression.Items;
-import dev.signalbox.core.expression.Operand;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.Numbers;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.core.value.Items;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.core.run.Outcome;
@@ -131,11 +133,11 @@ final class OutputColumn {
     boolean json = list && items.stream().anyMatch(i -> i.contains(",") || hasLineBreak(i));
     String text = json ? JsonArray.of(items) : String.join(",", items);
     ValueType type = json ? ValueType.UNKNOWN : list ? listType(text) : scalarType(text);
-    outputs.put(name, text);
-    outputs.remove(ValueType.key(name));
-    if (type != ValueType.UNKNOWN && Bounds.isVariable(ValueType.key(name))) {
-      outputs.put(ValueType.key(name), type.name());
-    }
+    // The type is a line of its own, whose name is longer and must be valid too.
+    Map<String, String> lines = Values.NONE.with(name, new TypedValue(text, type)).encoded();
+    Values all = Values.of(outputs).with(name, new TypedValue(text, lines.keySet().stream().allMatch(Bounds::isVariable) ? type : ValueType.UNKNOWN));
+    outputs.clear();
+    outputs.putAll(all.encoded());
   }
 
   private static boolean hasLineBreak(String text) {
@@ -150,7 +152,7 @@ final class OutputColumn {
     if (numeric) {
       return text.contains(".") && text.endsWith("0") ? ValueType.NUMBER : ValueType.UNKNOWN;
     }
-    if (Operand.isNumber(text)) {
+    if (Numbers.isNumber(text)) {
       return ValueType.TEXT;
     }
     boolean oneItem = text.isEmpty() || split(text).equals(Optional.of(items));

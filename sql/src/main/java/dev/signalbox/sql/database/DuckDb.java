@@ -1,5 +1,6 @@
 package dev.signalbox.sql.database;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.rows.output.Value;
 import dev.signalbox.sql.split.Dialect;
 import java.io.IOException;
@@ -104,9 +105,10 @@ public final class DuckDb implements Database {
   /** As variables: {@code getvariable('name')}. The value is bound, the name is quoted. */
   @Override
   public void declare(Map<String, String> params) throws SQLException {
-    for (Map.Entry<String, String> param : params.entrySet()) {
+    Values values = Values.of(params);
+    for (Map.Entry<String, String> param : values.texts().entrySet()) {
       String name = param.getKey().replace("\"", "\"\"");
-      String value = DuckDbVariables.placeholder(connection, params, param.getKey());
+      String value = DuckDbVariables.placeholder(connection, values.find(param.getKey()).orElseThrow());
       try (PreparedStatement set =
           connection.prepareStatement("SET VARIABLE \"" + name + "\" = " + value)) {
         set.setString(1, param.getValue());

@@ -1,12 +1,12 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Gives lists and objects their DuckDB types. All other variables are text. */
@@ -17,14 +17,14 @@ final class DuckDbVariables {
   private DuckDbVariables() {}
 
   /** The expression that makes a variable's value of its bound text. */
-  static String placeholder(Connection connection, Map<String, String> params, String name)
+  static String placeholder(Connection connection, TypedValue value)
       throws SQLException {
-    if (ValueType.of(params, name) != ValueType.JSON) {
+    if (value.type() != ValueType.JSON) {
       return "?";
     }
     try (PreparedStatement query =
         connection.prepareStatement("SELECT json_structure(?)::VARCHAR")) {
-      query.setString(1, params.get(name));
+      query.setString(1, value.text());
       try (ResultSet row = query.executeQuery()) {
         row.next();
         // Subtracting from an unsigned number can fail, and an empty list still needs a type.
@@ -33,7 +33,7 @@ final class DuckDbVariables {
                 .replaceAll("\"UBIGINT\"(?!:)", "\"BIGINT\"")
                 .replaceAll("\"NULL\"(?!:)", "\"VARCHAR\"");
         // A number that does not fit must not be rounded, or become NULL.
-        String text = params.getOrDefault(name, "");
+        String text = value.text();
         boolean doubles = structure.contains("\"DOUBLE\"");
         if (LONG_NUMBER
             .matcher(text)

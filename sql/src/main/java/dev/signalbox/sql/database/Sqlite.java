@@ -1,6 +1,6 @@
 package dev.signalbox.sql.database;
 
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.rows.output.ColumnType;
 import dev.signalbox.rows.output.TypeNames;
 import dev.signalbox.rows.output.Value;
@@ -74,7 +74,7 @@ final class Sqlite extends JdbcDatabase {
     }
     try (PreparedStatement insert =
         connection().prepareStatement("insert into signalbox_params values (?, ?)")) {
-      for (Map.Entry<String, String> param : ValueType.visible(params).entrySet()) {
+      for (Map.Entry<String, String> param : Values.of(params).texts().entrySet()) {
         insert.setString(1, param.getKey());
         insert.setString(2, param.getValue());
         insert.execute();

@@ -6,7 +6,6 @@ import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.TableDataset;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -68,20 +67,21 @@ public final class JobTables {
   }
 
   private TaskSpec withTables(TaskSpec task) {
-    if (PythonTask.of(task).filter(PythonTask::isDbt).isPresent()) {
+    if (task.action() instanceof Action.Dbt) {
       return task.with(
           TaskOption.TABLE_SOURCE,
           Datasource.of(task).isEmpty() ? Datasource.DEFAULT : Datasource.of(task));
     }
     // Each stage of a TO RUN chain has the whole program, which is complete after the last one.
-    if (!(task.action() instanceof Action.Sql sql)
+    if (!(task.action() instanceof Action.Database database)
         || (RunStage.isInChain(task) && !task.env().containsKey(RunStage.EARLIER_VARIABLE))) {
       return task;
     }
+    Action.Sql sql = database.sql();
     TableUse use =
         scanned.computeIfAbsent(
             new Program(sql, task.files().sqlFile()), program -> scan(program, task));
-    CopySpec copy = task.get(TaskOption.COPY);
+    CopySpec copy = database.target();
     String models = copy.storesModels() ? copy.datasource() : sql.datasource();
     Function<String, Stream<String>> dataset =
         table ->

@@ -1,5 +1,6 @@
 package dev.signalbox.bench;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskSpec;
@@ -178,7 +179,7 @@ public final class SyntheticHistory {
               0,
               message,
               false,
-              Map.of(),
+              Values.NONE,
               null,
               0);
       TaskState state = failed ? TaskState.FAILED : TaskState.SUCCEEDED;

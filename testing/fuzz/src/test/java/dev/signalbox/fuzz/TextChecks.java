@@ -1,5 +1,11 @@
 package dev.signalbox.fuzz;
 
+import dev.signalbox.core.expression.Expression;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.expression.Resolver;
+import dev.signalbox.core.expression.Scope;
+import dev.signalbox.core.value.Values;
+import dev.signalbox.core.expression.ExpressionException;
 import static dev.signalbox.fuzz.Invariants.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -35,14 +41,14 @@ final class TextChecks {
   static void condition(byte[] input) {
     String[] lines = new String(input, UTF_8).split("\n", 2);
     var values = Map.of("a", lines.length > 1 ? lines[1] : "", "tasks.t.rows", "25000000");
-    for (boolean typed : List.of(true, false)) {
-      var names = new Condition.Names(values, List.of(), typed);
+    for (FeatureLevel level : List.of(FeatureLevel.L2, FeatureLevel.L4, FeatureLevel.CURRENT)) {
+      Resolver names = Resolver.plain(new Scope(Values.of(values), List.of(), null, level));
       try {
-        Condition condition = Condition.parse(lines[0]);
-        require(condition.names().stream().allMatch(lines[0]::contains), "names are in the text");
+        Condition condition = Condition.parse(lines[0], false);
+        require(Condition.references(lines[0], false).stream().map(Expression::path).allMatch(lines[0]::contains), "names are in the text");
         boolean negated = new Condition.Not(condition).holds(names);
         require(negated != condition.holds(names), "! negates");
-      } catch (Condition.ConditionException e) {
+      } catch (ExpressionException e) {
         require(!e.getMessage().isBlank(), "an error has a message");
       }
     }

@@ -125,7 +125,7 @@ final class DatasetRules {
     if (ran && name.equals(DatasetJobs.ANNOUNCER)) {
       datasets.add(DatasetJobs.ANNOUNCED);
     }
-    if (ran && spec.action() instanceof Action.WaitFor wait) {
+    if (ran && spec.action() instanceof Action.DatasetWait wait) {
       Violation.unless(
           day(run).isEmpty()
               ? counts.containsKey(wait.dataset())
@@ -157,7 +157,7 @@ final class DatasetRules {
   private void checkWaits(Run run) {
     for (int task = 0; task < run.tasks().size(); task++) {
       if (!day(run).isEmpty()
-          && run.taskSpec(task).action() instanceof Action.WaitFor wait
+          && run.taskSpec(task).action() instanceof Action.DatasetWait wait
           && run.task(task).live().filter(attempt -> !attempt.stop().requested()).isPresent()) {
         cases.add("waiting task");
         Violation.unless(

@@ -1,12 +1,13 @@
 package dev.signalbox.sim;
 
+import dev.signalbox.core.run.RunDetails;
 import dev.signalbox.core.dataset.Pending;
 import dev.signalbox.core.registry.DatasetCondition;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
 import dev.signalbox.core.run.RunEvent;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.state.Event;
 import dev.signalbox.core.state.State;
 import java.util.ArrayList;
@@ -132,10 +133,10 @@ final class DatasetTriggerRules {
   }
 
   private void consume(Subscriber subscriber, Run run, String day) {
-    Map<String, String> facts = RunFacts.of(run);
+    RunDetails.Updates facts = Objects.requireNonNullElse(RunMetadata.of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
     List<String> ids =
         UPDATE
-            .matcher(facts.getOrDefault(RunFacts.UPDATES, ""))
+            .matcher(facts.json())
             .results()
             .map(each -> each.group(1) + "#" + each.group(2))
             .toList();
@@ -149,7 +150,7 @@ final class DatasetTriggerRules {
           id);
     }
     // The run only counts the updates beyond the limit of its list.
-    int omitted = Integer.parseInt(facts.getOrDefault(RunFacts.UPDATES_OMITTED, "0"));
+    int omitted = Math.toIntExact(facts.omitted());
     List<Update> unlisted =
         subscriber.pending.stream()
             .filter(

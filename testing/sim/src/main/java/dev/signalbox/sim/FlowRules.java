@@ -266,7 +266,7 @@ final class FlowRules {
     TaskSpec spec = spec(ref);
     if (spec.startsRun()) {
       Violation.unless(
-          unclaimed.remove(outcome.values().getOrDefault("run", "")) && attempts(ref).size() == 1,
+          unclaimed.remove(outcome.values().texts().getOrDefault("run", "")) && attempts(ref).size() == 1,
           "started jobs",
           ref,
           " has not started one run: ",
@@ -278,7 +278,7 @@ final class FlowRules {
           counters.merge(
               new StateKey(runs.apply(ref.run()).spec().name(), ref.task()), 1L, Long::sum);
       Violation.unless(
-          counter(outcome.values()) == expected,
+          counter(outcome.values().texts()) == expected,
           "task state",
           ref,
           " wrote ",
@@ -329,7 +329,7 @@ final class FlowRules {
     note("repeat", successes > 1);
     note(
         "delay",
-        successes > 0 && spec.action() instanceof Action.WaitFor wait && wait.delayMs() > 0);
+        successes > 0 && spec.action() instanceof Action.Delay);
     note("optional failure", state == TaskState.FAILED && spec.get(TaskOption.OPTIONAL));
   }
 

@@ -194,7 +194,7 @@ final class JobKeepers {
       // More rules here would change what existing seeds do. FlowJobs has all of them.
       TriggerRule rule =
           world.pick(List.copyOf(EnumSet.range(TriggerRule.ALL_SUCCEEDED, TriggerRule.ALWAYS)));
-      if (task.action() instanceof Action.SubJob) {
+      if (task.action() instanceof Action.JobCall) {
         tasks.add(task);
         continue;
       }

@@ -1,6 +1,6 @@
 package dev.signalbox.sim;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.JobParameters;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.RunLimits;
 import dev.signalbox.core.run.Run;
@@ -35,14 +35,14 @@ final class LimitRules {
     if (!limits.ofRuns()) {
       return;
     }
-    String key = Parameters.concurrencyKey(limits, run.submission().effectiveParams());
+    String key = JobParameters.concurrencyKey(limits, run.submission().effectiveParams());
     int running = 0;
     int atMost = 0;
     for (Run other : live) {
       RunLimits theirs = other.spec().limits();
       if (other.spec().name().equals(run.spec().name())
           && theirs.ofRuns()
-          && Parameters.concurrencyKey(theirs, other.submission().effectiveParams()).equals(key)) {
+          && JobParameters.concurrencyKey(theirs, other.submission().effectiveParams()).equals(key)) {
         running += other.state() == RunState.RUNNING ? 1 : 0;
         atMost = theirs.atMost();
       }

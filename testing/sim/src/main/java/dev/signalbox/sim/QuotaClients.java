@@ -80,7 +80,7 @@ final class QuotaClients {
               world.pick(List.copyOf(state.workers())).id(), new Capabilities(found)));
     } else if (state.liveRuns() < LIVE_RUNS_MAX) {
       String name = namespace + "/job";
-      TaskSpec call = TaskSpec.of("call", new Action.SubJob(NESTED, Map.of()));
+      TaskSpec call = TaskSpec.of("call", new Action.NestedJob(NESTED, Map.of()));
       propose(
           new Command.SubmitRun(
               Submission.of(world.chance(0.3) ? JobSpec.of(name, call) : job(name))));

@@ -104,7 +104,7 @@ final class QuotaRules {
   }
 
   private static boolean takesSlot(Run run, int task) {
-    return !(run.taskSpec(task).action() instanceof Action.WaitFor);
+    return !(run.taskSpec(task).action() instanceof Action.Wait);
   }
 
   private static List<String> namespaces(Run run, int task) {

@@ -132,7 +132,7 @@ final class RunInvariants {
     Task task = run.task(index);
     List<Attempt> attempts = task.attempts();
     TaskSpec spec = run.taskSpec(index);
-    boolean waits = spec.action() instanceof Action.WaitFor;
+    boolean waits = spec.action() instanceof Action.Wait;
     Violation.unless(
         attempts.stream().filter(each -> !waits || each.state() != AttemptState.LOST).count()
             <= (long) spec.attemptsMax() * Math.max(1, spec.get(TaskOption.REPEAT).atMost()),
@@ -168,7 +168,7 @@ final class RunInvariants {
 
   /** Whether the task stands for the tasks of another job, which are in the run. */
   static boolean runsJob(Run run, int task) {
-    return run.taskSpec(task).action() instanceof Action.SubJob job && job.begun();
+    return run.taskSpec(task).action() instanceof Action.NestedJob job && job.begun();
   }
 
   /** It does nothing itself, and ends after all tasks of its job: well only if none has failed. */

@@ -80,7 +80,7 @@ final class SimMember implements Served {
     Worker worker =
         new Worker(context, new ToNode(), new LeaseDeadline(clock::nanos))
             .with(List.of("fake"), this::engine)
-            .with(List.of(Action.WaitFor.KIND), listener -> new SimWaits(world, life, listener));
+            .with(List.of(Action.Wait.KIND), listener -> new SimWaits(world, life, listener));
     NodeClock clocks =
         new NodeClock(new LeaderClock(world.wall(), clock::nanos), clock::nanos, clock::nanos);
     StateApplier.Ports ports =

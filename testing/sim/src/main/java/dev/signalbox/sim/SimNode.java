@@ -91,7 +91,7 @@ final class SimNode implements Served {
                   engines.add(engine);
                   return engine;
                 })
-            .with(List.of(Action.WaitFor.KIND), listener -> new SimWaits(world, life, listener));
+            .with(List.of(Action.Wait.KIND), listener -> new SimWaits(world, life, listener));
     NodeClock clock =
         new NodeClock(new LeaderClock(world.wall(), world::nanos), world::nanos, world::nanos);
     StateApplier.Ports ports =

@@ -50,7 +50,7 @@ final class Specs {
 
   /** Runs a job that may be kept, or not. */
   private TaskSpec other(int tasks) {
-    Action job = new Action.SubJob(JobKeepers.name(world.below(JobKeepers.JOBS)), Map.of());
+    Action job = new Action.NestedJob(JobKeepers.name(world.below(JobKeepers.JOBS)), Map.of());
     TaskSpec task = TaskSpec.of("other", job);
     return world.chance(0.5) ? task : task.withNeeds("t" + world.below(tasks));
   }

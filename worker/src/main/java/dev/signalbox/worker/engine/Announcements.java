@@ -1,10 +1,10 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
 import dev.signalbox.core.dataset.DatasetReport;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.core.text.Quoting;
 import dev.signalbox.worker.output.Mask;
@@ -79,10 +79,8 @@ public final class Announcements {
   }
 
   /** The ordinary outputs. */
-  public static Map<String, String> without(Map<String, String> values) {
-    Map<String, String> rest = new TreeMap<>(values);
-    rest.keySet().removeIf(name -> isOutput(name) || name.equals(ValueType.key(OUTPUT)));
-    return rest;
+  public static Values without(Values values) {
+    return values.filter(name -> !isOutput(name));
   }
 
   private static boolean isJson(String text) {

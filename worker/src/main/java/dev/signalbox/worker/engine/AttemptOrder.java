@@ -1,9 +1,9 @@
 package dev.signalbox.worker.engine;
 
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.auth.NamespacePolicy;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.VariableReferences;
@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * @param key names it; a second order with the same key changes nothing
  * @param job the job's name, for people
  * @param task what to do; parameters are already put into it
- * @param params the run's parameters
+ * @param params the values that the task reads, as {@link Values#encoded} has them
  * @param output the file that its frames go to; not made before there is a first frame. The
  *     directory exists.
  * @param files that it finds, by their paths in a directory of their own
@@ -190,14 +190,14 @@ public record AttemptOrder(
     env.put("SIGNALBOX_JOB", job);
     env.put("SIGNALBOX_TASK", key.task());
     env.put("SIGNALBOX_ATTEMPT_NUMBER", Integer.toString(key.number()));
-    ValueType.visible(params)
+    Values.of(params).texts()
         .forEach(
             (name, value) -> {
               // What other tasks have handed on has longer names, and gets here by the task's env.
               if (name.equals(ASSETS)) {
                 env.put(name, value);
-              } else if (Parameters.isVariable(name)) {
-                env.put(VariableReferences.ENVIRONMENT + Parameters.nameOfVariable(name), value);
+              } else if (ValueNames.isVariable(name)) {
+                env.put(VariableReferences.ENVIRONMENT + ValueNames.nameOfVariable(name), value);
               } else if (!name.contains(".")) {
                 env.put("SIGNALBOX_PARAM_" + name, value);
               }

@@ -1,12 +1,13 @@
 package dev.signalbox.worker.python;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
+import java.util.TreeMap;
 import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FanOut;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.ChildTasks;
@@ -53,10 +54,14 @@ public final class RunnerScript {
   private RunnerScript() {}
 
   /** Returns any other kind of task as it is. Its references must be resolved. */
-  public static TaskSpec replace(TaskSpec resolved, Run run, int index) {
-    PythonTask task = PythonTask.of(resolved).orElse(null);
-    if (task == null) {
+  public static TaskSpec replace(TaskSpec resolved, Resolver resolver, Run run, int index) throws ExpressionException {
+    if (!(resolved.action() instanceof Action.PythonProgram task)) {
       return resolved;
+    }
+    Map<String, String> json = new TreeMap<>();
+    TaskSpec spec = run.taskSpec(index);
+    for (var written : ((Action.PythonProgram) spec.action()).params().entrySet()) {
+      json.put(written.getKey(), json(written.getValue(), resolver, spec));
     }
     // JSON's strings, and its arrays and objects of them, are valid Python.
     String arguments =
@@ -74,33 +79,23 @@ public final class RunnerScript {
                     JsonArray.of(
                         List.of(
                             param.getValue().text(),
-                            json(param.getKey(), param.getValue(), run, index)))),
+                            json.getOrDefault(param.getKey(), "")))),
             JsonArray.of(ChildTasks.done(run, index)));
     return resolved.withAction(new Action.Script(Head.TEXT + ",[" + arguments + "])\n"));
   }
 
   /** An argument that is one reference has the type of that value. */
-  private static String json(String name, PythonTask.Argument value, Run run, int index) {
-    if (value.json()) {
-      return value.text().isEmpty() ? "null" : new TypedValue(value.text(), ValueType.JSON).json();
+  private static String json(Action.Argument written, Resolver resolver, TaskSpec task) throws ExpressionException {
+    String text = resolver.text(written.text());
+    Matcher reference = Expression.BRACES.matcher(written.text());
+    TypedValue value = (reference.matches() ? resolver.value(reference.group(1)) : Optional.<TypedValue>empty()).orElse(TypedValue.untyped(text));
+    if (written.json() && value.type() != ValueType.NUMBER) {
+      return text.isEmpty() ? "null" : new TypedValue(text, ValueType.JSON).json();
     }
-    TaskSpec spec = run.taskSpec(index);
-    String written = PythonTask.of(spec).orElseThrow().params().getOrDefault(name, value).text();
-    TypedValue typed = new TypedValue(value.text(), ValueType.UNKNOWN);
-    Matcher reference = Expression.BRACES.matcher(written);
-    Optional<Expression> expression =
-        reference.matches() ? Expression.parse(reference.group(1), spec) : Optional.empty();
-    if (expression.isPresent()) {
-      try {
-        typed = expression.get().evaluate(run.inputs(index), spec.get(TaskOption.READS));
-      } catch (Parameters.UnknownParameterException e) {
-        return JsonArray.quoted(value.text());
-      }
-    } else if (spec.get(TaskOption.TYPED_ITEMS)
-        && written.equals(spec.env().get(FanOut.VARIABLE))) {
-      typed = typed.structured();
+    if (task.get(TaskOption.TYPED_ITEMS) && !task.get(TaskOption.TEXT_ITEM) && written.text().equals(task.env().get(FanOut.VARIABLE))) {
+      value = value.structured();
     }
-    return typed.type() == ValueType.UNKNOWN ? JsonArray.quoted(value.text()) : typed.json();
+    return value.type() == ValueType.UNKNOWN || value.type().isText() ? JsonArray.quoted(text) : value.exactJson();
   }
 
   private static <T> String dictionary(

@@ -1,7 +1,7 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.codec.ByteReader;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.rows.output.FrameCodec;
 import dev.signalbox.rows.output.WholeLines;
 import dev.signalbox.core.run.AttemptKey;
@@ -48,9 +48,7 @@ final class ChildTaskReports implements Reports {
 
   /** Does nothing for other kinds of task. */
   void watch(WorkerPort.Held attempt) {
-    if (PythonTask.of(attempt.run().taskSpec(attempt.task()))
-        .filter(PythonTask::isDbt)
-        .isPresent()) {
+    if (attempt.run().taskSpec(attempt.task()).action() instanceof Action.Dbt) {
       readers
           .computeIfAbsent(
               attempt.key(),

@@ -1,5 +1,6 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.job.SqlSteps;
 import dev.signalbox.core.dataset.DatasetReport;
 import dev.signalbox.core.error.ErrorCode;
@@ -8,7 +9,6 @@ import dev.signalbox.core.run.AttemptState;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.state.Command;
 import dev.signalbox.worker.engine.Announcements;
-import java.util.Map;
 
 /** Builds the report of an attempt's end. */
 final class EndReports {
@@ -25,13 +25,13 @@ final class EndReports {
     boolean succeeded = outcome.state() == AttemptState.SUCCEEDED;
     // A program that continues at its failed statement inherits the announcements as outputs.
     if (outcome.values().isEmpty()
-        || (!succeeded && outcome.values().containsKey(SqlSteps.RESUME_VALUE))) {
+        || (!succeeded && outcome.values().has(SqlSteps.RESUME_VALUE))) {
       return plain;
     }
     Outcome told =
-        outcome.with((succeeded || resumable) ? Announcements.without(outcome.values()) : Map.of());
+        outcome.with((succeeded || resumable) ? Announcements.without(outcome.values()) : Values.NONE);
     try {
-      return with(plain, told, succeeded ? Announcements.in(outcome.values()) : DatasetReport.NONE);
+      return with(plain, told, succeeded ? Announcements.in(outcome.values().texts()) : DatasetReport.NONE);
     } catch (IllegalArgumentException e) {
       return refused(plain, String.valueOf(e.getMessage()));
     }

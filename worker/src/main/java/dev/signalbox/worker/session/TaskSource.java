@@ -1,14 +1,13 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.retry.CopyIds;
 import dev.signalbox.rows.sql.CopyOrder;
@@ -37,7 +36,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
   }
 
   private boolean getsUrl() {
-    return !(task().action() instanceof Action.Sql) && !secrets.source().url().isEmpty();
+    return !(task().action() instanceof Action.Database) && !secrets.source().url().isEmpty();
   }
 
   /** Why the attempt cannot start. */
@@ -104,7 +103,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
    */
   List<String> masked() {
     if (!getsUrl()) {
-      return secrets.valuesOf(Parameters.secrets(task()));
+      return secrets.valuesOf(SecretReferences.names(task()));
     }
     // The URL may have a former value of the secret.
     return Stream.concat(
@@ -124,7 +123,7 @@ record TaskSource(Held attempt, TaskSecrets secrets) {
     return getsUrl()
         ? runnable.withVariable(
             isToRun() ? "SQLFLOW_DATASOURCE" : "SIGNALBOX_DATASOURCE", url(task.workdir()))
-        : runnable.withSource(withCopy(task.get(TaskOption.COPY)));
+        : runnable.withSource(withCopy(task.action() instanceof Action.Database database ? database.target() : CopySpec.NONE));
   }
 
   private SourceLogin withCopy(CopySpec copy) {

@@ -1,9 +1,11 @@
 package dev.signalbox.worker.session;
 
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.Resolver;
 import dev.signalbox.core.access.TaskSecrets;
 import dev.signalbox.core.auth.PolicyCheck;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.TriggerRule;
@@ -229,11 +231,11 @@ public final class Worker implements WorkerPort, AttemptListener {
       return written.isNone()
           ? written
           : new Transfer(
-              Parameters.resolve(task, run.inputs(attempt.task())),
+              run.resolver(attempt.task()).task(task),
               written.largeAssets(),
               written.plan(),
               written.restricted());
-    } catch (Parameters.UnknownParameterException e) {
+    } catch (ExpressionException e) {
       // Such an attempt fails before it starts.
       return written;
     }
@@ -311,10 +313,11 @@ public final class Worker implements WorkerPort, AttemptListener {
       return;
     }
     try {
-      Map<String, String> params = run.inputs(attempt.task());
+      Resolver resolver = run.resolver(attempt.task());
+      Map<String, String> params = resolver.values().encoded();
       TaskSpec task =
-          RunnerScript.replace(Parameters.resolve(spec, params), run, attempt.task())
-              .withEnv(Parameters.environment(spec, params, secrets.values()));
+          RunnerScript.replace(resolver.task(spec), resolver, run, attempt.task())
+              .withEnv(resolver.environment(spec, secrets.values()));
       var output = context.files().file(key, attempt.task());
       assign(attempt, place);
       masks.add(place, key, source.masked());
@@ -332,7 +335,7 @@ public final class Worker implements WorkerPort, AttemptListener {
       delayed.add(key);
       Runnable again = () -> startDelayed(attempt, period);
       context.later().run(() -> context.orders().execute(again), RETRY_MS);
-    } catch (Parameters.UnknownParameterException e) {
+    } catch (ExpressionException e) {
       String message = ErrorCode.PARAMETER_MISSING.message(e.explanation());
       ended(key, Outcome.failed(message), 0, 0);
     }
@@ -369,7 +372,17 @@ public final class Worker implements WorkerPort, AttemptListener {
     if (Engines.isInPod(task)) {
       return POD;
     }
-    return Engines.isInContainer(task) ? CONTAINER : task.action().kind();
+    if (Engines.isInContainer(task)) {
+      return CONTAINER;
+    }
+    return switch (task.action()) {
+      // RunnerScript turns these into scripts.
+      case Action.Python _, Action.Dbt _ -> "command";
+      case Action.Command _, Action.Script _, Action.Sync _, Action.Sql _, Action.Copy _, Action.Fake _,
+          Action.Approval _, Action.Until _, Action.Delay _, Action.Probe _, Action.DatasetWait _ -> task.action().kind();
+      // The state machine runs these, so no engine has their kind.
+      case Action.NestedJob _, Action.DetachedJob _, Action.Loop _ -> "job";
+    };
   }
 
   private static Outcome noPlace(Held attempt) {

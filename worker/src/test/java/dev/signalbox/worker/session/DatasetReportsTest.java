@@ -53,7 +53,7 @@ final class DatasetReportsTest {
    signalbox_update={"dataset":"b"},{"dataset":"c"}
    signalbox_update:=[{"dataset": "a", "fields": {"n": 1, "s": "x"}, "window_start": "2026-01-01", "window_end": "2026-01-02"}]
    """);
-    assertThat(end.outcome().values()).containsOnlyKeys("rows");
+    assertThat(end.outcome().values().texts()).containsOnlyKeys("rows");
     assertThat(end.datasets().updates())
         .extracting(Announcement::dataset)
         .containsExactly("z", "a", "b", "c", "a");

@@ -58,12 +58,12 @@ public final class ExtendedProblems {
     }
     List<Problem> problems = new ArrayList<>();
     for (TaskSpec task : good.spec().tasks()) {
-      if (task.action() instanceof Action.Sql sql) {
+      if (task.action() instanceof Action.Database database) {
         Optional<Dialect> known =
-            sql.datasource().equals(Datasource.DEFAULT)
+            database.sql().datasource().equals(Datasource.DEFAULT)
                 ? Optional.of(Dialect.DUCKDB)
-                : Dialect.ofUrl(sql.datasource());
-        known.ifPresent(dialect -> problems.addAll(ofTask(task.name(), sql.text(), dialect)));
+                : Dialect.ofUrl(database.sql().datasource());
+        known.ifPresent(dialect -> problems.addAll(ofTask(task.name(), database.sql().text(), dialect)));
       }
     }
     return problems.isEmpty() ? job : new JobFile.Result.Bad(problems);

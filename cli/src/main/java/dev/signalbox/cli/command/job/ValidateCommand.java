@@ -1,7 +1,7 @@
 package dev.signalbox.cli.command.job;
 
-import static dev.signalbox.core.expression.Parameters.missingInSchedule;
-import static dev.signalbox.core.expression.Parameters.required;
+import static dev.signalbox.core.expression.JobParameters.missingInSchedule;
+import static dev.signalbox.core.expression.JobParameters.required;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

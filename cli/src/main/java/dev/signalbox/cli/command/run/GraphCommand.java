@@ -24,7 +24,6 @@ import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.Trigger;
 import dev.signalbox.core.run.RunId;
-import dev.signalbox.core.text.Spans;
 import dev.signalbox.files.Archives;
 import dev.signalbox.files.FileProblem;
 import dev.signalbox.jobfile.AssetSource;
@@ -130,17 +129,14 @@ public final class GraphCommand extends ClientCommand {
 
   private static Task task(TaskSpec task) {
     List<String> facts = new ArrayList<>();
-    if (task.action() instanceof Action.SubJob job) {
-      facts.add((task.get(TaskOption.DETACHED) ? "starts " : "runs ") + job.name());
-    }
-    DatasetUse.awaitedBy(task).ifPresent(name -> facts.add("waits for dataset " + name));
-    if (task.action() instanceof Action.WaitFor wait
-        && !wait.isProbe()
-        && wait.dataset().isEmpty()) {
-      facts.add(
-          wait.delayMs() > 0
-              ? "waits for " + Spans.text(wait.delayMs())
-              : (wait.time().isEmpty() ? "asks " : "waits until ") + wait.what());
+    switch (task.action()) {
+      case Action.NestedJob job -> facts.add("runs " + job.name());
+      case Action.DetachedJob job -> facts.add("starts " + job.name());
+      case Action.DatasetWait wait -> facts.add("waits for dataset " + wait.dataset());
+      case Action.Delay delay -> facts.add("waits for " + delay.subject());
+      case Action.Until until -> facts.add("waits until " + until.subject());
+      case Action.Approval approval -> facts.add("asks " + approval.subject());
+      default -> {}
     }
     DatasetUse datasets = DatasetUse.of(task);
     if (!datasets.reads().isEmpty()) {

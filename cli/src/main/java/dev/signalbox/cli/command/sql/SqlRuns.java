@@ -20,7 +20,6 @@ import dev.signalbox.cli.terminal.Screen;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import java.util.List;
 import java.util.UUID;
@@ -120,14 +119,14 @@ final class SqlRuns {
   static RunRequest.Builder request(
       ProcessContext context, Session session, Where where, String program, boolean input) {
     String datasource = where.datasource();
-    Action sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
+    Action.Sql sql = new Action.Sql(program, datasource.isEmpty() ? Datasource.DEFAULT : datasource);
     TaskSpec task = input ? TaskSpec.of("sql", sql).withInput() : TaskSpec.of("sql", sql);
     RunRequest.Builder request = RunRequest.newBuilder().setRequestId("cli-" + UUID.randomUUID());
     new SingleTask(
             context,
             session,
             context.directory(),
-            task.with(TaskOption.COPY, CopySpec.ofModels(where.intoDatasource())),
+            task.withAction(sql.into(CopySpec.ofModels(where.intoDatasource()))),
             where.job())
         .addTo(request, List.of());
     return request;

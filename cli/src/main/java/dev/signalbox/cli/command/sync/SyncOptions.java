@@ -1,5 +1,6 @@
 package dev.signalbox.cli.command.sync;
 
+import dev.signalbox.core.job.Action;
 import static dev.signalbox.core.text.JsonArray.quoted;
 
 import dev.signalbox.api.v1.KeptJob;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command line of {@code job sync}, and the job file that it stands for. */
+/** The options of {@code job sync}, and the job file that is generated from them. */
 public final class SyncOptions {
   @Parameters(paramLabel = "URL", description = "The repository, as the servers reach it.")
   private String url = "";
@@ -81,7 +82,7 @@ public final class SyncOptions {
       description = "Alert channels, besides those of the namespace.")
   private List<String> alerts = new ArrayList<>();
 
-  String name() {
+  public String name() {
     GitSync sync = checked();
     if (!name.isEmpty()) {
       return name;
@@ -92,7 +93,10 @@ public final class SyncOptions {
         .replaceFirst("-$", "");
   }
 
-  /** The job file. An omitted option must not silently end an interval, or replace another sync. */
+  /**
+   * Generates the job file. An omitted option must not silently remove the existing job's interval
+   * or replace another sync.
+   */
   String document(ProcessContext context, String job, Optional<KeptJob> existing) {
     GitSync sync = checked();
     String text =
@@ -173,7 +177,7 @@ public final class SyncOptions {
                 quoted(FullName.namespace(job)),
                 quoted(FullName.name(job)),
                 quoted("Deploys " + sync.path() + " of " + url + " at " + ref),
-                list(List.of(GitSync.PROGRAM, url, ref, sync.path())),
+                list(List.of(Action.Sync.PROGRAM, url, ref, sync.path())),
                 GitSync.PACK)
         + variable(SyncTask.APPLIED, "${state.applied}")
         + variable(SyncTask.RUN_KIND, "${run.kind}")

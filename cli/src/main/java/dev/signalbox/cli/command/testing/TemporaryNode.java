@@ -38,7 +38,6 @@ import dev.signalbox.cli.terminal.WindowSize;
 import dev.signalbox.cli.text.Times;
 import dev.signalbox.core.dataset.Announcement;
 import dev.signalbox.core.dataset.DataWindow;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.PoolUse;
@@ -322,7 +321,7 @@ final class TemporaryNode implements TestNode {
             .setRun(run)
             .setTask(task)
             .setAuthor("test")
-            .putAllInputs(ValueType.visible(end.values()))
+            .putAllInputs(end.values())
             .build();
     try (Session session = Session.openQuietly(context, target)) {
       session.call(

@@ -1,7 +1,7 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.jobfile.yaml.Fields;
@@ -83,7 +83,7 @@ public final class ContainerKeys {
     Fields map = task.nested(key, TABLE.names());
     CREDENTIALS
         .find(map)
-        .ifPresent(name -> env.put(Container.LOGIN_VARIABLE, Parameters.secret(name)));
+        .ifPresent(name -> env.put(Container.LOGIN_VARIABLE, SecretReferences.to(name)));
     return new Container(
         IMAGE.get(map),
         PULL.get(map),

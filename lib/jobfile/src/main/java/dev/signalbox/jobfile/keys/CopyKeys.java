@@ -5,7 +5,6 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.CopySpec;
 import dev.signalbox.core.job.Datasource;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.jobfile.yaml.Fields;
 import java.util.ArrayList;
@@ -70,9 +69,7 @@ public final class CopyKeys {
       }
       return task;
     }
-    if (!TaskKeys.SQL.isIn(fields) && !TaskKeys.LOAD.isIn(fields)) {
-      TaskKeys.INTO.reject(fields, "requires \"sql\" or \"load\"");
-    } else if (task.action() instanceof Action.Sql sql && sql.retryStatement()) {
+    if (task.action() instanceof Action.Sql sql && sql.retryStatement()) {
       TaskKeys.INTO.reject(
           fields, "cannot be used with \"retry: statement\"; set \"retry: program\"");
     }
@@ -100,7 +97,7 @@ public final class CopyKeys {
     if (!copy.artifact().isEmpty() && !artifacts.contains(copy.artifact())) {
       artifacts.add(copy.artifact());
     }
-    return task.with(TaskOption.COPY, copy).withFiles(task.files().withArtifacts(artifacts));
+    return task.withAction(task.action() instanceof Action.Sql sql ? sql.into(copy) : task.action()).withFiles(task.files().withArtifacts(artifacts));
   }
 
   private static void check(CopySpec copy, Fields map) {

@@ -3,7 +3,6 @@ package dev.signalbox.jobfile.keys;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.text.JsonArray;
 import dev.signalbox.jobfile.yaml.Fields;
 import dev.signalbox.jobfile.yaml.Problems;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of Python and dbt tasks. */
 public final class PythonKeys {
-  static final KeyTable<PythonTask> DBT = new KeyTable<>("dbt");
+  static final KeyTable<Action.PythonProgram> DBT = new KeyTable<>("dbt");
 
   private static final String NAME = "[\\p{L}_][\\p{L}0-9_.]*";
   static final Type<String> TARGET =
@@ -33,7 +32,7 @@ public final class PythonKeys {
   private static final Type<String> SELECTION =
       Type.anyOf(Type.STRING, Type.STRINGS).as("", PythonKeys::selection);
 
-  private static final List<Key<PythonTask, String>> DBT_KEYS =
+  private static final List<Key<Action.PythonProgram, String>> DBT_KEYS =
       List.of(
           dbt(
               "project",
@@ -59,7 +58,7 @@ public final class PythonKeys {
 
   private PythonKeys() {}
 
-  private static Key<PythonTask, String> dbt(String name, Type<String> type, String description) {
+  private static Key<Action.PythonProgram, String> dbt(String name, Type<String> type, String description) {
     return DBT.key(name, type, description).alwaysWritten().from(task -> task.options().get(name));
   }
 
@@ -80,7 +79,7 @@ public final class PythonKeys {
     TaskKeys.REQUIREMENTS.find(task).ifPresent(file -> options.put("requirements", file));
     if (TaskKeys.PYTHON.isIn(task)) {
       options.put("target", TaskKeys.PYTHON.get(task));
-      return new PythonTask(PythonTask.PYTHON, options, params(task, job)).toCommand();
+      return new Action.Python(options, params(task, job));
     }
     Fields dbt = DBT.open(task, TaskKeys.DBT);
     DBT_KEYS.forEach(key -> key.find(dbt).ifPresent(text -> options.put(key.name(), text)));
@@ -96,12 +95,12 @@ public final class PythonKeys {
             "cannot be used with " + Problems.quote(pair.getLast()));
       }
     }
-    return new PythonTask(PythonTask.DBT, options, params(task, job)).toCommand();
+    return new Action.Dbt(options, params(task, job));
   }
 
   /** A task at the top level of its job gets the job's parameters. */
-  private static Map<String, PythonTask.Argument> params(Fields task, Fields job) {
-    Map<String, PythonTask.Argument> params = new TreeMap<>();
+  private static Map<String, Action.Argument> params(Fields task, Fields job) {
+    Map<String, Action.Argument> params = new TreeMap<>();
     Set<String> typed = new HashSet<>();
     for (YamlNode.Entry declared : entries(JobKeys.PARAMS.node(job).orElse(null))) {
       String reference = "${params." + declared.key().text() + "}";
@@ -115,7 +114,7 @@ public final class PythonKeys {
       }
       if (task.place().equals(job.place())) {
         params.put(
-            declared.key().text(), new PythonTask.Argument(reference, typed.contains(reference)));
+            declared.key().text(), new Action.Argument(reference, typed.contains(reference)));
       }
     }
     Map<String, String> texts = TaskKeys.params(task);
@@ -125,8 +124,8 @@ public final class PythonKeys {
       params.put(
           given.key().text(),
           json.startsWith("\"")
-              ? new PythonTask.Argument(text, typed.contains(text))
-              : new PythonTask.Argument(json, true));
+              ? new Action.Argument(text, typed.contains(text))
+              : new Action.Argument(json, true));
     }
     return params;
   }
@@ -136,7 +135,7 @@ public final class PythonKeys {
   }
 
   /** Keeps the number 5 apart from the string "5". */
-  static Map<String, Object> writeParams(PythonTask task) {
+  static Map<String, Object> writeParams(Action.PythonProgram task) {
     Map<String, Object> written = new TreeMap<>();
     task.params()
         .forEach(

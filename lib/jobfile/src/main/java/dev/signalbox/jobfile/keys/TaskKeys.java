@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.job.ActionCodec;
 import static dev.signalbox.jobfile.keys.Type.BOOLEAN;
 import static dev.signalbox.jobfile.keys.Type.DURATION;
 import static dev.signalbox.jobfile.keys.Type.SCALAR;
@@ -20,7 +21,6 @@ import dev.signalbox.core.job.FanOut;
 import dev.signalbox.core.job.OnTimeout;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.job.PoolUse;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.ResourceLimits;
 import dev.signalbox.core.job.RetryPolicy;
@@ -37,10 +37,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The keys of a task. Unless the lists at the end say otherwise, a key applies to tasks that start
- * a program, and is also accepted in {@code defaults}, in hooks and in a job with a single task.
- */
+/** The keys of a task. {@link TaskKind} says which kinds of task accept each of them. */
 public final class TaskKeys {
   public static final KeyTable<TaskSpec> TABLE = new KeyTable<>("task");
 
@@ -110,6 +107,11 @@ public final class TaskKeys {
               "With `for-each`: the maximum number of items that run at a time.")
           .from(task -> task.fanOut().isDue() ? task.fanOut().atMost() : null);
 
+  public static final Key<TaskSpec, String> ITEM_OF =
+      TABLE
+          .key("item-of", Type.NAME, "The loop that this task is an item of. A run's definition has it, because it lists the items of a plain list as tasks.")
+          .from(task -> task.env().containsKey(FanOut.VARIABLE) ? null : task.listLoop());
+
   public static final Key<TaskSpec, List<String>> COMMAND =
       TABLE
           .key(
@@ -122,11 +124,7 @@ public final class TaskKeys {
                   .with("minItems", 1),
               "A program and its arguments, run without a shell.")
           .alwaysWritten()
-          .from(
-              task ->
-                  PythonTask.of(task).isEmpty() && task.action() instanceof Action.Command command
-                      ? command.argv()
-                      : null);
+          .from(task -> task.action() instanceof Action.PythonProgram ? null : ActionCodec.command(task.action()).orElse(null));
   public static final Key<TaskSpec, String> SCRIPT =
       TABLE
           .key(
@@ -138,22 +136,22 @@ public final class TaskKeys {
   public static final Key<TaskSpec, String> PYTHON =
       TABLE
           .key(
-              PythonTask.PYTHON,
+              Action.Python.KIND,
               PythonKeys.TARGET,
               "A [Python function](../guides/python-tasks.md) such as `etl.orders:extract`, or a script.")
-          .from(python(task -> task.isDbt() ? null : task.options().get("target")));
+          .from(action(Action.Python.class, python -> python.options().get("target")));
   public static final Key<TaskSpec, Object> DBT =
       TABLE
-          .key(PythonTask.DBT, PythonKeys.DBT.type(), "A [dbt project](#dbt) to run.")
+          .key(Action.Dbt.KIND, PythonKeys.DBT.type(), "A [dbt project](#dbt) to run.")
           .alwaysWritten()
-          .from(python(task -> task.isDbt() ? PythonKeys.DBT.write(task) : null));
+          .from(action(Action.Dbt.class, PythonKeys.DBT::write));
   public static final Key<TaskSpec, String> REQUIREMENTS =
       TABLE
           .key(
               "requirements",
               Type.PATH,
               "The [dependencies](../guides/python-tasks.md#dependencies) for `python` or `dbt`: a requirements file, a `pyproject.toml`, or `none`.")
-          .from(python(task -> task.options().get("requirements")));
+          .from(action(Action.PythonProgram.class, python -> python.options().get("requirements")));
   public static final Key<TaskSpec, Object> SQL =
       TABLE
           .key(
@@ -168,18 +166,14 @@ public final class TaskKeys {
               "load",
               CopyKeys.FILE,
               "A Parquet or CSV [file to load](../guides/copying.md#files) with `into`: an asset, or an upstream artifact.")
-          .from(task -> task.get(TaskOption.COPY).load());
+          .from(action(Action.Copy.class, copy -> copy.target().load()));
   public static final Key<TaskSpec, Object> INTO =
       TABLE
           .key(
               "into",
               CopyKeys.INTO.type(),
               "The [table or artifact](#copy-targets) that gets the rows of `load`, or of the last statement of `sql`.")
-          .from(
-              task ->
-                  task.get(TaskOption.COPY).isNone()
-                      ? null
-                      : CopyKeys.INTO.write(task.get(TaskOption.COPY)));
+          .from(action(Action.Database.class, own -> own.target().isNone() ? null : CopyKeys.INTO.write(own.target())));
   public static final Key<TaskSpec, String> DATASOURCE =
       TABLE
           .key(
@@ -194,14 +188,14 @@ public final class TaskKeys {
               "setup",
               text(Bounds.PROGRAM_BYTES_MAX),
               "[Setup statements](../guides/sql.md#setup) that run before `sql`.")
-          .from(action(Action.Sql.class, Action.Sql::setup));
+          .from(action(Action.Database.class, own -> own.sql().setup()));
   public static final Key<TaskSpec, Boolean> PARALLEL =
       TABLE
           .key(
               "parallel",
               BOOLEAN.with("deprecated", true),
               "[Deprecated](../guides/sql.md#deprecated-options). Has no effect.")
-          .from(action(Action.Sql.class, Action.Sql::parallel));
+          .from(action(Action.Database.class, own -> own.sql().parallel()));
   public static final Key<TaskSpec, String> RETRY =
       TABLE
           .key(
@@ -209,7 +203,7 @@ public final class TaskKeys {
               oneOf(List.of("program", "statement")),
               "What `retries` repeats in a `sql` task: the whole program, or only a [failed read-only statement](../guides/sql.md#statement-retries).")
           .byDefault("program")
-          .from(action(Action.Sql.class, sql -> sql.retryStatement() ? "statement" : "program"));
+          .from(action(Action.Database.class, own -> own.sql().retryStatement() ? "statement" : "program"));
   public static final Key<TaskSpec, String> FAKE =
       TABLE
           .key(
@@ -224,7 +218,7 @@ public final class TaskKeys {
               "job",
               Type.FULL_NAME,
               "A registered job to run as a [nested job](../guides/jobs.md#nested-jobs).")
-          .from(action(Action.SubJob.class, Action.SubJob::name));
+          .from(action(Action.JobCall.class, Action.JobCall::name));
   public static final Key<TaskSpec, Object> PARAMS =
       TABLE
           .key(
@@ -239,16 +233,16 @@ public final class TaskKeys {
               BOOLEAN,
               "If `false`, `job` starts as a [separate run](../guides/outcomes.md#starting-another-job), and the task ends at once.")
           .byDefault(true)
-          .maps(task -> !task.startsRun(), (task, wait) -> task.with(TaskOption.DETACHED, !wait));
+          .from(task -> !task.startsRun());
   public static final Key<TaskSpec, Object> WAIT_FOR =
       TABLE
           .key(
-              Action.WaitFor.KIND,
+              Action.Wait.KIND,
               WaitForKeys.TABLE.type(),
               "A [file, URL, time or query](../guides/waiting.md) to wait for, or an [approval](../guides/approvals.md). The task uses no worker slot.")
           .from(
               task ->
-                  task.action() instanceof Action.WaitFor ? WaitForKeys.TABLE.write(task) : null);
+                  task.action() instanceof Action.Wait ? WaitForKeys.TABLE.write(task) : null);
 
   public static final Key<TaskSpec, Map<String, String>> ENV =
       TABLE
@@ -372,28 +366,18 @@ public final class TaskKeys {
   public static final List<Key<TaskSpec, ?>> ACTIONS =
       List.of(COMMAND, SCRIPT, PYTHON, DBT, SQL, LOAD, FAKE, JOB, WAIT_FOR);
 
-  public static final List<Key<TaskSpec, ?>> SQL_OPTIONS =
-      List.of(DATASOURCE, SETUP, PARALLEL, RETRY);
-
-  /** The settings that also apply to a task that only waits. */
-  public static final List<Key<TaskSpec, ?>> WAIT_SETTINGS = List.of(TIMEOUT, ON_TIMEOUT, RUNS_ON);
-
   /** The place of a hook in the graph is fixed. */
   public static final KeyTable<TaskSpec> HOOK =
       TABLE.subset(
-          "hook", key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST).contains(key));
+          "hook", key -> !List.of(NEEDS, WHEN, TEARS_DOWN, FOR_EACH, AT_MOST, ITEM_OF).contains(key));
 
-  /** The settings of a task that starts a program. */
-  public static final KeyTable<TaskSpec> SETTINGS =
+  /** What describes a task's own work or its outcome cannot be a default. */
+  public static final KeyTable<TaskSpec> DEFAULTS =
       HOOK.subset(
-          "settings",
+          "defaults",
           key ->
               !ACTIONS.contains(key)
-                  && !List.of(IF, OPTIONAL, PARAMS, WAIT, INTO, PRODUCES, READS).contains(key));
-
-  public static final KeyTable<TaskSpec> DEFAULTS =
-      SETTINGS.subset(
-          "defaults", key -> !List.of(ARTIFACTS, ON_TIMEOUT, REPEAT, STATE).contains(key));
+                  && !List.of(IF, OPTIONAL, PARAMS, WAIT, INTO, PRODUCES, READS, ARTIFACTS, ON_TIMEOUT, REPEAT, STATE).contains(key));
 
   private TaskKeys() {}
 
@@ -405,12 +389,8 @@ public final class TaskKeys {
   }
 
   /** A getter for a key that belongs to one kind of action. */
-  private static <A, T> Function<TaskSpec, @Nullable T> action(Class<A> kind, Function<A, T> get) {
+  static <A, T> Function<TaskSpec, @Nullable T> action(Class<A> kind, Function<A, @Nullable T> get) {
     return task -> kind.isInstance(task.action()) ? get.apply(kind.cast(task.action())) : null;
-  }
-
-  private static <T> Function<TaskSpec, @Nullable T> python(Function<PythonTask, @Nullable T> get) {
-    return task -> PythonTask.of(task).map(get).orElse(null);
   }
 
   /** The task's {@code params} as text. */
@@ -419,10 +399,11 @@ public final class TaskKeys {
   }
 
   private static @Nullable Object writeParams(TaskSpec task) {
-    Map<String, ?> params =
-        task.action() instanceof Action.SubJob job
-            ? job.params()
-            : PythonTask.of(task).map(PythonKeys::writeParams).orElse(Map.of());
+    Map<String, ?> params = switch (task.action()) {
+ case Action.JobCall job -> job.params();
+ case Action.PythonProgram python -> PythonKeys.writeParams(python);
+ default -> Map.of();
+};
     return params.isEmpty() ? null : params;
   }
 
@@ -450,7 +431,7 @@ public final class TaskKeys {
 
   private static @Nullable String datasource(TaskSpec task) {
     String name = Datasource.of(task);
-    return (name.isEmpty() || task.get(TaskOption.COPY).loads()) ? null : name;
+    return (name.isEmpty() || (task.action() instanceof Action.Copy copy && copy.loadsFile())) ? null : name;
   }
 
   private static Object items(FanOut each) {
@@ -461,8 +442,7 @@ public final class TaskKeys {
     if (!task.files().sqlFile().isEmpty()) {
       return SQL_SOURCE.write(task.files().sqlFile());
     }
-    return (task.action() instanceof Action.Sql sql && !task.get(TaskOption.COPY).loads())
-        ? sql.text()
+    return task.action() instanceof Action.Database database && !database.loadsFile() ? database.sql().text()
         : null;
   }
 }

@@ -3,7 +3,6 @@ package dev.signalbox.jobfile.keys;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.OnTimeout;
@@ -21,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The keys of {@code wait-for}. */
 public final class WaitForKeys {
@@ -33,22 +30,22 @@ public final class WaitForKeys {
               "file",
               Type.PATH,
               "A path that must exist on the worker. `*` and `?` match within a name.")
-          .from(of(WaitFor::file));
+          .from(TaskKeys.action(Action.Probe.class, Action.Probe::file));
   private static final Key<TaskSpec, String> URL =
       TABLE
           .key(
               "url",
               Type.text(
                   "text",
-                  WaitFor::isUrl,
+                  Action.Probe::isUrl,
                   "a URL such as https://host/path, without a user or a password"),
               "A URL that must respond with a 2xx status.")
-          .from(of(WaitFor::url));
+          .from(TaskKeys.action(Action.Probe.class, Action.Probe::url));
   private static final Key<TaskSpec, String> CONTAINS =
       TABLE
           .key(
               "contains", Type.text(Bounds.VALUE_BYTES_MAX), "Text that the response must contain.")
-          .from(of(WaitFor::contains));
+          .from(TaskKeys.action(Action.Probe.class, Action.Probe::contains));
   private static final Key<TaskSpec, String> SQL =
       TABLE.key(
           "sql",
@@ -57,8 +54,8 @@ public final class WaitForKeys {
   private static final Key<TaskSpec, Long> EVERY =
       TABLE
           .key("every", Type.DURATION, "The interval between checks, at least 1s.")
-          .byDefault(WaitFor.EVERY_MS_DEFAULT)
-          .from(of(WaitFor::everyMs));
+          .byDefault(Action.Probe.EVERY_MS_DEFAULT)
+          .from(TaskKeys.action(Action.Probe.class, Action.Probe::everyMs));
 
   private static final Key<TaskSpec, String> TIME =
       TABLE
@@ -69,30 +66,30 @@ public final class WaitForKeys {
                   WaitForKeys::isTime,
                   "a time such as \"09:00\" or 2026-01-31T09:00Z, or a reference to one"),
               "An ISO time, or a time of day on the run's date.")
-          .from(of(WaitFor::time));
+          .from(TaskKeys.action(Action.Until.class, Action.Until::time));
   private static final Key<TaskSpec, Long> DELAY =
-      TABLE.key("delay", Type.DURATION, "How long to wait.").from(of(WaitFor::delayMs));
+      TABLE.key("delay", Type.DURATION, "How long to wait.").from(TaskKeys.action(Action.Delay.class, Action.Delay::ms));
   private static final Key<TaskSpec, String> DATASET =
       TABLE
           .key(
               "dataset",
               Type.FULL_NAME,
               "A [dataset](../guides/datasets.md#waiting-for-a-dataset) that must be updated for the run's window.")
-          .from(of(WaitFor::dataset));
+          .from(TaskKeys.action(Action.DatasetWait.class, Action.DatasetWait::dataset));
   private static final Key<TaskSpec, String> APPROVAL =
       TABLE
           .key(
               "approval",
               Type.text(Bounds.PATH_BYTES_MAX),
               "The question that a person approves or rejects.")
-          .from(of(WaitFor::question));
+          .from(TaskKeys.action(Action.Approval.class, Action.Approval::question));
   private static final Key<TaskSpec, List<String>> BY =
       TABLE
           .key(
               "by",
               Type.oneOrMore(WaitForKeys::isApprover, "roles, group:NAME or user:NAME"),
               "[Who may answer](../guides/approvals.md#approvers): roles, `group:NAME` or `user:NAME`.")
-          .from(task -> task.get(TaskOption.APPROVAL).by());
+          .from(TaskKeys.action(Action.Approval.class, approval -> approval.form().by()));
   private static final Key<TaskSpec, Object> INPUTS =
       TABLE
           .key(
@@ -100,20 +97,13 @@ public final class WaitForKeys {
               Type.anyOf(Type.SCALAR, ParameterKeys.TABLE.type()).map(),
               "Values that the approver enters, declared like [parameters](#parameter).")
           .from(
-              task ->
-                  ParameterKeys.write(
-                      task.get(TaskOption.APPROVAL).inputs(),
-                      task.get(TaskOption.APPROVAL).defaults()));
+              TaskKeys.action(Action.Approval.class, approval -> ParameterKeys.write(approval.form().inputs(), approval.form().defaults())));
 
   private static final List<Key<TaskSpec, ?>> TARGETS =
       List.of(FILE, URL, SQL, TIME, DELAY, DATASET, APPROVAL);
   private static final String TIME_OF_DAY = "([01][0-9]|2[0-3])(:[0-5][0-9]){1,2}";
 
   private WaitForKeys() {}
-
-  private static <T> Function<TaskSpec, @Nullable T> of(Function<WaitFor, T> get) {
-    return task -> get.apply((WaitFor) task.action());
-  }
 
   private static boolean isTime(String text) {
     return text.contains("${")
@@ -125,18 +115,10 @@ public final class WaitForKeys {
     return name.text().matches("(group|user):\\S.{0,255}") || Role.parse(name.text()).isPresent();
   }
 
-  /** Whether the task waits for a query. That is a SQL task, which repeats. */
-  public static boolean isQuery(Fields task) {
-    return has(task, SQL);
-  }
-
-  public static boolean isDelay(Fields task) {
-    return has(task, DELAY);
-  }
-
-  private static boolean has(Fields task, Key<?, ?> key) {
-    return task.node(WaitFor.KIND).orElse(null) instanceof YamlNode.Mapping map
-        && map.entries().stream().anyMatch(entry -> entry.key().text().equals(key.name()));
+  /** Whether the task has this key inside {@code wait-for}. */
+  static boolean has(Fields task, String key) {
+    return task.node(Action.Wait.KIND).orElse(null) instanceof YamlNode.Mapping map
+        && map.entries().stream().anyMatch(entry -> entry.key().text().equals(key));
   }
 
   /**
@@ -144,7 +126,7 @@ public final class WaitForKeys {
    * job runs elsewhere.
    */
   public static TaskSpec readInto(TaskSpec task, Fields fields, String directory) {
-    Fields map = fields.nested(WaitFor.KIND, TABLE.names());
+    Fields map = fields.nested(Action.Wait.KIND, TABLE.names());
     long targets = TARGETS.stream().filter(key -> key.isIn(map)).count();
     if (map.isMap() && !map.hasUnknown() && targets != 1) {
       map.report(
@@ -155,7 +137,7 @@ public final class WaitForKeys {
     require(map, BY, APPROVAL);
     require(map, INPUTS, APPROVAL);
     long everyMs = EVERY.get(map);
-    if (everyMs < WaitFor.EVERY_MS_MIN) {
+    if (everyMs < Action.Probe.EVERY_MS_MIN) {
       EVERY.reject(map, "must be at least 1s");
     }
     if (task.action() instanceof Action.Sql sql) {
@@ -171,22 +153,27 @@ public final class WaitForKeys {
                   Repeat.COUNT_MAX,
                   task.timeoutMs()));
     }
-    String time = TIME.get(map);
-    time = time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time;
-    WaitFor wait =
-        new WaitFor(
-            file(map, directory),
-            URL.get(map),
-            CONTAINS.get(map),
-            everyMs,
-            time,
-            DELAY.find(map).map(ms -> Math.max(1, ms)).orElse(0L),
-            APPROVAL.get(map),
-            DATASET.get(map));
-    if (EVERY.isIn(map) && !wait.isProbe()) {
+    Action.Wait wait = waitOf(map, task, directory, everyMs);
+    if (EVERY.isIn(map) && !(wait instanceof Action.Probe)) {
       EVERY.reject(map, "requires file, url or sql");
     }
-    return task.withAction(wait).with(TaskOption.APPROVAL, form(map, task));
+    return task.withAction(wait);
+  }
+
+  private static Action.Wait waitOf(Fields map, TaskSpec task, String directory, long everyMs) {
+    if (TIME.isIn(map)) {
+      String time = TIME.get(map);
+      return new Action.Until(time.matches(TIME_OF_DAY) ? "${run.time | format %FT" + time + "%z}" : time);
+    }
+    if (DELAY.isIn(map)) {
+      return new Action.Delay(Math.max(1, DELAY.get(map)));
+    }
+    if (DATASET.isIn(map)) {
+      return new Action.DatasetWait(DATASET.get(map));
+    }
+    return APPROVAL.isIn(map)
+        ? new Action.Approval(APPROVAL.get(map), form(map, task))
+        : new Action.Probe(file(map, directory), URL.get(map), CONTAINS.get(map), everyMs);
   }
 
   private static void require(Fields map, Key<?, ?> key, Key<?, ?> needed) {
@@ -213,7 +200,7 @@ public final class WaitForKeys {
 
   private static String file(Fields map, String directory) {
     String path = FILE.get(map);
-    if (path.isEmpty() || WaitFor.isAbsolute(path)) {
+    if (path.isEmpty() || Action.Probe.isAbsolute(path)) {
       return path;
     }
     if (directory.isEmpty()) {

@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile.keys;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.auth.Rate;
 import dev.signalbox.core.expression.Condition;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.Schedule;
@@ -96,11 +97,11 @@ public final class WebhookKeys {
       return;
     }
     Set<String> tested = new TreeSet<>();
-    Condition.expressions(schedule.on().condition())
-        .forEach(each -> tested.add(Parameters.key(each.path())));
+    Condition.references(schedule.on().condition(), true)
+        .forEach(each -> tested.add(ValueNames.key(each.path())));
     Set<String> needed =
         new TreeSet<>(
-            schedule.isNone() ? Parameters.required(spec) : Parameters.missingInSchedule(spec));
+            schedule.isNone() ? JobParameters.required(spec) : JobParameters.missingInSchedule(spec));
     if (schedule.on().isNone()) {
       needed.addAll(tested);
     }
@@ -114,7 +115,7 @@ public final class WebhookKeys {
       }
     }
     for (String name : webhook.params().keySet()) {
-      if (!Parameters.isAccepted(spec, name) && !tested.contains(name)) {
+      if (!JobParameters.isAccepted(spec, name) && !tested.contains(name)) {
         JobKeys.ON.reject(
             job,
             "sets the unknown parameter "

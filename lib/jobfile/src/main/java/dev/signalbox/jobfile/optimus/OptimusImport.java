@@ -1,6 +1,6 @@
 package dev.signalbox.jobfile.optimus;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.SecretReferences;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.validation.Variables;
@@ -278,7 +278,7 @@ public final class OptimusImport {
       setUp.add("signalbox variable set " + FullName.in(namespace, name) + " '" + value + "'");
     }
     job.spec().tasks().stream()
-        .flatMap(task -> Parameters.secrets(task).stream())
+        .flatMap(task -> SecretReferences.names(task).stream())
         .forEach(name -> setUp.add("signalbox secret set " + FullName.in(namespace, name)));
     job.alerts()
         .to()

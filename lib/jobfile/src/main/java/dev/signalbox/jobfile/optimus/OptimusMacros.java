@@ -1,6 +1,6 @@
 package dev.signalbox.jobfile.optimus;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.SecretReferences;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -121,6 +121,6 @@ final class OptimusMacros {
 
   /** Whether the text is a secret and nothing else. */
   boolean isSecret() {
-    return secrets.size() == 1 && references().equals(Parameters.secret(secrets.iterator().next()));
+    return secrets.size() == 1 && references().equals(SecretReferences.to(secrets.iterator().next()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.schedule;
 
+import dev.signalbox.core.value.TimeZoneRules;
 import dev.signalbox.core.registry.Holidays;
 import dev.signalbox.core.registry.Schedule;
 import dev.signalbox.core.registry.Window;
@@ -53,6 +54,11 @@ public final class ScheduleTimes {
     zone = ZoneId.of(schedule.timezone());
     rules = schedule.cron().stream().map(rule -> CronRule.parse(rule, schedule.dst())).toList();
     except = schedule.except().stream().map(LocalDate::parse).collect(Collectors.toSet());
+  }
+
+  /** The clock changes of the schedule's time zone, as this JDK knows them. */
+  public static Optional<TimeZoneRules> zoneRules(Schedule schedule) {
+    return TimeZoneRules.of(schedule.timezone(), ZoneId.of(schedule.timezone()).getRules());
   }
 
   /**

@@ -108,7 +108,7 @@ final class FilesReader {
     Deque<String> open = new ArrayDeque<>(start.needs());
     while (!open.isEmpty()) {
       TaskSpec task = graph.get(graph.place(open.pop()));
-      if (!task.files().artifacts().isEmpty() || task.action() instanceof Action.SubJob) {
+      if (!task.files().artifacts().isEmpty() || task.action() instanceof Action.JobCall) {
         producers.add(task.name());
       }
       task.needs().stream().filter(seen::add).forEach(open::push);

@@ -175,7 +175,7 @@ final class ForEach {
     tasks.stream()
         .filter(
             task ->
-                task.action() instanceof Action.SubJob
+                task.action() instanceof Action.JobCall
                     && !byItem.contains(task.name())
                     && !asLoop(task).fanOut().items().stream()
                         .allMatch(item -> Bounds.isName(task.name() + "." + item)))
@@ -256,7 +256,7 @@ final class ForEach {
     if (!reserve(TaskSize.ofCopies(task, of.texts()), of.place())) {
       return List.of();
     }
-    List<TaskSpec> copies = FanOut.tasks(task, of.texts(), taken);
+    List<TaskSpec> copies = FanOut.tasks(task, of.texts(), taken).stream().map(copy -> copy.withListLoop(task.name())).toList();
     copies.forEach(copy -> graph.addTask(copy.name(), graph.placeOf(task.name())));
     return copies;
   }

@@ -1,7 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.validation.Cycle;
@@ -77,22 +79,34 @@ final class GraphCheck {
     // The tasks of one for-each share a position, and each mistake is reported once.
     Set<Reference> reported = new HashSet<>();
     for (TaskSpec task : expanded) {
-      for (String name : Parameters.references(task)) {
-        if (!Parameters.isOfTask(name)) {
+      for (String name : References.of(task)) {
+        if (!ValueNames.isOutput(name)) {
           continue;
         }
-        TaskSpec source = tasks.get(Parameters.taskOf(name));
+        TaskSpec source = tasks.get(ValueNames.taskOf(name));
 
         Reference reference = new Reference(placeOf(task.name()), name);
-        if (!task.needs().contains(Parameters.taskOf(name))
-            && !task.get(TaskOption.READS).contains(Parameters.taskOf(name))
+        if (!task.needs().contains(ValueNames.taskOf(name))
+            && !task.get(TaskOption.READS).contains(ValueNames.taskOf(name))
             && reported.add(reference)) {
           ErrorCode code =
               source == null ? ErrorCode.JOB_UNKNOWN_NEED : ErrorCode.JOB_INVALID_VALUE;
           problems.add(
               reference.place(),
               code,
-              name + outputAdvice(Parameters.taskOf(name), tasks.keySet()));
+              name + outputAdvice(ValueNames.taskOf(name), tasks.keySet()));
+        }
+      }
+    }
+  }
+
+  /** Reports the references that can never have a value. */
+  void checkReferences(List<TaskSpec> expanded, List<Parameter> declared) {
+    Set<Reference> reported = new HashSet<>();
+    for (TaskSpec task : expanded) {
+      for (String problem : new ReferenceCheck(task, declared).problems()) {
+        if (reported.add(new Reference(placeOf(task.name()), problem))) {
+          problems.add(placeOf(task.name()), ErrorCode.JOB_INVALID_VALUE, problem);
         }
       }
     }

@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile.tasks;
 
+import dev.signalbox.core.expression.References;
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.expression.Condition;
 import dev.signalbox.core.expression.Expression;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.TaskGraph;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -21,7 +22,7 @@ final class TaskExpressions {
 
   /** Those in the task's texts and conditions, and the variables of its SQL. */
   static List<Expression> of(TaskSpec task) {
-    return Stream.concat(Expression.allIn(task).stream(), Expression.inSql(task).stream()).toList();
+    return Stream.of(References.expressions(task), References.inItems(task), References.inSql(task)).flatMap(List::stream).toList();
   }
 
   static List<TaskSpec> enable(List<TaskSpec> tasks) {
@@ -35,7 +36,7 @@ final class TaskExpressions {
     boolean needed =
         !task.get(TaskOption.STATE).isEmpty()
             || !task.get(TaskOption.REPEAT).isNone()
-            || Condition.problem(task.when().condition()).isPresent()
+            || Condition.problem(task.when().condition(), false).isPresent()
             || !all.stream().allMatch(Expression::isPlain);
     Set<String> sources = new TreeSet<>();
     for (Expression each : all) {
@@ -45,7 +46,7 @@ final class TaskExpressions {
         sources.add(source);
         boolean ofLoop =
             graph.get(graph.place(source)).fanOut().isDue() && !each.path().endsWith(".state");
-        needed |= !direct || ofLoop || !Parameters.taskOf(each.path()).equals(source);
+        needed |= !direct || ofLoop || !ValueNames.taskOf(each.path()).equals(source);
       }
     }
     return needed

@@ -1,5 +1,6 @@
 package dev.signalbox.jobfile.tasks;
 
+import dev.signalbox.core.job.Parameter;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
@@ -50,7 +51,7 @@ public final class TaskListReader {
    * @param name of a single task that is written at the top level
    * @param mayBeEmpty whether a job without an action gets a task that does nothing
    */
-  public List<TaskSpec> read(String name, boolean mayBeEmpty) {
+  public List<TaskSpec> read(String name, boolean mayBeEmpty, List<Parameter> declared) {
     if (JobKeys.DEFAULTS.isIn(job)) {
       reader.readDefaults(job);
     }
@@ -64,9 +65,15 @@ public final class TaskListReader {
               .map(task -> task.with(TaskOption.JOB_AT_MOST, atMost))
               .toList();
       graph.checkOutputs(tasks);
+      graph.checkReferences(tasks, declared);
       files.checkSources(tasks);
     }
     return tasks;
+  }
+
+  /** The keys that were accepted but have no effect. */
+  public List<String> hints() {
+    return reader.hints();
   }
 
   private List<TaskSpec> single(String name, boolean mayBeEmpty) {
@@ -145,8 +152,7 @@ public final class TaskListReader {
   /** The approximate stored size of the settings that a task can inherit from the defaults. */
   private static long inheritableSize(TaskSpec task) {
     List<String> sql =
-        task.action() instanceof Action.Sql action
-            ? List.of(action.setup(), action.datasource())
+        task.action() instanceof Action.Database action ? List.of(action.sql().setup(), action.sql().datasource())
             : List.of();
     return Stream.of(
             sql,
@@ -178,7 +184,7 @@ public final class TaskListReader {
         .ifPresent(hook -> append(all, hook, TriggerRule.ANY_FAILED));
     Optional<TaskSpec> always = hook(hooks, JobKeys.ALWAYS_HOOK, tasks);
     always.ifPresent(hook -> append(all, hook, TriggerRule.ALWAYS));
-    if (always.isPresent() && always.get().action() instanceof Action.SubJob) {
+    if (always.isPresent() && always.get().action() instanceof Action.JobCall) {
       JobKeys.ALWAYS_HOOK.reject(
           hooks, "cannot use \"job\", because a cancelled run starts no nested job; use a script");
     }

@@ -1,12 +1,13 @@
 package dev.signalbox.jobfile.tasks;
 
-import static dev.signalbox.jobfile.keys.TaskKeys.ACTIONS;
+import dev.signalbox.jobfile.keys.TaskKind;
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.expression.SecretReferences;
 import static dev.signalbox.jobfile.keys.TaskKeys.COMMAND;
 import static dev.signalbox.jobfile.keys.TaskKeys.CONTAINER;
 import static dev.signalbox.jobfile.keys.TaskKeys.IF;
 import static dev.signalbox.jobfile.keys.TaskKeys.JOB;
 import static dev.signalbox.jobfile.keys.TaskKeys.NEEDS;
-import static dev.signalbox.jobfile.keys.TaskKeys.PARAMS;
 import static dev.signalbox.jobfile.keys.TaskKeys.SCRIPT;
 import static dev.signalbox.jobfile.keys.TaskKeys.SQL;
 import static dev.signalbox.jobfile.keys.TaskKeys.WAIT_FOR;
@@ -15,7 +16,6 @@ import static dev.signalbox.jobfile.keys.TaskKeys.WORKDIR;
 
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.expression.Condition;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Container;
@@ -60,8 +60,6 @@ final class TaskReader {
   /** Stands for an action that could not be read. The reported problems say why. */
   private static final Action INVALID = new Action.Script("");
 
-  private static final List<Key<TaskSpec, ?>> ROUND_KEYS =
-      List.of(TaskKeys.REPEAT, TaskKeys.ON_TIMEOUT);
   private static final int ROUNDS_MAX = 100;
 
   private final String directory;
@@ -69,6 +67,7 @@ final class TaskReader {
   private final GraphCheck graph;
   private final ForEach forEach;
   private final FilesReader files;
+  private final IdleKeys idleKeys = new IdleKeys();
   private @Nullable Fields defaults;
   private Map<String, String> defaultEnv = Map.of();
 
@@ -86,82 +85,82 @@ final class TaskReader {
   void readDefaults(Fields job) {
     int before = job.problems().count();
     Fields fields = TaskKeys.DEFAULTS.open(job, JobKeys.DEFAULTS);
-    program(TaskSpec.of("defaults", sql(fields)), fields);
+    program(settings(TaskSpec.of("defaults", sql(fields)), fields, TaskKind.SQL), fields);
     if (job.problems().count() == before) {
       defaults = fields;
       defaultEnv = variables(fields);
     }
   }
 
+  /** What was accepted but has no effect. Call it after all tasks are read. */
+  List<String> hints() {
+    return idleKeys.hints(defaults);
+  }
+
   TaskSpec read(String name, Fields fields, Fields job) {
     graph.addTask(name, fields.place());
     List<String> needs = needs(name, fields);
+    TaskKind kind = TaskKind.of(fields).orElse(null);
+    if (kind == null) {
+      if (fields.isMap() && !fields.hasUnknown()) {
+        fields.report(ErrorCode.JOB_MISSING_KEY, "has no action; add command, script, python, dbt, sql, job or wait-for");
+      }
+    } else {
+      kind.rejectOthers(fields);
+      idleKeys.inTask(name, kind, fields, defaults);
+      inherit(kind, fields);
+    }
+    FanOut fanOut = forEach.read(name, fields);
+    // A task without an action is read as a script, so that its other problems are reported too.
+    TaskKind read = kind == null ? TaskKind.SCRIPT : kind;
+    TaskSpec task = settings(TaskSpec.of(name, kind == null ? INVALID : action(kind, fields, job)), fields, read);
+    if (read.accepts(TaskKeys.ENV)) {
+      task = program(task, fields);
+    }
+    if (read.action().equals(WAIT_FOR.name())) {
+      task = WaitForKeys.readInto(task, fields, directory);
+    }
+    task = read.accepts(TaskKeys.INTO) ? CopyKeys.readInto(task, fields) : task;
+    Engines.problem(task).ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
+    task = task.withNeeds(needs.toArray(String[]::new)).withWhen(trigger(fields)).withFanOut(fanOut).with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields));
+    return outcomes(inLoop(task, fields), fields, read);
+  }
+
+  /** In a run's definition, a program's item is marked by its variable, and others by a key. */
+  private static TaskSpec inLoop(TaskSpec task, Fields fields) {
+    String loop = TaskKeys.ITEM_OF.get(fields);
+    if (!loop.isEmpty() && (!task.name().startsWith(loop + ".") || TaskKeys.FOR_EACH.isIn(fields))) {
+      TaskKeys.ITEM_OF.reject(fields, "requires a task named " + loop + ".ITEM, without \"for-each\"");
+    }
+    return loop.isEmpty() && task.env().containsKey(FanOut.VARIABLE) ? task : task.withListLoop(loop);
+  }
+
+  private void inherit(TaskKind kind, Fields fields) {
     if (defaults != null) {
       for (Key<TaskSpec, ?> key : TaskKeys.DEFAULTS.keys()) {
-        if (key.isIn(defaults) && !key.isIn(fields) && inherits(key, fields)) {
+        if (key.isIn(defaults) && !key.isIn(fields) && kind.inherits(key)) {
           fields.addMissing(defaults, key.names());
         }
       }
     }
-    FanOut fanOut = forEach.read(name, fields);
-    TaskSpec task = TaskSpec.of(name, fields.isMap() ? action(fields, job) : INVALID);
-    if (task.action() instanceof Action.WaitFor) {
-      task = settings(task, fields, TaskKeys.WAIT_SETTINGS);
-    } else if (!(task.action() instanceof Action.SubJob)) {
-      task = program(task, fields);
-    }
-    if (WAIT_FOR.isIn(fields)) {
-      task = WaitForKeys.readInto(task, fields, directory);
-    }
-    task = CopyKeys.readInto(task, fields);
-    Engines.problem(task)
-        .ifPresent(why -> fields.report(ErrorCode.JOB_INVALID_VALUE, "cannot run: " + why));
-    return outcomes(
-        task.withNeeds(needs.toArray(String[]::new))
-            .withWhen(trigger(fields))
-            .withFanOut(fanOut)
-            .with(TaskOption.PYTHON, PythonKeys.areIn(fields))
-            .with(TaskOption.TYPED_ITEMS, ForEach.hasTypedItems(fields)),
-        fields);
   }
 
-  /** Reads the keys that any kind of task may have. A teardown needs its set-up tasks. */
-  private TaskSpec outcomes(TaskSpec plain, Fields fields) {
-    TaskSpec task =
-        settings(
-            plain,
-            fields,
-            List.of(
-                TaskKeys.OPTIONAL,
-                TaskKeys.WAIT,
-                TaskKeys.TEARS_DOWN,
-                TaskKeys.PRODUCES,
-                TaskKeys.READS));
-    task =
-        JOB.isIn(fields) && TaskKeys.REPEAT.isIn(fields)
-            ? rounds(settings(task, fields, ROUND_KEYS), fields)
-            : task;
+  /** Checks the keys that decide how a task ends. A teardown needs its set-up tasks. */
+  private TaskSpec outcomes(TaskSpec plain, Fields fields, TaskKind kind) {
+    TaskSpec task = kind == TaskKind.NESTED_JOB && TaskKeys.REPEAT.isIn(fields) ? rounds(plain, fields) : plain;
     if (task.get(TaskOption.DATASETS).produces().size() > DatasetUse.NAMES_MAX) {
       TaskKeys.PRODUCES.reject(fields, "has more than " + DatasetUse.NAMES_MAX + " datasets");
     }
     boolean repeats = !task.get(TaskOption.REPEAT).isNone();
-    if (!JOB.isIn(fields)) {
-      rejectAny(fields, List.of(TaskKeys.WAIT), "requires \"job\"");
-    }
-    if (task.timeoutMs() == 0 && !repeats) {
-      rejectAny(
-          fields,
-          List.of(TaskKeys.ON_TIMEOUT),
-          "requires a timeout in the same task, under \"tasks\"");
-    } else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED
-        && !repeats
-        && !WAIT_FOR.isIn(fields)) {
+    if (task.timeoutMs() == 0 && !repeats && kind.accepts(TaskKeys.ON_TIMEOUT)) {
+      rejectAny(fields, List.of(TaskKeys.ON_TIMEOUT), "requires a timeout in the same task, under \"tasks\"");
+    } else if (task.get(TaskOption.ON_TIMEOUT) == OnTimeout.SUCCEED && !repeats && !WAIT_FOR.isIn(fields)) {
       TaskKeys.ON_TIMEOUT.reject(fields, "can be \"succeed\" only with wait-for or repeat");
     }
     if (task.get(TaskOption.TEARS_DOWN).isEmpty()) {
       return task;
     }
-    rejectAny(fields, List.of(WHEN, JOB), "cannot be used with " + TaskKeys.TEARS_DOWN);
+    rejectAny(fields, List.of(WHEN), "cannot be used with " + TaskKeys.TEARS_DOWN);
     List<String> needs = new ArrayList<>(task.needs());
     for (YamlNode item : TaskKeys.TEARS_DOWN.node(fields).orElseThrow().items()) {
       if (item instanceof YamlNode.Scalar setUp && graph.addNeed(task.name(), setUp)) {
@@ -189,31 +188,6 @@ final class TaskReader {
         .withFanOut(
             FanOut.of(
                 IntStream.rangeClosed(1, repeat.atMost()).mapToObj(Integer::toString).toList(), 0));
-  }
-
-  private static boolean isSql(Fields fields) {
-    return SQL.isIn(fields) || WaitForKeys.isQuery(fields);
-  }
-
-  private static boolean inherits(Key<TaskSpec, ?> key, Fields fields) {
-    if (JOB.isIn(fields) || WaitForKeys.isDelay(fields)) {
-      return false;
-    }
-    if (WAIT_FOR.isIn(fields) && !isSql(fields)) {
-      return TaskKeys.WAIT_SETTINGS.contains(key);
-    }
-    if (PythonKeys.areIn(fields)) {
-      return key.equals(TaskKeys.DATASOURCE) || !TaskKeys.SQL_OPTIONS.contains(key);
-    }
-    if (key.equals(TaskKeys.REQUIREMENTS)) {
-      return false;
-    }
-    if (TaskKeys.LOAD.isIn(fields) && key.equals(TaskKeys.DATASOURCE)) {
-      return true;
-    }
-    return key.equals(CONTAINER)
-        ? COMMAND.isIn(fields) || SCRIPT.isIn(fields)
-        : !TaskKeys.SQL_OPTIONS.contains(key) || isSql(fields);
   }
 
   private List<String> needs(String task, Fields fields) {
@@ -250,50 +224,23 @@ final class TaskReader {
     }
     String condition = IF.get(fields);
     Optional<String> problem =
-        Condition.problem(condition).flatMap(_ -> Condition.problem(condition, true));
+        Condition.problem(condition, false).flatMap(_ -> Condition.problem(condition, true));
     problem.ifPresent(why -> IF.reject(fields, "is not a valid condition: " + why));
     return new Trigger(WHEN.get(fields), problem.isEmpty() ? condition : "");
   }
 
-  private Action action(Fields fields, Fields job) {
-    List<Key<TaskSpec, ?>> given = ACTIONS.stream().filter(key -> key.isIn(fields)).toList();
-    if (given.isEmpty()) {
-      if (!fields.hasUnknown()) {
-        fields.report(
-            ErrorCode.JOB_MISSING_KEY,
-            "has no action; add command, script, python, dbt, sql, job or wait-for");
-      }
-      return INVALID;
-    }
-    Key<TaskSpec, ?> action = given.getFirst();
-    if (given.size() > 1) {
-      given.get(1).reject(fields, "conflicts with " + action + "; a task has only one action");
-    }
-    if (!isSql(fields)) {
-      rejectAny(
-          fields, List.of(TaskKeys.SETUP, TaskKeys.PARALLEL, TaskKeys.RETRY), "requires \"sql\"");
-    }
-    if (PythonKeys.areIn(fields)) {
-      return PythonKeys.read(fields, job);
-    }
-    rejectAny(fields, List.of(TaskKeys.REQUIREMENTS), "requires \"python\" or \"dbt\"");
-    if (PARAMS.isIn(fields) && !JOB.isIn(fields)) {
-      PARAMS.reject(
-          fields,
-          "requires \"job\", \"python\" or \"dbt\"; declare the job's own parameters at the top level");
-    }
-    if (action.equals(COMMAND)) {
-      return command(fields);
-    } else if (action.equals(SCRIPT)) {
-      return new Action.Script(SCRIPT.get(fields));
-    } else if (action.equals(SQL)) {
-      return sql(fields);
-    } else if (action.equals(TaskKeys.LOAD)) {
-      return CopySpec.LOAD;
-    } else if (action.equals(JOB)) {
-      return nestedJob(fields);
-    }
-    return action.equals(WAIT_FOR) ? waitFor(fields) : new Action.Fake(TaskKeys.FAKE.get(fields));
+  /** The target of a wait is read after the task's settings. */
+  private Action action(TaskKind kind, Fields fields, Fields job) {
+    return switch (kind) {
+      case COMMAND -> command(fields);
+      case SCRIPT -> new Action.Script(SCRIPT.get(fields));
+      case PYTHON, DBT -> PythonKeys.read(fields, job);
+      case SQL, QUERY -> sql(fields);
+      case LOAD -> CopySpec.LOAD;
+      case FAKE -> new Action.Fake(TaskKeys.FAKE.get(fields));
+      case NESTED_JOB, DETACHED_JOB -> call(fields);
+      case DELAY, TIME, APPROVAL, DATASET_WAIT, URL, FILE -> new Action.Probe("", "", "", 0);
+    };
   }
 
   private static Action command(Fields fields) {
@@ -301,7 +248,7 @@ final class TaskReader {
     if (argv.isPresent() && (argv.get().isEmpty() || argv.get().getFirst().isEmpty())) {
       COMMAND.reject(fields, "must start with a program name");
     }
-    return argv.<Action>map(Action.Command::new).orElse(INVALID);
+    return argv.map(ActionCodec::ofCommand).orElse(INVALID);
   }
 
   private static Action sql(Fields fields) {
@@ -315,34 +262,14 @@ final class TaskReader {
         TaskKeys.RETRY.get(fields).equals("statement"));
   }
 
-  private Action nestedJob(Fields fields) {
-    String conflict = "cannot be used with \"job\"";
-    rejectAny(
-        fields,
-        TaskKeys.SETTINGS.keys().stream().filter(key -> !ROUND_KEYS.contains(key)).toList(),
-        conflict + "; set it in the tasks of that job");
-
+  private Action call(Fields fields) {
     if (WHEN.node(fields).filter(rule -> rule.text().equals("always")).isPresent()) {
       WHEN.reject(
           fields,
           "cannot be \"always\" with \"job\", because a cancelled run starts no nested job; use all-done");
     }
-    return new Action.SubJob(FullName.in(namespace, JOB.get(fields)), TaskKeys.params(fields));
-  }
-
-  /** The target is read after the task's settings. */
-  private static Action waitFor(Fields fields) {
-    if (isSql(fields)) {
-      rejectAny(fields, List.of(TaskKeys.REPEAT), "cannot be used with \"wait-for\"");
-      return sql(fields);
-    }
-    if (WaitForKeys.isDelay(fields)) {
-      rejectAny(fields, List.of(TaskKeys.TIMEOUT), "cannot be used with a delay");
-    }
-    List<Key<TaskSpec, ?>> others = new ArrayList<>(TaskKeys.SETTINGS.keys());
-    others.removeAll(TaskKeys.WAIT_SETTINGS);
-    rejectAny(fields, others, "cannot be used with \"wait-for\", which starts no program");
-    return new Action.WaitFor("", "", "", 0);
+    String name = FullName.in(namespace, JOB.get(fields));
+    return TaskKeys.WAIT.get(fields) ? new Action.NestedJob(name, TaskKeys.params(fields)) : new Action.DetachedJob(name, TaskKeys.params(fields));
   }
 
   private static void rejectAny(Fields fields, List<Key<TaskSpec, ?>> keys, String predicate) {
@@ -355,8 +282,8 @@ final class TaskReader {
     Container container = ContainerKeys.read(fields, CONTAINER.name(), directory, env);
     String workdir = workdir(fields);
     boolean absolute = workdir.startsWith("/");
-    TaskSpec set = settings(task, fields, TaskKeys.SETTINGS.keys());
-    if (!(task.action() instanceof Action.Sql)) {
+    TaskSpec set = task;
+    if (!(task.action() instanceof Action.Database)) {
       // Only the SQL process can open the default database.
       String source = TaskKeys.DATASOURCE.get(fields);
       set = set.with(TaskOption.DATASOURCE, source.equals(Datasource.DEFAULT) ? "" : source);
@@ -373,10 +300,11 @@ final class TaskReader {
         .withFiles(files.read(fields, absolute ? "" : workdir));
   }
 
-  private static TaskSpec settings(TaskSpec task, Fields fields, List<Key<TaskSpec, ?>> keys) {
+  /** Reads the keys that need no code of their own. */
+  private static TaskSpec settings(TaskSpec task, Fields fields, TaskKind kind) {
     TaskSpec result = task;
-    for (Key<TaskSpec, ?> key : keys) {
-      result = key.readInto(result, fields);
+    for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
+      result = kind.accepts(key) ? key.readInto(result, fields) : result;
     }
     return result;
   }
@@ -384,8 +312,8 @@ final class TaskReader {
   /** Secrets become variables that refer to them. */
   private static Map<String, String> variables(Fields fields) {
     Map<String, String> secrets = new LinkedHashMap<>();
-    secrets(fields, TaskKeys.SECRETS, Parameters::secret, secrets);
-    secrets(fields, TaskKeys.SECRET_FILES, Parameters::secretFile, secrets);
+    secrets(fields, TaskKeys.SECRETS, SecretReferences::to, secrets);
+    secrets(fields, TaskKeys.SECRET_FILES, SecretReferences::toFile, secrets);
     Map<String, String> variables = new LinkedHashMap<>(TaskKeys.ENV.get(fields));
     variables.putAll(secrets);
     return variables;

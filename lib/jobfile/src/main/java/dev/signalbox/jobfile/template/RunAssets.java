@@ -1,8 +1,7 @@
 package dev.signalbox.jobfile.template;
 
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.FullName;
@@ -27,7 +26,7 @@ public final class RunAssets {
 
   /** The files that a task finds. */
   public static TaskFiles of(Run run, int task) {
-    return of(run, run.assets(task), run.inputs(task));
+    return of(run, run.assets(task), run.inputs(task).texts());
   }
 
   /** All of a run; those of a job within it are below the name of the task that runs it. */
@@ -38,7 +37,7 @@ public final class RunAssets {
     long bytes = bytes(own);
     for (TaskSpec task : run.spec().tasks()) {
       if (problem.isEmpty()
-          && task.action() instanceof Action.SubJob job
+          && task.action() instanceof Action.NestedJob job
           && !job.assets().isNone()) {
         TaskFiles within = of(run, job.assets(), job.params());
         bytes += bytes(within);
@@ -84,11 +83,11 @@ public final class RunAssets {
   /** What templates know, by name. Never what tasks have handed on, and no secret. */
   private static Map<String, String> values(Run run, Map<String, String> inputs) {
     Map<String, String> values = new TreeMap<>();
-    ValueType.visible(inputs)
+    inputs
         .forEach(
             (name, value) -> {
-              if (Parameters.isVariable(name)) {
-                values.put("vars." + Parameters.nameOfVariable(name), value);
+              if (ValueNames.isVariable(name)) {
+                values.put("vars." + ValueNames.nameOfVariable(name), value);
               } else if (!name.contains(".")) {
                 values.put("params." + name, value);
               }

@@ -59,7 +59,7 @@ public record JobTest(
     static final Outcome LOST = Outcome.lost("simulated by the test");
 
     public Map<String, String> values() {
-      return outcome.values();
+      return outcome.values().texts();
     }
   }
 

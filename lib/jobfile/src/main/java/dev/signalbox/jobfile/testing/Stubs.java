@@ -1,8 +1,7 @@
 package dev.signalbox.jobfile.testing;
 
-import dev.signalbox.core.expression.Parameters;
+import dev.signalbox.core.expression.ExpressionException;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.Repeat;
 import dev.signalbox.core.job.TaskGroups;
@@ -40,7 +39,7 @@ public record Stubs(Map<String, List<End>> given) {
     Map<String, Map<String, String>> missing = new TreeMap<>();
     for (JobDefinition job : jobs) {
       for (TaskSpec task : job.spec().tasks()) {
-        if (task.startsRun() && task.action() instanceof Action.SubJob call) {
+        if (task.action() instanceof Action.DetachedJob call) {
           Map<String, String> params = missing.computeIfAbsent(call.name(), _ -> new TreeMap<>());
           call.params().keySet().forEach(name -> params.put(name, ""));
         }
@@ -91,7 +90,7 @@ public record Stubs(Map<String, List<End>> given) {
   }
 
   private static boolean waitsForQuery(TaskSpec task) {
-    return task.action() instanceof Action.Sql && awaitedOutputs(task).contains(READY);
+    return task.action() instanceof Action.Database && awaitedOutputs(task).contains(READY);
   }
 
   /** What is given for a loop or a nested job holds for its tasks, unless they have their own. */
@@ -124,24 +123,20 @@ public record Stubs(Map<String, List<End>> given) {
 
   private static End byDefault(Run run, int task, long nowMs) {
     TaskSpec spec = run.taskSpec(task);
-    if (DatasetUse.awaitedBy(spec).isPresent()) {
-      // The state machine ends it when the dataset is ready.
+    if (spec.action() instanceof Action.DatasetWait || spec.action() instanceof Action.Delay) {
+      // The state machine ends these.
       return End.NEVER;
     }
-    if (!(spec.action() instanceof Action.WaitFor wait) || wait.isProbe() || spec.isApproval()) {
+    if (!(spec.action() instanceof Action.Until until)) {
       return new End(Outcome.exited(0), 0);
     }
-    if (wait.delayMs() > 0) {
-      // The state machine ends a delay.
-      return End.NEVER;
-    }
     try {
-      String time = ((Action.WaitFor) Parameters.resolve(spec, run.inputs(task)).action()).time();
+      String time = run.resolver(task).text(until.time());
       OptionalLong dueMs = Times.parse(time, ZoneOffset.UTC);
       return dueMs.isPresent()
           ? new End(Outcome.exited(0), Math.max(0, dueMs.getAsLong() - nowMs))
           : new End(Outcome.failed(time + " is not a time"), 0);
-    } catch (Parameters.UnknownParameterException e) {
+    } catch (ExpressionException e) {
       return new End(Outcome.failed(e.explanation()), 0);
     }
   }

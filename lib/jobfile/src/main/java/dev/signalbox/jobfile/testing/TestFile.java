@@ -1,8 +1,9 @@
 package dev.signalbox.jobfile.testing;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.run.Outcome;
@@ -355,14 +356,13 @@ public final class TestFile {
     return ends;
   }
 
-  private Map<String, String> values(String task, YamlNode.Mapping values) {
-    Map<String, String> handedOn = new LinkedHashMap<>();
+  private Values values(String task, YamlNode.Mapping values) {
+    Values.Builder outputs = Values.NONE.edit();
     for (YamlNode.Entry entry : values.entries()) {
       if (Bounds.isVariable(entry.key().text())) {
         ValueType type =
             entry.value() instanceof YamlNode.Scalar ? ValueType.UNKNOWN : ValueType.JSON;
-        new TypedValue(first(YamlJson.flatten(entry.value())), type)
-            .putInto(handedOn, entry.key().text());
+        outputs.put(entry.key().text(), new TypedValue(first(YamlJson.flatten(entry.value())), type));
       } else {
         problems.add(
             entry.key().place(),
@@ -371,7 +371,7 @@ public final class TestFile {
                 .formatted(Problems.quote(task)));
       }
     }
-    return handedOn;
+    return outputs.build();
   }
 
   private static Outcome outcome(String word) {

@@ -165,6 +165,6 @@ class RunAssetsTest {
             Map.of(),
             name -> Optional.of(name).filter(n -> !n.equals("unset")),
             FeatureLevel.CURRENT);
-    assertThat(found.values()).containsOnlyKeys("vars.a", "vars.b");
+    assertThat(found.values().texts()).containsOnlyKeys("vars.a", "vars.b");
   }
 }

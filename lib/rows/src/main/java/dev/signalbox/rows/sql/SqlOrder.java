@@ -56,7 +56,7 @@ public record SqlOrder(
   /** Returns a copy with another data source. */
   public SqlOrder on(String datasource) {
     return new SqlOrder(
-        sql.withDatasource(datasource),
+        sql.withDatasource(datasource).sql(),
         params,
         defaultDatabasePath,
         valuesFile,

@@ -215,7 +215,7 @@ public final class SqlFlowService {
         tasks.size() == 1
             || (tasks.stream().allMatch(RunStage::isInChain)
                 && tasks.getLast().needs().size() == tasks.size() - 1);
-    if (!inOrder || !(tasks.getLast().action() instanceof Action.Sql)) {
+    if (!inOrder || !(tasks.getLast().action() instanceof Action.Database)) {
       throw invalid(
           run.id()
               + " is not a SQL program, so SQLFlow clients cannot fetch it; use `signalbox fetch`");

@@ -1,5 +1,9 @@
 package dev.signalbox.server.raft.leader;
 
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.registry.RegisteredJob;
+import dev.signalbox.core.registry.Schedule;
+import java.util.stream.Stream;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.queue.Labels;
 import dev.signalbox.core.queue.WorkerSlots;
@@ -114,6 +118,9 @@ public final class Leader {
       case Command.LoseWorker loss -> losing.remove(loss.worker());
       case Command.RegisterWorker worker -> fillCommands.registered(worker.worker());
       case Command.PlanTicks plan -> finding.remove(plan.job());
+      // Before the client gets its response, and so before any run that it asks for.
+      case Command.ChangeJobs change -> recordZones(change.changes().stream().flatMap(each -> state.jobs().get(each.job()).stream()).map(RegisteredJob::schedule));
+      case Command.RaiseLevel _ -> recordZones(state.plans().all().stream().map(Plan::schedule));
       case Command.SubmitRun submitted -> {
         if (decision instanceof Decision.Accepted accepted) {
           accepted.events().forEach(this::beginLease);
@@ -165,7 +172,7 @@ public final class Leader {
       }
       case Command.RegisterWorker registered -> configured = false;
       case Command.ConfigureQueue configure -> configured = false;
-      case Command.ConfigureEngines configure -> configured = false;
+      case Command.ConfigureEngines _, Command.SetTimeZone _ -> configured = false;
       case Command.PlanTicks plan -> finding.remove(plan.job());
       default -> {}
     }
@@ -279,6 +286,19 @@ public final class Leader {
       propose(new Command.ConfigureEngines(settings.engines()));
     }
     register(settings.worker());
+    recordZones(state.plans().all().stream().map(Plan::schedule));
+  }
+
+  /** The state has no time zone database, because those of two servers can differ. */
+  private void recordZones(Stream<Schedule> schedules) {
+    Set<String> seen = new HashSet<>();
+    schedules
+        .filter(each -> state.level().has(Feature.TYPED_VALUES) && seen.add(each.timezone()))
+        .forEach(
+            each ->
+                ScheduleTimes.zoneRules(each)
+                    .filter(zone -> !state.zones().of(each).equals(Optional.of(zone)))
+                    .ifPresent(zone -> propose(new Command.SetTimeZone(zone))));
   }
 
   private void register(Command.RegisterWorker worker) {

@@ -119,7 +119,7 @@ public sealed interface StateChange {
             add(Topic.CLUSTER, SHARED);
         case Event.AlertsChanged _ -> add(Topic.CLUSTER, CLUSTER_WIDE);
         case Event.OfRun _,
-            Event.TicksFound _,
+            Event.TicksFound _, Event.TimeZoneSet _,
             Event.ClockSet _,
             Event.LineageOutboxChanged _,
             Event.RequestsForgotten _,

@@ -1,5 +1,6 @@
 package dev.signalbox.server.security.audit;
 
+import dev.signalbox.core.job.ActionCodec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.core.auth.PolicyCheck;
@@ -10,7 +11,6 @@ import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.PythonTask;
 import dev.signalbox.core.job.SpecCodec;
 import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
@@ -53,7 +53,7 @@ final class CodeSummary {
     ByteWriter encoded = new ByteWriter(256);
     SpecCodec.write(job, encoded);
     Map<String, String> details = new TreeMap<>();
-    details.put("sha256", Hashes.sha256Hex(encoded.map(submission.params()).toByteArray()));
+    details.put("sha256", Hashes.sha256Hex(encoded.map(submission.values().encoded()).toByteArray()));
     details.put("job", Details.withoutCredentials(job.name()));
     details.put("tasks", Integer.toString(job.tasks().size()));
     for (TaskSpec task : job.tasks().stream().limit(TASKS_MAX).toList()) {
@@ -86,20 +86,17 @@ final class CodeSummary {
 
   private static String text(Action action) {
     return switch (action) {
-      case Action.Command command -> String.join("\0", command.argv()) + "\0";
       case Action.Script script -> script.text();
-      case Action.Sql sql -> sql.text();
-      case Action.Fake _, Action.SubJob _, Action.WaitFor _ -> "";
+      case Action.Database database -> database.sql().text();
+      default -> ActionCodec.command(action).map(argv -> String.join("\0", argv) + "\0").orElse("");
     };
   }
 
   private static String summary(TaskSpec task) {
     String action =
         switch (task.action()) {
-          case Action.Command command ->
-              PythonTask.of(task)
-                  .map(PythonTask::kind)
-                  .orElseGet(() -> "command " + program(command.argv().stream()));
+          case Action.Command command -> "command " + program(command.argv().stream());
+ case Action.Sync _ -> "command " + Action.Sync.PROGRAM;
           case Action.Script script ->
               "script "
                   + program(
@@ -109,12 +106,12 @@ final class CodeSummary {
                           .map(String::strip)
                           .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                           .map(line -> line.split("[\\s;]", 2)[0]));
-          case Action.Sql sql ->
+          case Action.Database database ->
               task.files().sqlFile().isEmpty()
-                  ? sql(sql.text(), sql.datasource())
+                  ? sql(database.sql().text(), database.sql().datasource())
                   : "sql file " + task.files().sqlFile();
-          case Action.SubJob job -> "job " + job.name();
-          case Action.Fake _, Action.WaitFor _ -> task.action().kind();
+          case Action.JobCall job -> "job " + job.name();
+          default -> task.action().kind();
         };
     String source = PolicyCheck.dataSource(Datasource.of(task));
     return action

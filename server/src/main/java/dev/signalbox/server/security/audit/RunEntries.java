@@ -52,13 +52,13 @@ public record RunEntries(AuditLog log) implements ExecutionObserver {
         && !chunk.getData().isEmpty()
         && !run.state().terminal()
         && run.taskSpec(0).input()
-        && run.taskSpec(0).action() instanceof Action.Sql sql) {
+        && run.taskSpec(0).action() instanceof Action.Database database) {
       log.add(
           entry("Run/ExecuteInput", caller, FullName.namespace(run.spec().name()))
               .setResource("run/" + run.id())
               .putDetails("offset", Long.toString(chunk.getOffset()))
               .putAllDetails(
-                  CodeSummary.ofSqlInput(chunk.getData().toByteArray(), sql.datasource())));
+                  CodeSummary.ofSqlInput(chunk.getData().toByteArray(), database.sql().datasource())));
     }
   }
 

@@ -1,16 +1,17 @@
 package dev.signalbox.server.service.common;
 
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.run.RunDetails;
+import dev.signalbox.core.expression.ValueNames;
 import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.hash.Hashing;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -73,20 +74,19 @@ public final class LaterRuns {
       Origin origin = submission.origin();
       List<TaskSpec> tasks = submission.spec().tasks();
       boolean single = origin.version() == 0 && tasks.size() == 1 && origin.hasWholeJob();
-      Map<String, String> params = new TreeMap<>(Parameters.withoutVariables(submission.params()));
+      Map<String, String> params = new TreeMap<>(ValueNames.withoutVariables(submission.values()).texts());
       params
           .keySet()
-          .removeIf(name -> Parameters.isOfTask(name) || Parameters.OF_SCHEDULE.contains(name));
+          .removeIf(name -> ValueNames.isOutput(name) || ValueNames.OF_SCHEDULE.contains(name));
       // Ad hoc commands are named after their program, so the name says little.
       String command =
-          single && tasks.getFirst().action() instanceof Action.Command(List<String> argv)
-              ? argv.toString()
+          single ? ActionCodec.command(tasks.getFirst().action()).map(List::toString).orElse("")
               : "";
       // Without a window, only the updates say which data a run is about.
       String updates =
           submission.params().containsKey("tick")
               ? ""
-              : origin.facts().getOrDefault(RunFacts.UPDATES, "");
+              : Optional.ofNullable(origin.details().updates()).map(RunDetails.Updates::json).orElse("");
       return new Work(
           run.id(),
           origin.retried(),
@@ -98,7 +98,7 @@ public final class LaterRuns {
           origin.version() > 0,
           origin.scope() == Origin.Scope.PART,
           submission.cause() == Cause.SESSION
-              || (single && tasks.getFirst().action() instanceof Action.Sql));
+              || (single && tasks.getFirst().action() instanceof Action.Database));
     }
 
     /** Whether it counts as the run for its scheduled time, as it does for {@code after}. */

@@ -7,14 +7,12 @@ import dev.signalbox.api.v1.JobStatus;
 import dev.signalbox.api.v1.Response;
 import dev.signalbox.api.v1.StatusChange;
 import dev.signalbox.api.v1.Task;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ApprovalForm;
 import dev.signalbox.core.job.Container;
 import dev.signalbox.core.job.Datasource;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.job.TaskGroups;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Attempt;
@@ -132,9 +130,9 @@ public final class RunMessages {
             .setStartedBy(run.submission().origin().startedBy())
             .setLate(Lateness.isReported(run))
             .setPartial(run.submission().origin().scope() == Origin.Scope.PART)
-            .setCommit(run.submission().origin().facts().getOrDefault("run.commit", ""))
+            .setCommit(run.submission().origin().details().commit())
             .setJobVersion(run.submission().origin().version())
-            .putAllParams(ValueType.visible(run.submission().effectiveParams()));
+            .putAllParams(run.submission().effectiveParams());
     Cause cause = run.submission().cause();
     if (cause == Cause.SCHEDULE || cause == Cause.BACKFILL || cause == Cause.DATASET) {
       Times.parse(run.submission().params().getOrDefault("tick", ""), ZoneOffset.UTC)
@@ -169,10 +167,10 @@ public final class RunMessages {
             .setOptionalFailure(isOptionalFailure(run, index))
             .setMessage(task.message().isEmpty() ? job(run, index) : task.message())
             .addAllNeeds(run.taskSpec(index).needs());
-    if (run.taskSpec(index).isApproval()) {
-      message.setApproval(approval(run, index));
+    if (run.taskSpec(index).action() instanceof Action.Approval approval) {
+      message.setApproval(approval(run, index, approval));
     }
-    message.putAllValues(ValueType.visible(run.values(index)));
+    message.putAllValues(run.values(index).texts());
     Reuse.successOf(run, index)
         .map(Reuse.Result::run)
         .ifPresent(from -> message.setReusedFrom(from.toString()));
@@ -186,13 +184,12 @@ public final class RunMessages {
     return run.task(task).state() == TaskState.FAILED && !run.failsRun(task);
   }
 
-  private static Approval.Builder approval(Run run, int task) {
-    TaskSpec spec = run.taskSpec(task);
-    ApprovalForm form = spec.get(TaskOption.APPROVAL);
+  private static Approval.Builder approval(Run run, int task, Action.Approval approval) {
+    ApprovalForm form = approval.form();
     String question =
         run.task(task).attempts().isEmpty()
-            ? ((Action.WaitFor) spec.action()).question()
-            : Approvals.question(run, task);
+            ? approval.question()
+            : Approvals.question(approval, run.resolver(task));
     Approval.Builder message =
         Approval.newBuilder()
             .setQuestion(question)
@@ -208,12 +205,12 @@ public final class RunMessages {
 
   /** Which other job a task runs, if it does. */
   private static String job(Run run, int index) {
-    if (!(run.taskSpec(index).action() instanceof Action.SubJob job)) {
+    if (!(run.taskSpec(index).action() instanceof Action.JobCall job)) {
       return "";
     }
-    return (run.taskSpec(index).get(TaskOption.DETACHED) ? "starts " : "runs ")
+    return (job instanceof Action.DetachedJob ? "starts " : "runs ")
         + job.name()
-        + (job.begun() ? " version " + job.version() : "");
+        + (job instanceof Action.NestedJob nested && nested.begun() ? " version " + nested.version() : "");
   }
 
   private static dev.signalbox.api.v1.Attempt attempt(Attempt attempt) {

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.dataset;
 
+import dev.signalbox.core.run.RunDetails;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.util.JsonFormat;
 import dev.signalbox.api.v1.DatasetServiceGrpc;
@@ -17,7 +18,7 @@ import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.DatasetUse;
 import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.TaskDatasets;
@@ -186,17 +187,16 @@ public record LineageService(RunFinder runs) {
 
   /** The stored array has the JSON form of the message's items. */
   private static RunDatasets.Builder startedBy(Run run) {
-    Map<String, String> facts = run.submission().origin().facts();
     RunDatasets.Builder response = RunDatasets.newBuilder();
-    String updates = facts.get(RunFacts.UPDATES);
+    RunDetails.Updates updates = RunMetadata.of(run).updates();
     if (updates != null) {
       try {
-        JsonFormat.parser().merge("{\"started_by\":" + updates + "}", response);
+        JsonFormat.parser().merge("{\"started_by\":" + updates.json() + "}", response);
       } catch (InvalidProtocolBufferException e) {
         throw new IllegalStateException(e);
       }
     }
-    return response.setOmitted(Long.parseLong(facts.getOrDefault(RunFacts.UPDATES_OMITTED, "0")));
+    return response.setOmitted(updates == null ? 0 : updates.omitted());
   }
 
   private static List<String> missing(Run run, DatasetMessages messages) {
@@ -212,7 +212,7 @@ public record LineageService(RunFinder runs) {
         expected.addAll(
             DatasetEdge.of(
                 TaskDatasets.job(run, task), "", DatasetUse.of(run.taskSpec(task)), true));
-        if (run.taskSpec(task).action() instanceof Action.SubJob nested) {
+        if (run.taskSpec(task).action() instanceof Action.JobCall nested) {
           lineage.ofJob(nested.name()).forEach(expected::add);
         }
       }

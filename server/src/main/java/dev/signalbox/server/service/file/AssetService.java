@@ -47,7 +47,7 @@ public record AssetService(BiFunction<Caller, String, Run> runs, BlobPermits per
                         .setContent(UnsafeByteOperations.unsafeWrap(bytes))));
     addLarge(caller, "", run.spec().assets(), answer);
     for (TaskSpec task : run.spec().tasks()) {
-      if (task.action() instanceof Action.SubJob job) {
+      if (task.action() instanceof Action.NestedJob job) {
         addLarge(caller, task.name() + "/", job.assets(), answer);
       }
     }

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.BackfillRequest;
@@ -12,7 +14,6 @@ import dev.signalbox.api.v1.ListBackfillsResponse;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
@@ -140,11 +141,11 @@ public record BackfillService(ReplicatedState replica, JobService jobs, LaterRun
     if (order.params().isEmpty()) {
       return;
     }
-    if (Parameters.OF_SCHEDULE.stream().anyMatch(order.params()::containsKey)) {
+    if (ValueNames.OF_SCHEDULE.stream().anyMatch(order.params()::containsKey)) {
       refuse("the backfill sets tick and the window of each run, so they cannot be parameters");
     }
     Submission run = Submission.of(job.spec()).withParams(order.paramsFor(any));
-    Parameters.problem(run.spec(), run.params()).ifPresent(BackfillService::refuse);
+    JobParameters.problem(run.spec(), run.params()).ifPresent(BackfillService::refuse);
     ApiErrors.rejectIfAny(SubmissionCheck.check(run));
     if (TaskSize.ofTexts(order.params().values()) > Bounds.VALUE_BYTES_MAX) {
       refuse("the parameters of a backfill can have at most 64 KiB together");

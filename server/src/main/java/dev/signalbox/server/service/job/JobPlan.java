@@ -1,5 +1,8 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.SecretReferences;
+import java.util.stream.Stream;
 import dev.signalbox.api.v1.ApplyJobsResponse;
 import dev.signalbox.api.v1.JobDocument;
 import dev.signalbox.core.access.SharedValue;
@@ -7,7 +10,6 @@ import dev.signalbox.core.access.SharedValues;
 import dev.signalbox.core.auth.AuthState;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Blob;
 import dev.signalbox.core.job.Bounds;
@@ -182,14 +184,13 @@ final class JobPlan {
     Set<String> lacking = new TreeSet<>();
     Set<String> variables = new TreeSet<>();
     for (String job : names) {
-      afterwards(job).stream()
-          .flatMap(spec -> Variables.expected(spec).stream())
+      Stream.concat(afterwards(job).stream().flatMap(spec -> Variables.expected(spec).stream()), eventVariables(job).stream())
           .map(name -> FullName.in(FullName.namespace(job), name))
           .filter(name -> values.variable(name).isEmpty())
           .forEach(variables::add);
       afterwards(job).stream()
           .flatMap(spec -> spec.tasks().stream())
-          .flatMap(task -> Parameters.secrets(task).stream())
+          .flatMap(task -> SecretReferences.names(task).stream())
           .map(name -> FullName.in(FullName.namespace(job), name))
           .filter(name -> values.get(SharedValue.Kind.SECRET, name).isEmpty())
           .forEach(lacking::add);
@@ -301,7 +302,7 @@ final class JobPlan {
   private void refuseWrongParams(JobSpec job) {
     int tasks = 0;
     for (TaskSpec task : job.tasks()) {
-      if (task.action() instanceof Action.SubJob call) {
+      if (task.action() instanceof Action.JobCall call) {
         Optional<JobSpec> other = afterwards(call.name());
         tasks += other.map(spec -> spec.tasks().size()).orElse(0);
         if (tasks > Bounds.TASKS_MAX) {
@@ -309,7 +310,7 @@ final class JobPlan {
           return;
         }
         other
-            .flatMap(spec -> Parameters.problem(spec, call))
+            .flatMap(spec -> JobParameters.problem(spec, call))
             .map(why -> task.name() + " of " + job.name() + " runs " + call.name() + ": " + why)
             .ifPresent(JobPlan::refuse);
       }
@@ -319,6 +320,11 @@ final class JobPlan {
   private Optional<JobSpec> afterwards(String job) {
     JobDefinition changed = wanted.get(job);
     return changed == null ? now.get(job).map(RegisteredJob::spec) : Optional.of(changed.spec());
+  }
+
+  private List<String> eventVariables(String job) {
+    JobDefinition changed = wanted.get(job);
+    return changed == null ? List.of() : changed.schedule().on().variables();
   }
 
   private static void refuse(String problem) {

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.signalbox.api.v1.ApplyJobsRequest;
@@ -14,7 +16,6 @@ import dev.signalbox.api.v1.Parameter;
 import dev.signalbox.api.v1.PauseJobRequest;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.level.Feature;
@@ -271,12 +272,12 @@ public record JobService(
             (name, value) ->
                 all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text"))
                     .setDefault(value));
-    Parameters.required(job)
+    JobParameters.required(job)
         .forEach(name -> all.computeIfAbsent(name, any -> Parameter.newBuilder().setType("text")));
     if (scheduled) {
       all.keySet()
           .removeIf(
-              name -> Parameters.OF_SCHEDULE.contains(name) && !job.params().containsKey(name));
+              name -> ValueNames.OF_SCHEDULE.contains(name) && !job.params().containsKey(name));
     }
     return all.entrySet().stream().map(e -> e.getValue().setName(e.getKey()).build()).toList();
   }

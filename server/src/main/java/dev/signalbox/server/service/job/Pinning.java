@@ -33,9 +33,9 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
   private boolean opensDatabaseFile(TaskSpec task) {
     return Datasource.seesWorkerFiles(task)
         && (Datasource.all(task).anyMatch(sources::isFile)
-            || (task.action() instanceof Action.Sql sql
-                && !sql.datasource().equals(Datasource.DEFAULT)
-                && Stream.of(sql.setup(), sql.text()).anyMatch(ATTACH.asPredicate())));
+            || (task.action() instanceof Action.Database database
+                && !database.sql().datasource().equals(Datasource.DEFAULT)
+                && Stream.of(database.sql().setup(), database.sql().text()).anyMatch(ATTACH.asPredicate())));
   }
 
   /** The worker's machine is the only one known to have the directory. */
@@ -51,8 +51,8 @@ public record Pinning(boolean networked, DefaultEngines engines, DataSources sou
           .anyMatch(mount -> isIn(mount.split(":", 2)[0], directory));
     }
     return switch (task.action()) {
-      case Action.WaitFor wait -> isIn(wait.file(), directory);
-      case Action.Sql _ when Datasource.usesDefault(task) -> false;
+      case Action.Probe probe -> isIn(probe.file(), directory);
+      case Action.Database _ when Datasource.usesDefault(task) -> false;
       default -> isIn(task.workdir(), directory);
     };
   }

@@ -62,6 +62,7 @@ public record Submitter(Caller caller, SubmissionRules rules, BlobPermits permit
                     "a parameter in the concurrency key cannot have a variable in its default")));
       }
     }
-    return rules.withChains(job, valuesFor(job.name()));
+    JobSpec storable = job.withTasks(job.tasks().stream().map(task -> task.storableAt(state.levels().latest())).toList());
+    return rules.withChains(storable, valuesFor(job.name()));
   }
 }

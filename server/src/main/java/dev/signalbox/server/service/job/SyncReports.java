@@ -62,7 +62,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
   public CompletionStage<Command> applied(Command report) {
     if (report instanceof Command.ReportEnded end
         && end.outcome().state() == AttemptState.SUCCEEDED
-        && end.outcome().values().containsKey(GitSync.COMMIT)) {
+        && end.outcome().values().has(GitSync.COMMIT)) {
       return CompletableFuture.supplyAsync(
           () ->
               new Command.ReportEnded(
@@ -82,7 +82,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
     if (run == null || task < 0 || !GitSync.isTask(run.taskSpec(task))) {
       return packed;
     }
-    String commit = packed.values().getOrDefault(GitSync.COMMIT, "");
+    String commit = packed.values().text(GitSync.COMMIT).orElse("");
     try {
       return apply(
           run, new GitSource(run.spec().name(), commit, key.run().value(), key.fence()), packed);
@@ -133,7 +133,7 @@ public record SyncReports(JobService jobs, Consumer<AuditEntry.Builder> audit, E
               .putDetails("commit", source.commit())
               .putDetails("run", run.id().toString()));
     }
-    Map<String, String> outputs = new TreeMap<>(packed.values());
+    Map<String, String> outputs = new TreeMap<>(packed.values().encoded());
     outputs.put("new", names(response, "CREATE"));
     outputs.put("changed", names(response, "UPDATE"));
     outputs.put("deleted", names(response, "DELETE"));

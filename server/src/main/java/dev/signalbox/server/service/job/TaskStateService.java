@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.job;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.api.v1.ClearTaskStateRequest;
 import dev.signalbox.api.v1.ListTaskStatesRequest;
 import dev.signalbox.api.v1.ListTaskStatesResponse;
@@ -8,7 +9,6 @@ import dev.signalbox.api.v1.TaskStateServiceGrpc;
 import dev.signalbox.api.v1.TaskStateValues;
 import dev.signalbox.core.auth.Role;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.TaskOption;
@@ -129,15 +129,15 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
   }
 
   private static TaskStates.Stored unset(StateKey key) {
-    return new TaskStates.Stored(key, Map.of(), "", 0);
+    return new TaskStates.Stored(key, Values.NONE, "", 0);
   }
 
   private TaskStateValues message(TaskStates.Stored stored) {
     StateKey key = stored.key();
     Map<String, String> values = new TreeMap<>(declared(key.job(), key.task()));
-    values.putAll(stored.values());
+    values.putAll(stored.values().texts());
     TaskStateValues.Builder message =
-        TaskStateValues.newBuilder().setTask(key.task()).putAllValues(ValueType.visible(values));
+        TaskStateValues.newBuilder().setTask(key.task()).putAllValues(values);
     if (!stored.values().isEmpty()) {
       message.setAuthor(stored.author()).setTime(RunMessages.time(stored.timeMs()));
     }
@@ -156,8 +156,8 @@ public record TaskStateService(ReplicatedState replica, Proposals proposals) {
         continue;
       }
       String rest = name.substring(task.name().length() + 1);
-      if (task.action() instanceof Action.SubJob nested) {
-        if (!task.get(TaskOption.DETACHED) && (!loop || rest.contains("."))) {
+      if (task.action() instanceof Action.JobCall nested) {
+        if (!task.startsRun() && (!loop || rest.contains("."))) {
           initial.putAll(
               declared(nested.name(), loop ? rest.substring(rest.indexOf('.') + 1) : rest));
         }

@@ -18,11 +18,11 @@ final class StatementTitles {
 
   static ListResultsResponse add(ListResultsResponse page, TaskSpec task) {
     if (!page.getComplete()
-        || !(task.action() instanceof Action.Sql sql)
+        || !(task.action() instanceof Action.Database database)
         || !task.files().sqlFile().isEmpty()) {
       return page;
     }
-    List<String> titles = of(sql.text());
+    List<String> titles = of(database.sql().text());
     ListResultsResponse.Builder titled = page.toBuilder();
     for (var result : titled.getResultsBuilderList()) {
       if (result.getStatement() >= 1 && result.getStatement() <= titles.size()) {

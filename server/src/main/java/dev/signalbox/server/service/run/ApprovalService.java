@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.api.v1.ApprovalAnswer;
 import dev.signalbox.api.v1.SignalboxGrpc;
 import dev.signalbox.core.auth.ApiToken;
@@ -8,7 +9,6 @@ import dev.signalbox.core.auth.SessionRules;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.FullName;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.run.Approvals;
 import dev.signalbox.core.run.Outcome;
@@ -79,13 +79,14 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
 
   /** Clients repeat an answer whose response was lost. */
   private static boolean isRecorded(Command.AnswerApproval answer, Run run, int task) {
-    TaskSpec spec = run.taskSpec(task);
+    if (!(run.taskSpec(task).action() instanceof Action.Approval approval)) {
+      return false;
+    }
     Outcome outcome =
         answer.approved()
-            ? Approvals.approved(spec, answer.inputs(), answer.by(), answer.reason())
+            ? Approvals.approved(approval.form(), answer.inputs(), answer.by(), answer.reason(), FeatureLevel.CURRENT)
             : Approvals.rejected(answer.by(), answer.reason());
-    return spec.isApproval()
-        && run.task(task)
+    return run.task(task)
             .last()
             .filter(last -> last.state() == outcome.state())
             .filter(last -> last.values().equals(outcome.values()))
@@ -96,10 +97,10 @@ public record ApprovalService(RunFinder runs, Proposals proposals) {
     // Nesting a job must not hand its approvals to the roles of another namespace.
     int parent = run.spec().indexOf(task.parent());
     String job =
-        parent >= 0 && run.taskSpec(parent).action() instanceof Action.SubJob nested
+        parent >= 0 && run.taskSpec(parent).action() instanceof Action.NestedJob nested
             ? nested.name()
             : run.spec().name();
-    List<String> by = task.get(TaskOption.APPROVAL).by();
+    List<String> by = task.action() instanceof Action.Approval approval ? approval.form().by() : List.of();
     if (by.isEmpty() || caller.equals(Caller.ANONYMOUS)) {
       Roles.require(caller, Role.RUNNER, job);
       return;

@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.value.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.JobServiceGrpc;
@@ -10,8 +12,6 @@ import dev.signalbox.api.v1.SendEventRequest;
 import dev.signalbox.api.v1.SendEventResponse;
 import dev.signalbox.api.v1.SendEventResponse.Started;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.expression.Condition;
-import dev.signalbox.core.expression.EarlyVariables;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.registry.OnEvent;
@@ -81,13 +81,6 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
   private boolean starts(
       Caller caller, RegisteredJob job, SendEventRequest event, SendEventResponse.Builder answer) {
     OnEvent on = job.schedule().on();
-    Map<String, String> fields =
-        new TreeMap<>(on.condition().isEmpty() ? Map.of() : job.spec().params());
-    fields.replaceAll(
-        (_, text) ->
-            EarlyVariables.replace(
-                text, FullName.namespace(job.name()), jobs.replica().values()::variable));
-    fields.putAll(event.getFieldsMap());
     if (!Roles.has(caller, Role.RUNNER, job.name())) {
       answer
           .addIgnoredBuilder()
@@ -96,7 +89,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
       return false;
     }
     try {
-      if (on.holdsFor(fields)) {
+      if (on.condition().isEmpty() || on.holdsFor(job.spec(), Values.of(event.getFieldsMap()), jobs.replica().values()::variable)) {
         return true;
       }
       answer
@@ -104,7 +97,7 @@ public record EventService(JobService jobs, SubmitService runs, int batchMax) {
           .setJob(job.name())
           .setReason(
               "its condition is false: " + Bounds.cut(on.condition(), Bounds.BRIEF_CHARS_MAX));
-    } catch (Condition.ConditionException e) {
+    } catch (ExpressionException e) {
       answer
           .addStartedBuilder()
           .setJob(job.name())

@@ -1,12 +1,14 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.expression.JobParameters;
+import dev.signalbox.core.expression.ValueNames;
+import dev.signalbox.core.value.Values;
 import static dev.signalbox.server.service.run.TaskSelections.rejected;
 
 import dev.signalbox.api.v1.RetryOptions;
 import dev.signalbox.api.v1.RetryPlan;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
@@ -27,7 +29,7 @@ import dev.signalbox.core.retry.PartialRetry;
 import dev.signalbox.core.retry.RetryPlanner.Plan;
 import dev.signalbox.core.retry.RetryPlanner.Selection;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.RunState;
 import dev.signalbox.core.run.Submission;
@@ -96,16 +98,16 @@ final class Retries {
    * @throws ServiceException SB-SPEC-400 with what is wrong
    */
   Submission submission(SubmissionRules rules) {
-    return TaskSelections.checkSize(CopyIds.inherit(before, withFacts(build(rules).submission())));
+    return TaskSelections.checkSize(CopyIds.inherit(before, withDetails(build(rules).submission())));
   }
 
-  private Submission withFacts(Submission plain) {
+  private Submission withDetails(Submission plain) {
     Submission retry =
         options.getLatest()
-            ? RunFacts.withCommit(plain, jobs)
-            : RunFacts.withCommitOf(before, plain);
+            ? RunMetadata.withCommit(plain, jobs)
+            : RunMetadata.withCommitOf(before, plain);
     return runs.replica().levels().latest().has(Feature.DATASETS)
-        ? RunFacts.repeating(before, retry)
+        ? RunMetadata.repeating(before, retry)
         : retry;
   }
 
@@ -154,7 +156,7 @@ final class Retries {
     }
     JobSpec job = options.getLatest() ? registered.orElseThrow().spec() : wholeJob();
     Map<String, String> params = params(job);
-    params.keySet().removeIf(Parameters::isOfTask);
+    params.keySet().removeIf(ValueNames::isOutput);
     Submission next = convert(job, job, params, rules);
     if (isWhole()) {
       JobSpec known =
@@ -168,7 +170,7 @@ final class Retries {
     var selection =
         new Selection(options.getTasksList(), options.getDownstream(), options.getDoneList());
     Plan plan =
-        selections.plan(withFacts(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
+        selections.plan(withDetails(next.withOrigin(origin(job, Scope.WHOLE))), chain(), selection);
     if (plan.tasks().isEmpty()
         && options.getDoneCount() == 0
         && before.state() == RunState.SUCCEEDED) {
@@ -243,7 +245,7 @@ final class Retries {
     return run.spec().tasks().stream()
         .flatMap(
             task ->
-                task.action() instanceof Action.SubJob nested && nested.begun()
+                task.action() instanceof Action.NestedJob nested && nested.begun()
                     ? Stream.of(nested)
                     : Stream.empty())
         .filter(
@@ -251,7 +253,7 @@ final class Retries {
                 jobs.get(nested.name())
                     .filter(job -> job.latest().number() == nested.version())
                     .isEmpty())
-        .map(Action.SubJob::name)
+        .map(Action.NestedJob::name)
         .distinct()
         .toList();
   }
@@ -283,7 +285,7 @@ final class Retries {
   /** Those that the run was given, without any that the job no longer declares. */
   private Map<String, String> params(JobSpec job) {
     Map<String, String> params =
-        new TreeMap<>(Parameters.withoutVariables(before.submission().params()));
+        new TreeMap<>(ValueNames.withoutVariables(before.submission().values()).encoded());
     if (options.getLatest()) {
       // The reused results were computed with the old defaults.
       before
@@ -296,7 +298,7 @@ final class Retries {
                       name, before.submission().effectiveParams().getOrDefault(name, value));
                 }
               });
-      params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
+      params.keySet().removeIf(name -> !JobParameters.isAccepted(job, name));
     }
     return params;
   }
@@ -306,7 +308,7 @@ final class Retries {
       JobSpec job, JobSpec declaring, Map<String, String> params, SubmissionRules rules) {
     Schedule schedule = registered.map(RegisteredJob::schedule).orElse(Schedule.NONE);
     params.putAll(RunWindows.ofNamedTick(request.getParamsMap(), schedule));
-    Parameters.problem(declaring, params)
+    JobParameters.problem(declaring, Values.of(params).texts())
         .ifPresent(
             problem -> {
               throw rejected("params", problem);
@@ -340,7 +342,7 @@ final class Retries {
     }
     JobSpec job = request.getUnfinished() ? unfinished() : chosen();
     Map<String, String> params = params(job);
-    params.putAll(PartialRetry.handedOn(before, job));
+    params.putAll(PartialRetry.outputsFor(before, job).encoded());
     boolean completes = request.getUnfinished() || PartialRetry.completes(before, job);
     Scope scope =
         completes && before.submission().origin().scope() != Scope.PART ? Scope.REST : Scope.PART;

@@ -1,12 +1,11 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.CompareRunsRequest;
 import dev.signalbox.api.v1.ListRequest;
 import dev.signalbox.api.v1.RunComparison;
 import dev.signalbox.api.v1.RunComparison.ValueChange;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.run.Origin;
 import dev.signalbox.core.run.Run;
@@ -59,19 +58,19 @@ record RunComparisons(RunFinder runs, Caller caller) {
 
   private RunComparison compare(Run base, Run run) {
     RunComparison.Builder comparison = RunComparison.newBuilder().setBase(RunMessages.brief(base));
-    Map<String, String> before = ValueType.visible(base.submission().effectiveParams());
-    Map<String, String> after = ValueType.visible(run.submission().effectiveParams());
+    Map<String, String> before = base.submission().effectiveParams();
+    Map<String, String> after = run.submission().effectiveParams();
     Set<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     for (String name : names) {
-      if (Parameters.isOfTask(name) || Objects.equals(before.get(name), after.get(name))) {
+      if (ValueNames.isOutput(name) || Objects.equals(before.get(name), after.get(name))) {
         continue;
       }
       ValueChange.Builder change = ValueChange.newBuilder();
       Optional.ofNullable(before.get(name)).ifPresent(change::setBefore);
       Optional.ofNullable(after.get(name)).ifPresent(change::setAfter);
-      if (Parameters.isVariable(name)) {
-        comparison.addVariables(change.setName(name.substring(Parameters.variable("").length())));
+      if (ValueNames.isVariable(name)) {
+        comparison.addVariables(change.setName(name.substring(ValueNames.variable("").length())));
       } else {
         comparison.addParams(change.setName(name));
       }

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.expression.ValueNames;
 import dev.signalbox.api.v1.GetRequest;
 import dev.signalbox.api.v1.ListTasksRequest;
 import dev.signalbox.api.v1.ListTasksResponse;
@@ -11,7 +12,6 @@ import dev.signalbox.api.v1.RunSummary;
 import dev.signalbox.api.v1.Task;
 import dev.signalbox.api.v1.TaskGraph;
 import dev.signalbox.core.auth.Role;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Assets;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
@@ -64,7 +64,7 @@ public record RunDetailService(RunFinder runs, RunService service) {
     RunSummary.Builder summary = RunSummary.newBuilder().setHasAssets(Assets.areIn(run.spec()));
     var head = service.withOutlook(RunMessages.brief(run), run).toBuilder();
     run.submission().params().keySet().stream()
-        .filter(Parameters::isOfTask)
+        .filter(ValueNames::isOutput)
         .forEach(head::removeParams);
     for (var task : run.tasks()) {
       String state = task.state().name();

@@ -1,5 +1,6 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.level.Feature;
 import dev.signalbox.core.level.FeatureLevel;
 import dev.signalbox.core.registry.Schedule;
@@ -22,11 +23,12 @@ import java.util.function.Supplier;
 record RunWindows(InstantSource clock, Supplier<FeatureLevel> level) {
   /** The window of the time in {@code tick}, or else of the latest scheduled time. */
   Submission addTo(Submission asked, Schedule schedule) {
-    if (schedule.isNone()) {
-      return asked;
-    }
+    return schedule.isNone() ? asked : RunMetadata.inZone(withWindow(asked, schedule), ScheduleTimes.zoneRules(schedule), level.get());
+  }
+
+  private Submission withWindow(Submission asked, Schedule schedule) {
     if (asked.params().containsKey("tick")) {
-      return asked.withParams(ofNamedTick(asked.params(), schedule));
+      return asked.withParams(ofNamedTick(asked.values().encoded(), schedule));
     }
     if (!level.get().has(Feature.MANUAL_RUN_WINDOWS)) {
       return asked;

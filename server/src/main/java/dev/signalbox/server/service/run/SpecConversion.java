@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.run;
 
+import dev.signalbox.core.job.ActionCodec;
+import dev.signalbox.core.expression.JobParameters;
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import dev.signalbox.api.v1.JobSpec;
@@ -8,7 +10,6 @@ import dev.signalbox.api.v1.RetryPolicy;
 import dev.signalbox.api.v1.RunRequest;
 import dev.signalbox.api.v1.TaskSpec;
 import dev.signalbox.api.v1.WaitFor;
-import dev.signalbox.core.expression.Parameters;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.Datasource;
@@ -101,7 +102,7 @@ final class SpecConversion {
 
   private Submission withWindow(Submission asked, Schedule schedule, RunWindows windows) {
     Submission submission = windows.addTo(asked, schedule);
-    Parameters.problem(submission.spec(), submission.params())
+    JobParameters.problem(submission.spec(), submission.params())
         .ifPresent(problem -> problem("params", problem));
     return checked(submission);
   }
@@ -236,7 +237,7 @@ final class SpecConversion {
 
   private Action action(TaskSpec task) {
     return switch (task.getActionCase()) {
-      case COMMAND -> new Action.Command(task.getCommand().getArgvList());
+      case COMMAND -> ActionCodec.ofCommand(task.getCommand().getArgvList());
       case SCRIPT -> new Action.Script(task.getScript().getText());
       case SQL ->
           // What goes into the log holds no password that anyone could read.
@@ -247,7 +248,7 @@ final class SpecConversion {
               task.getSql().getParallel(),
               task.getSql().getRetryStatement());
       case FAKE -> new Action.Fake(task.getFake().getScript());
-      case JOB -> new Action.SubJob(task.getJob().getName(), task.getJob().getParamsMap());
+      case JOB -> new Action.NestedJob(task.getJob().getName(), task.getJob().getParamsMap());
       case WAIT_FOR -> waitFor("tasks." + task.getName() + ".waitFor", task.getWaitFor());
       case ACTION_NOT_SET -> throw new IllegalStateException("checked before");
     };
@@ -255,11 +256,11 @@ final class SpecConversion {
 
   private Action waitFor(String path, WaitFor wait) {
     long everyMs = ms(path + ".every", wait.hasEvery(), wait.getEvery());
-    return new Action.WaitFor(
+    return new Action.Probe(
         wait.getFile(),
         wait.getUrl(),
         wait.getContains(),
-        wait.hasEvery() ? everyMs : Action.WaitFor.EVERY_MS_DEFAULT);
+        wait.hasEvery() ? everyMs : Action.Probe.EVERY_MS_DEFAULT);
   }
 
   private dev.signalbox.core.job.RetryPolicy retry(String path, RetryPolicy retry) {

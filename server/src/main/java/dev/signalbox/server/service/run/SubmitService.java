@@ -12,7 +12,7 @@ import dev.signalbox.core.registry.DatasetEdge;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.run.Cause;
 import dev.signalbox.core.run.Run;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.Decision;
@@ -104,14 +104,14 @@ public final class SubmitService {
         caller,
         request,
         run ->
-            RunFacts.mayBeRead(run.spec(), replica.levels().latest())
-                ? RunFacts.startedByEvent(run)
+            RunMetadata.mayBeRead(run.spec(), replica.levels().latest())
+                ? RunMetadata.startedByEvent(run)
                 : run);
   }
 
   /** The same for a webhook. The editor who has applied its job had the roles for its runs. */
   public CompletionStage<RunManyResponse> runForWebhook(RunManyRequest request) {
-    return runAll(Caller.SYSTEM, request, RunFacts::startedByWebhook);
+    return runAll(Caller.SYSTEM, request, RunMetadata::startedByWebhook);
   }
 
   private CompletionStage<RunManyResponse> runAll(

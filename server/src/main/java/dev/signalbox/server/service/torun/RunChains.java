@@ -5,7 +5,6 @@ import dev.signalbox.core.access.SourceLogin;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.JobSpec;
-import dev.signalbox.core.job.TaskOption;
 import dev.signalbox.core.job.TaskSpec;
 import dev.signalbox.core.job.RunStage;
 import dev.signalbox.core.validation.DefaultEngines;
@@ -47,14 +46,15 @@ public record RunChains(DataSources sources, DefaultEngines engines, SharedValue
   }
 
   private static boolean mayHaveRun(TaskSpec task) {
-    return task.action() instanceof Action.Sql sql
+    return task.action() instanceof Action.Database database
         && !task.input()
         && !RunStage.isInChain(task)
-        && MAY_HAVE_RUN.matcher(sql.text()).find();
+        && MAY_HAVE_RUN.matcher(database.sql().text()).find();
   }
 
   private List<TaskSpec> expand(TaskSpec task, JobSpec job, List<Problem> problems) {
-    Action.Sql sql = (Action.Sql) task.action();
+    Action.Database database = (Action.Database) task.action();
+    Action.Sql sql = database.sql();
     String source = SourceLogin.expected(task, job, values).url();
     Dialect dialect = dialect(sources, source).orElse(Dialect.GENERIC);
     try {
@@ -62,7 +62,7 @@ public record RunChains(DataSources sources, DefaultEngines engines, SharedValue
       if (program.isEmpty()) {
         return List.of(task);
       }
-      if (!task.get(TaskOption.COPY).isNone()) {
+      if (!database.target().isNone()) {
         problems.add(
             new Problem(
                 "tasks." + task.name() + ".into",

@@ -1,11 +1,12 @@
 package dev.signalbox.server.service.webhook;
 
+import dev.signalbox.core.value.Values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.DeliverWebhookRequest;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.registry.Webhook;
 import dev.signalbox.core.text.JsonArray;
@@ -15,7 +16,6 @@ import java.net.URLDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +36,8 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
    * What one run is made of.
    *
    * @param id the same for each repetition
-   * @param fields with their hidden types
    */
-  record Item(String id, Map<String, String> fields) {}
+  record Item(String id, Values fields) {}
 
   /** Empty for a message that only tests or sets up the connection. */
   List<Item> items(int countMax) {
@@ -84,12 +83,12 @@ record Payload(Webhook webhook, DeliverWebhookRequest request) {
   }
 
   private Item item(String json, String position) {
-    Map<String, String> fields = new TreeMap<>();
+    Values.Builder fields = Values.NONE.edit();
     webhook
         .params()
         .forEach(
-            (name, source) -> value(json, source).ifPresent(value -> value.putInto(fields, name)));
-    return new Item(id(json, position), fields);
+            (name, source) -> value(json, source).ifPresent(value -> fields.put(name, value)));
+    return new Item(id(json, position), fields.build());
   }
 
   private String id(String json, String position) {

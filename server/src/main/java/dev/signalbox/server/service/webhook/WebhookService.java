@@ -1,5 +1,7 @@
 package dev.signalbox.server.service.webhook;
 
+import dev.signalbox.core.expression.ExpressionException;
+import dev.signalbox.core.expression.JobParameters;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.signalbox.api.v1.DeliverWebhookRequest;
@@ -13,15 +15,11 @@ import dev.signalbox.core.auth.Rate;
 import dev.signalbox.core.auth.TokenBucket;
 import dev.signalbox.core.codec.Hashes;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.Condition;
-import dev.signalbox.core.expression.EarlyVariables;
-import dev.signalbox.core.expression.Parameters;
-import dev.signalbox.core.expression.ValueType;
 import dev.signalbox.core.job.FullName;
 import dev.signalbox.core.job.JobSpec;
 import dev.signalbox.core.registry.RegisteredJob;
 import dev.signalbox.core.registry.Webhook;
-import dev.signalbox.core.run.RunFacts;
+import dev.signalbox.core.run.RunMetadata;
 import dev.signalbox.core.run.RunId;
 import dev.signalbox.core.run.Submission;
 import dev.signalbox.core.state.RequestLookup;
@@ -256,7 +254,7 @@ public final class WebhookService {
    */
   private boolean addEarlier(
       RegisteredJob job, String requestId, SendEventResponse.Builder response) {
-    Submission same = RunFacts.startedByWebhook(Submission.of(job.spec()).withRequestId(requestId));
+    Submission same = RunMetadata.startedByWebhook(Submission.of(job.spec()).withRequestId(requestId));
     Optional<RunId> earlier = replica.read(state -> RequestLookup.run(state, same));
     earlier.ifPresent(
         run ->
@@ -269,23 +267,17 @@ public final class WebhookService {
   }
 
   private boolean holds(RegisteredJob job, Payload.Item item) {
-    Map<String, String> fields = new TreeMap<>(job.spec().params());
-    fields.replaceAll(
-        (_, text) ->
-            EarlyVariables.replace(
-                text, FullName.namespace(job.name()), replica.values()::variable));
-    fields.putAll(item.fields());
     try {
-      return job.schedule().on().holdsFor(fields);
-    } catch (Condition.ConditionException e) {
+      return job.schedule().on().holdsFor(job.spec(), item.fields(), replica.values()::variable);
+    } catch (ExpressionException e) {
       throw Payload.invalid("the job's condition cannot be evaluated: " + e.getMessage());
     }
   }
 
   private static Map<String, String> params(JobSpec job, Webhook webhook, Payload.Item item) {
-    Map<String, String> params = new TreeMap<>(ValueType.visible(item.fields()));
-    params.keySet().removeIf(name -> !Parameters.isAccepted(job, name));
-    for (String name : Parameters.required(job)) {
+    Map<String, String> params = new TreeMap<>(item.fields().texts());
+    params.keySet().removeIf(name -> !JobParameters.isAccepted(job, name));
+    for (String name : JobParameters.required(job)) {
       if (webhook.params().containsKey(name) && !params.containsKey(name)) {
         throw Payload.invalid(
             "the delivery has no value at %s; give the parameter \"%s\" a default, or skip such deliveries with \"if\""

@@ -32,9 +32,10 @@ public record SqlContainers(long memoryBytesMax, long outputBytesMax) {
   /** Any other order stays as it is. */
   public AttemptOrder asCommand(AttemptOrder order) throws CannotRunException {
     TaskSpec task = order.task();
-    if (!(task.action() instanceof Action.Sql sql)) {
+    if (!(task.action() instanceof Action.Database database)) {
       return order;
     }
+    Action.Sql sql = database.sql();
     // Nobody has checked a run that a schedule began on its queue's default engine.
     Optional<String> problem = Engines.problem(task);
     if (problem.isPresent()) {

@@ -1,6 +1,6 @@
 package dev.signalbox.worker.engine.probe;
 
-import dev.signalbox.core.expression.TypedValue;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.job.PathPattern;
 import dev.signalbox.core.text.JsonArray;
@@ -14,8 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -59,11 +57,7 @@ record PatternLook(Path pattern, String user) implements Look {
         first
             .end()
             .map(
-                end -> {
-                  Map<String, String> values = new TreeMap<>(end.values());
-                  TypedValue.ofJson(all).putInto(values, "paths");
-                  return end.with(values);
-                }));
+                end -> end.with(end.values().with("paths", TypedValue.ofJson(all)))));
   }
 
   private List<String> matches() throws IOException {

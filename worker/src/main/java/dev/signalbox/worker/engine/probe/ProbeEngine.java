@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.probe;
 
+import dev.signalbox.core.job.Action;
 import dev.signalbox.core.auth.NamespacePolicy;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.Outcome;
 import dev.signalbox.core.text.Quoting;
@@ -64,10 +64,10 @@ public final class ProbeEngine implements Engine {
 
   @Override
   public void start(AttemptOrder order) {
-    if (!(order.task().action() instanceof WaitFor wait)) {
+    if (!(order.task().action() instanceof Action.Wait wait)) {
       throw new IllegalArgumentException("no wait: " + order.task().action().kind());
     }
-    if (!reserve(order.key(), wait)) {
+    if (wait instanceof Action.Probe target && !reserve(order.key(), target)) {
       Outcome outcome =
           Outcome.failed(
               ErrorCode.TASK_WAIT_INVALID,
@@ -81,10 +81,11 @@ public final class ProbeEngine implements Engine {
       Probe probe = new Probe(order.key(), lookFor(wait, order.policy()), log, listener);
       if (probes.putIfAbsent(order.key(), probe) == null) {
         probe.begin();
-        // The state machine ends a delay or an approval.
-        if (wait.isProbe() || !wait.time().isEmpty()) {
-          long everyMs = wait.isProbe() ? wait.everyMs() : WaitFor.EVERY_MS_MIN;
-          looks.execute(() -> round(probe, everyMs));
+        // The state machine ends all other waits.
+        if (wait instanceof Action.Probe target) {
+          looks.execute(() -> round(probe, target.everyMs()));
+        } else if (wait instanceof Action.Until) {
+          looks.execute(() -> round(probe, Action.Probe.EVERY_MS_MIN));
         }
       }
     } catch (IOException e) {
@@ -94,7 +95,7 @@ public final class ProbeEngine implements Engine {
     }
   }
 
-  private boolean reserve(AttemptKey key, WaitFor wait) {
+  private boolean reserve(AttemptKey key, Action.Probe wait) {
     int size = wait.file().length() + wait.url().length() + wait.contains().length();
     if (charsOfProbes.putIfAbsent(key, size) == null && chars.addAndGet(size) > CHARS_MAX) {
       unreserve(key);
@@ -132,9 +133,9 @@ public final class ProbeEngine implements Engine {
         : Look.Seen.there(time + " has passed", Map.of());
   }
 
-  private Look lookFor(WaitFor wait, NamespacePolicy policy) {
-    if (!wait.isProbe()) {
-      return () -> checkTime(wait.time());
+  private Look lookFor(Action.Wait action, NamespacePolicy policy) {
+    if (!(action instanceof Action.Probe wait)) {
+      return () -> checkTime(action.subject());
     }
     try {
       if (!wait.url().isEmpty()) {
@@ -152,7 +153,7 @@ public final class ProbeEngine implements Engine {
           : FileLook.as(user, file);
     } catch (IllegalArgumentException e) {
       // Its own words would have the whole URL, with what is secret in it.
-      return () -> Look.Seen.never(wait.what() + " is neither a path nor a URL");
+      return () -> Look.Seen.never(wait.subject() + " is neither a path nor a URL");
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.signalbox.worker.engine.probe;
 
-import dev.signalbox.core.job.Action.WaitFor;
+import dev.signalbox.core.job.Action;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,11 +25,11 @@ final class UrlLook implements Look {
   /**
    * @throws IllegalArgumentException if it has no URL
    */
-  UrlLook(HttpClient http, WaitFor wait) {
+  UrlLook(HttpClient http, Action.Probe wait) {
     this.http = http;
     this.request = HttpRequest.newBuilder(URI.create(wait.url())).build();
     this.contains = wait.contains();
-    this.shown = wait.what();
+    this.shown = wait.subject();
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.signalbox.worker.engine.process;
 import dev.signalbox.core.error.ErrorCode;
 import dev.signalbox.core.job.Action;
 import dev.signalbox.core.job.ResourceLimits;
-import dev.signalbox.core.registry.GitSync;
 import dev.signalbox.worker.engine.AttemptListener;
 import dev.signalbox.worker.engine.AttemptOrder;
 import dev.signalbox.worker.supervisor.protocol.Message;
@@ -40,7 +39,7 @@ public final class ProcessEngine extends SupervisedEngine {
       throws IOException {
     ResourceLimits limits = order.task().limits();
     return switch (order.task().action()) {
-      case Action.Command command when GitSync.isTask(order.task()) -> sync(order, command);
+      case Action.Sync sync -> sync(order, sync);
       case Action.Command command -> Launch.once(command.argv(), limits);
       case Action.Script script -> {
         byte[] text = script.text().getBytes(StandardCharsets.UTF_8);
@@ -48,18 +47,18 @@ public final class ProcessEngine extends SupervisedEngine {
         yield Launch.once(
             script.text().startsWith("#!") ? List.of(file) : List.of("/bin/sh", file), limits);
       }
-      case Action.Sql _, Action.Fake _, Action.SubJob _, Action.WaitFor _ ->
+      default ->
           throw new IllegalArgumentException("no process: " + order.task().action().kind());
     };
   }
 
-  private Launch sync(AttemptOrder order, Action.Command command) throws IOException {
+  private Launch sync(AttemptOrder order, Action.Sync sync) throws IOException {
     if (syncProgram.isEmpty()) {
       throw new IOException(ErrorCode.SYNC_INVALID.message("a sync needs runs-on: server"));
     }
     List<String> argv = new ArrayList<>(syncProgram);
     argv.addAll(List.of("pack", "--allow-local=" + order.policy().isUnrestricted()));
-    argv.addAll(command.argv().subList(1, command.argv().size()));
+    argv.addAll(sync.arguments());
     Map<String, String> env =
         Map.of("JAVA_HOME", System.getProperty("java.home"), "SIGNALBOX_REBUILD", "off");
     return new Launch(Message.Mode.BYTES, argv, env, new byte[0], order.task().limits(), false);

@@ -1,8 +1,8 @@
 package dev.signalbox.worker.engine.process;
 
+import dev.signalbox.core.value.Values;
 import dev.signalbox.core.error.ErrorCode;
-import dev.signalbox.core.expression.TypedValue;
-import dev.signalbox.core.expression.ValueType;
+import dev.signalbox.core.value.TypedValue;
 import dev.signalbox.core.job.Bounds;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -115,7 +115,7 @@ public record ValuesReader(
       if (json && !JsonArray.isJson(text)) {
         return refused("\"" + Bounds.cut(masked, 60) + "\" is not NAME:=JSON");
       }
-      TypedValue value = json ? TypedValue.ofJson(text) : new TypedValue(text, ValueType.UNKNOWN);
+      TypedValue value = json ? TypedValue.ofJson(text) : TypedValue.untyped(text);
       if (value.text().indexOf('\0') >= 0) {
         return refused("a string contains a NUL character");
       }
@@ -129,9 +129,9 @@ public record ValuesReader(
       if (Announcements.isOutput(name)) {
         Announcements.put(values, name, value.isNullOrEmpty() ? "" : value.text(), secrets);
       } else if (json || values.containsKey(name)) {
-        value.putInto(values, name);
+        values = new TreeMap<>(Values.of(values).with(name, value).encoded());
       } else {
-        // A SQL task writes the hidden type as a line of its own, which may come first.
+        // A SQL task writes the type as a line of its own, which may come first.
         values.put(name, text);
       }
     }

@@ -110,9 +110,10 @@ public final class SqlEngine extends SupervisedEngine {
   @Override
   protected Launch launch(AttemptOrder order, AttemptPlace made, String workdir)
       throws IOException {
-    if (!(order.task().action() instanceof Action.Sql sql)) {
+    if (!(order.task().action() instanceof Action.Database database)) {
       throw new IllegalArgumentException("not a SQL task: " + order.task().action().kind());
     }
+    Action.Sql sql = database.sql();
     Map<String, String> connection = settings(order);
     ResourceLimits limits = order.task().limits();
     RetryPolicy retry = sql.retryStatement() ? order.task().retry() : RetryPolicy.NONE;

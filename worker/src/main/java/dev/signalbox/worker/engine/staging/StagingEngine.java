@@ -302,7 +302,7 @@ public final class StagingEngine implements Engine {
       // Container engines collect by themselves, while they still have the container.
       if (workspace.isInContainer()
           || !Collected.appliesTo(outcome)
-          || (ofUser == null && !workspace.hasArtifacts(outcome.values()))) {
+          || (ofUser == null && !workspace.hasArtifacts(outcome.values().texts()))) {
         listener.ended(key, outcome, outputBytes, endedMs);
       } else {
         Thread.ofVirtual().start(() -> beginCollecting(outcome, outputBytes, endedMs));
@@ -322,7 +322,7 @@ public final class StagingEngine implements Engine {
         UserStaging user = ofUser;
         endCollecting(
             user == null
-                ? workspace.collect(outcome.values()).addTo(outcome)
+                ? workspace.collect(outcome.values().texts()).addTo(outcome)
                 : user.collect(outcome, secrets.getOrDefault(key, List.of())),
             endedMs);
       } catch (RuntimeException | StackOverflowError e) {

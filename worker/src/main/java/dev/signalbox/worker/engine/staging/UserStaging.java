@@ -24,7 +24,7 @@ record UserStaging(Workspace workspace, UserDirectory directory) {
     Outcome outcome = ValuesReader.orFailure(ended, withValues(ended, secrets));
     try {
       List<String> trees = workspace.artifactRoots();
-      Set<String> files = workspace.undeclaredFiles(outcome.values());
+      Set<String> files = workspace.undeclaredFiles(outcome.values().texts());
       if (!Collected.appliesTo(outcome) || (trees.isEmpty() && files.isEmpty())) {
         return outcome;
       }
@@ -39,7 +39,7 @@ record UserStaging(Workspace workspace, UserDirectory directory) {
       }
       return Collected.failed(FileProblem.describe("read the artifacts", e)).addTo(outcome);
     }
-    return workspace.collect(outcome.values()).addTo(outcome);
+    return workspace.collect(outcome.values().texts()).addTo(outcome);
   }
 
   private Outcome withValues(Outcome outcome, List<String> secrets) {

@@ -409,8 +409,8 @@ final class DockerEngineTest extends ProgramContract {
     assertThat(run(new Action.Script("echo b=hidden-word >>$SIGNALBOX_VALUES")).toString())
         .contains("contains the value of a secret")
         .doesNotContain("hidden-word");
-    assertThat(recorder.awaitEnd(key(3)).values()).isEqualTo(Map.of("a", "é"));
-    assertThat(recorder.awaitEnd(key(4)).values()).isEqualTo(Map.of("a", "1"));
+    assertThat(recorder.awaitEnd(key(3)).values().encoded()).isEqualTo(Map.of("a", "é"));
+    assertThat(recorder.awaitEnd(key(4)).values().encoded()).isEqualTo(Map.of("a", "1"));
     assertThat(recorder.awaitEnd(key(2)).message())
         .startsWith("SB-TASK-411")
         .contains("16384 bytes");

@@ -100,7 +100,7 @@ final class PodmanEngineTest extends ProgramContract {
   void aScriptFileRunsAndPassesOnValues() {
     Outcome outcome = run(1, new Action.Script("#!/bin/sh\necho a=1 > $SIGNALBOX_VALUES"));
     assertThat(outcome.message()).isEmpty();
-    assertThat(outcome.values()).isEqualTo(Map.of("a", "1"));
+    assertThat(outcome.values().encoded()).isEqualTo(Map.of("a", "1"));
   }
 
   /** Podman ends the output before it records the exit. Under load, the gap is noticeable. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.signalbox.core.job.Action;
-import dev.signalbox.core.job.Action.WaitFor;
 import dev.signalbox.rows.output.StreamKind;
 import dev.signalbox.core.run.AttemptKey;
 import dev.signalbox.core.run.AttemptState;
@@ -49,13 +48,13 @@ final class ProbeEngineTest extends EngineContract {
     return recorder.told(key).starts == 0;
   }
 
-  private WaitFor file(String name) {
-    return new WaitFor(directory.resolve(name).toString(), "", "", OFTEN_MS);
+  private Action.Probe file(String name) {
+    return new Action.Probe(directory.resolve(name).toString(), "", "", OFTEN_MS);
   }
 
   @Test
   void waitsBeyondTheMemoryLimitFailUntilOthersAreForgotten() {
-    WaitFor large = file("x".repeat(9 << 20));
+    Action.Probe large = file("x".repeat(9 << 20));
     current().start(order(key(1), large));
     current().start(order(key(2), large));
     assertThat(recorder.awaitEnd(key(2)).message()).contains("exceed 16 MiB in total");
@@ -101,9 +100,9 @@ final class ProbeEngineTest extends EngineContract {
 
   @Test
   void whatCanNeverBeSeenFailsAtOnce() {
-    current().start(order(KEY, new WaitFor("data.csv", "", "", OFTEN_MS)));
+    current().start(order(KEY, new Action.Probe("data.csv", "", "", OFTEN_MS)));
     assertThat(recorder.awaitEnd(KEY).message()).startsWith("SB-TASK-415").contains("absolute");
-    current().start(order(key(2), new WaitFor("", "https://h/a b?key=secret", "", OFTEN_MS)));
+    current().start(order(key(2), new Action.Probe("", "https://h/a b?key=secret", "", OFTEN_MS)));
     assertThat(recorder.awaitEnd(key(2)).message())
         .contains("https://h/a b is")
         .doesNotContain("secret");
@@ -120,7 +119,7 @@ final class ProbeEngineTest extends EngineContract {
     HttpServer server = serve(answers);
     try {
       String url = "http://localhost:" + server.getAddress().getPort() + "/moved";
-      current().start(order(KEY, new WaitFor("", url + "?key=secret", "done", OFTEN_MS)));
+      current().start(order(KEY, new Action.Probe("", url + "?key=secret", "done", OFTEN_MS)));
       assertThat(recorder.awaitEnd(KEY)).isEqualTo(Outcome.exited(0).with(Map.of("status", "200")));
       assertThat(log(KEY))
           .containsExactly(
@@ -137,16 +136,16 @@ final class ProbeEngineTest extends EngineContract {
     HttpServer server = serve(List.of(new Answer(200, "x".repeat(2_000_000) + "done")));
     try {
       String url = "http://localhost:" + server.getAddress().getPort() + "/";
-      current().start(order(KEY, new WaitFor("", url, "done", OFTEN_MS)));
+      current().start(order(KEY, new Action.Probe("", url, "done", OFTEN_MS)));
       recorder.awaitBytes(KEY, 1);
       assertThat(log(KEY)).singleElement().asString().contains("without the expected text");
-      current().start(order(key(2), new WaitFor("", url, "", OFTEN_MS)));
+      current().start(order(key(2), new Action.Probe("", url, "", OFTEN_MS)));
       assertThat(recorder.awaitEnd(key(2)).state()).isEqualTo(AttemptState.SUCCEEDED);
     } finally {
       server.stop(0);
     }
     String gone = "http://localhost:" + server.getAddress().getPort() + "/?key=secret";
-    current().start(order(key(3), new WaitFor("", gone, "", OFTEN_MS)));
+    current().start(order(key(3), new Action.Probe("", gone, "", OFTEN_MS)));
     recorder.awaitBytes(key(3), 1);
     assertThat(log(key(3)))
         .singleElement()
@@ -184,7 +183,7 @@ final class ProbeEngineTest extends EngineContract {
   void thousandsWaitAndOneThatIsThereIsSeen() throws IOException {
     int threads = Thread.activeCount();
     for (int i = 2; i < 5_000; i++) {
-      current().start(order(key(i), new WaitFor(directory + "/never", "", "", 60_000)));
+      current().start(order(key(i), new Action.Probe(directory + "/never", "", "", 60_000)));
     }
     Files.writeString(directory.resolve("there"), "");
     current().start(order(KEY, file("there")));

@@ -107,7 +107,7 @@ final class ProcessEngineTest extends ProgramContract {
   @Test
   void whatIsHandedOnHasALimitInBytes() {
     String longest = "{ printf a=é; head -c 16380 /dev/zero | tr '\\0' x; } >\"$SIGNALBOX_VALUES\"";
-    assertThat(run(longest).values().get("a")).hasSize(16_381);
+    assertThat(run(longest).values().texts().get("a")).hasSize(16_381);
     current().start(order(key(2), new Action.Script(longest.replace("16380", "16381"))));
     assertThat(recorder.awaitEnd(key(2)).message()).startsWith("SB-TASK-411: ");
   }

@@ -1,4 +1,4 @@
-package dev.signalbox.core.expression;
+package dev.signalbox.core.value;
 
 import dev.signalbox.core.text.JsonArray;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ public final class Items {
   }
 
   public static List<String> of(String value, ValueType type) throws InvalidListException {
-    if (type == ValueType.TEXT) {
+    if (type.isText() && type != ValueType.PARAMETER_TEXT) {
       return value.isEmpty() ? List.of() : List.of(value);
     }
     if (type == ValueType.LIST) {

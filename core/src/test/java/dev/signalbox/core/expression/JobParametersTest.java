@@ -1,5 +1,7 @@
 package dev.signalbox.core.expression;
 
+import dev.signalbox.core.value.Values;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.signalbox.core.job.Action;
@@ -10,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class ParametersTest {
+class JobParametersTest {
   @Test
   void whatAScheduleGivesIsKnownToAJobThatHasOtherParameters() {
     JobSpec job =
@@ -22,23 +24,23 @@ class ParametersTest {
             List.of(TaskSpec.of("load", new Action.Script("./load.sh"))));
     // So that it can be given by hand, and a run that a schedule began can be done again.
     assertThat(
-            Parameters.problem(
+            JobParameters.problem(
                 job,
                 Map.of(
                     "tick", "2026-01-31T03:00:00Z",
                     "window_start", "2026-01-30T03:00:00Z",
                     "window_end", "2026-01-31T03:00:00Z")))
         .isEmpty();
-    assertThat(Parameters.problem(job, Map.of("tock", "x")))
+    assertThat(JobParameters.problem(job, Map.of("tock", "x")))
         .hasValueSatisfying(problem -> assertThat(problem).contains("no parameter \"tock\""));
   }
 
   @Test
   void aMissingOutputIsStoredInTheWordsOfItsLevel() {
-    Exception missing = new Exception(Parameters.missing("tasks.load.rows"));
-    assertThat(Parameters.stored(missing, FeatureLevel.L3))
+    ExpressionException missing = catchThrowableOfType(ExpressionException.class, () -> Resolver.plain(Scope.of(Values.NONE)).text("${tasks.load.rows}"));
+    assertThat(missing.storedAt(FeatureLevel.L3))
         .startsWith("task \"load\" has no output \"rows\"; set it with: echo rows=");
-    assertThat(Parameters.stored(missing, FeatureLevel.L2))
+    assertThat(missing.storedAt(FeatureLevel.L2))
         .startsWith("task \"load\" has handed on no \"rows\"; it does with: echo rows=");
   }
 }

@@ -1,15 +1,12 @@
-package dev.signalbox.core.expression;
+package dev.signalbox.core.value;
 
 import dev.signalbox.core.text.JsonArray;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-
 /** A parameter, output or item. A string is its plain text, and any other value is its JSON. */
 public record TypedValue(String text, ValueType type) {
-  public static Optional<TypedValue> find(Map<String, String> values, String name) {
-    return Optional.ofNullable(values.get(name))
-        .map(text -> new TypedValue(text, ValueType.of(values, name)));
+  public static TypedValue untyped(String text) {
+    return new TypedValue(text, ValueType.UNKNOWN);
   }
 
   /** The text must be valid JSON. */
@@ -17,27 +14,24 @@ public record TypedValue(String text, ValueType type) {
     String text = json.strip();
     return text.startsWith("\"")
         ? new TypedValue(JsonArray.items("[" + text + "]").orElseThrow().getFirst(), ValueType.TEXT)
-        : new TypedValue(text, Operand.isNumber(text) ? ValueType.NUMBER : ValueType.JSON);
+        : new TypedValue(text, Numbers.isNumber(text) ? ValueType.NUMBER : ValueType.JSON);
   }
 
   /** The same value, typed if it has no type and is a JSON array or object. */
   public TypedValue structured() {
-    return type == ValueType.UNKNOWN && JsonArray.fields(text).isPresent() ? ofJson(text) : this;
+    return type == ValueType.UNKNOWN && isStructure() ? ofJson(text) : this;
   }
 
-  /** Sets the value, and its hidden type. */
-  public void putInto(Map<String, String> values, String name) {
-    values.put(name, text);
-    values.remove(ValueType.key(name));
-    if (type != ValueType.UNKNOWN) {
-      values.put(ValueType.key(name), type.name());
-    }
+  /** Whether the text is a JSON array or object. */
+  public boolean isStructure() {
+    return JsonArray.fields(text).isPresent();
   }
 
   /** A value without a type is a string unless it is a JSON number, boolean, array or object. */
   public String json() {
     return switch (type) {
-      case TEXT -> JsonArray.quoted(text);
+      case TEXT, TIME_OF_DAY, DURATION, RUN_TIME -> JsonArray.quoted(text);
+      case PARAMETER_TEXT -> isStructure() ? text.strip() : JsonArray.quoted(text);
       case LIST -> JsonArray.of(List.of(text.split(",", -1)));
       case UNKNOWN, NUMBER, BOOLEAN, JSON ->
           JsonArray.isJson(text) && !text.strip().startsWith("\"")
@@ -46,16 +40,24 @@ public record TypedValue(String text, ValueType type) {
     };
   }
 
+  /** Like {@link #json}, but a number or boolean is never a string: 007 is 7, and empty is null. */
+  public String exactJson() {
+    if (type != ValueType.NUMBER && type != ValueType.BOOLEAN) {
+      return json();
+    }
+    return text.isEmpty() ? "null" : new TypedValue(text.replaceFirst("^(-?)0+(?=[0-9])", "$1"), type).json();
+  }
+
   public boolean isNullOrEmpty() {
     return text.isEmpty() || isNull();
   }
 
-  boolean isNull() {
+  public boolean isNull() {
     return type == ValueType.JSON && text.equals("null");
   }
 
   /** A field of an object, or the item of a list at an index from 0. */
-  Optional<TypedValue> field(String name) {
+  public Optional<TypedValue> field(String name) {
     return JsonArray.fields(json()).map(fields -> fields.get(name)).map(TypedValue::ofJson);
   }
 }

@@ -1,0 +1,47 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.level.FeatureLevel;
+/** A reference or condition is invalid, or has no value. Its texts are for users. */
+public final class ExpressionException extends Exception {
+  private static final long serialVersionUID = 1;
+
+  private final String explanation;
+
+  ExpressionException(String message) {
+    this(message, message);
+  }
+
+  ExpressionException(String message, String explanation) {
+    super(message);
+    this.explanation = explanation;
+  }
+
+  @Override
+  public String getMessage() {
+    return String.valueOf(super.getMessage());
+  }
+
+  /** May say more than the message, which runs store and which therefore cannot change. */
+  public String explanation() {
+    return explanation;
+  }
+
+  /** The message as a run stores it at this level. */
+  public String storedAt(FeatureLevel level) {
+    return level.wording(
+        getMessage(),
+        getMessage().replaceFirst("^(task \\S+) has no output (\\S+) set it", "$1 has handed on no $2 it does"));
+  }
+
+  /** Carries it out of a function that cannot throw it. */
+  static final class Unchecked extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    final ExpressionException checked;
+
+    Unchecked(ExpressionException cause) {
+      super(cause);
+      checked = cause;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.job.Action;
+import dev.signalbox.core.job.JobSpec;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import dev.signalbox.core.text.Nearest;
+import java.util.Optional;
+import dev.signalbox.core.job.Parameter;
+import java.util.function.Predicate;
+import dev.signalbox.core.text.Quoting;
+import dev.signalbox.core.job.RunLimits;
+import java.util.Set;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.TreeMap;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.Values;
+/** Which parameters a job needs and accepts, and the types that it gives them. */
+public final class JobParameters {
+  private JobParameters() {}
+
+  /** The parameters that must be given because the job has no default for them, in its order. */
+  public static Set<String> required(JobSpec spec) {
+    Set<String> names = new LinkedHashSet<>();
+    for (TaskSpec task : spec.tasks()) {
+      // A nested job has its own parameters.
+      if (task.parent().isEmpty()) {
+        names.addAll(References.required(task));
+      }
+    }
+    names.addAll(References.inText(spec.limits().key()));
+    names.removeIf(name -> ValueNames.isOutput(name) || ValueNames.isVariable(name));
+    spec.parameters().forEach(parameter -> names.add(parameter.name()));
+    names.removeAll(spec.params().keySet());
+    return names;
+  }
+
+  /** The required parameters that a scheduled run would lack. */
+  public static Set<String> missingInSchedule(JobSpec spec) {
+    Set<String> names = required(spec);
+    names.removeAll(ValueNames.OF_SCHEDULE);
+    return names;
+  }
+
+  /** Whether a run of the job may be given this parameter. */
+  public static boolean isAccepted(JobSpec spec, String name) {
+    return acceptsAny(spec)
+        || ValueNames.OF_SCHEDULE.contains(name)
+        || spec.params().containsKey(name)
+        || required(spec).contains(name);
+  }
+
+  /** A job that declares no parameters may read any by name in its SQL. */
+  private static boolean acceptsAny(JobSpec spec) {
+    return spec.params().isEmpty() && spec.parameters().isEmpty();
+  }
+
+  /** The first parameter that is missing, unknown or invalid, as a message. */
+  public static Optional<String> problem(JobSpec spec, Map<String, String> given) {
+    return problem(spec, given.keySet(), given);
+  }
+
+  /** The same for a task's call of the job. Values with references are not checked. */
+  public static Optional<String> problem(JobSpec spec, Action.JobCall call) {
+    Map<String, String> known = new TreeMap<>(call.params());
+    known.values().removeIf(value -> value.contains("${"));
+    return problem(spec, call.params().keySet(), known);
+  }
+
+  private static Optional<String> problem(
+      JobSpec spec, Set<String> given, Map<String, String> values) {
+    Set<String> required = required(spec);
+    for (String name : required) {
+      if (!given.contains(name)) {
+        return Optional.of(
+            "the job needs the parameter \""
+                + name
+                + "\"; give it with -p "
+                + name
+                + "=VALUE, or a default for it in the job's params");
+      }
+    }
+    for (Parameter parameter : spec.parameters()) {
+      String value = values.get(parameter.name());
+      if (value == null || EarlyVariables.isDefault(spec, parameter.name(), value)) {
+        continue;
+      }
+      Optional<String> form = parameter.problem(value);
+      if (form.isPresent()) {
+        return form.map(
+            right ->
+                "the parameter \""
+                    + parameter.name()
+                    + "\" is "
+                    + Quoting.quote(value)
+                    + "; it must be "
+                    + right);
+      }
+    }
+    if (acceptsAny(spec)) {
+      return Optional.empty();
+    }
+    Set<String> known = new LinkedHashSet<>(spec.params().keySet());
+    known.addAll(required);
+    for (String name : given) {
+      if (!known.contains(name) && !ValueNames.OF_SCHEDULE.contains(name) && !ValueNames.isOutput(name)) {
+        String hint = Nearest.sentence(name, known);
+        return Optional.of(
+            "the job has no parameter "
+                + Quoting.quote(name)
+                + (hint.isEmpty() ? "; it has " + String.join(", ", known) : hint));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The values with the types of the selected declarations. */
+  public static Values typed(Values values, List<Parameter> declared, Predicate<Parameter.Type> selected) {
+    Values all = values;
+    for (Parameter parameter : declared) {
+      Optional<String> text = values.text(parameter.name()).filter(_ -> selected.test(parameter.type()));
+      if (text.isPresent()) {
+        all = all.with(parameter.name(), new TypedValue(text.get(), parameter.type().valueType()));
+      }
+    }
+    return all;
+  }
+
+  /** The concurrency key of a run that has these parameters. */
+  public static String concurrencyKey(RunLimits limits, Map<String, String> params) {
+    try {
+      return limits.key().isEmpty() ? "" : Resolver.plain(Scope.of(Values.of(params))).text(limits.key());
+    } catch (ExpressionException e) {
+      // Unreachable for a run that was accepted, because the key's parameters are required.
+      return limits.key();
+    }
+  }
+}

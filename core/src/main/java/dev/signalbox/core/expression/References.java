@@ -1,0 +1,96 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.job.Action;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+/** Finds what a task refers to, without evaluating anything. Results are {@link ValueNames}. */
+public final class References {
+  private static final Pattern IN_SQL =
+      Pattern.compile(
+          "(?i:getvariable\\s*\\(\\s*'|'signalbox\\.|@['\"`]|name\\s*=\\s*')((?:run|self|tasks|params)\\.[\\w.-]+)['\"`]");
+
+  private References() {}
+
+  /** The parameters, variables and outputs in the task's texts, loop and conditions. */
+  public static Set<String> of(TaskSpec task) {
+    return names(task, true);
+  }
+
+  /** The same without the references that have a default. */
+  public static Set<String> required(TaskSpec task) {
+    return names(task, false);
+  }
+
+  private static Set<String> names(TaskSpec task, boolean withDefaults) {
+    Set<String> names = new LinkedHashSet<>();
+    if (task.get(TaskOption.EXPRESSIONS)) {
+      expressions(task).stream()
+          .filter(each -> withDefaults || each.fallback() == null)
+          .map(each -> each.name(task.get(TaskOption.READS)))
+          .filter(name -> Expression.plain(name).isPresent())
+          .forEach(name -> names.add(ValueNames.key(name)));
+      return names;
+    }
+    task.texts().forEach(text -> names.addAll(inText(text)));
+    if (!task.fanOut().over().isEmpty()) {
+      names.add(ValueNames.key(task.fanOut().over()));
+    }
+    Condition.references(task.when().condition(), false).stream()
+        .map(Expression::path)
+        .sorted()
+        .forEach(name -> names.add(ValueNames.key(name)));
+    return names;
+  }
+
+  /** The plain references in a text, in order and with repeats. */
+  public static List<String> inText(String text) {
+    return braces(text).flatMap(each -> Expression.plain(each).stream()).map(each -> ValueNames.key(each.path())).toList();
+  }
+
+  /** What stands between the braces of everything in a text that has the form of a reference. */
+  public static Stream<String> braces(String text) {
+    return text.contains("${") ? Expression.BRACES.matcher(text).results().map(found -> found.group(1)) : Stream.empty();
+  }
+
+  /** All in the task's texts, loop and conditions, as if it had {@link TaskOption#EXPRESSIONS}. */
+  public static List<Expression> expressions(TaskSpec task) {
+    List<Expression> all = new ArrayList<>(in(task.texts(), task));
+    if (!task.fanOut().over().isEmpty()) {
+      Expression.parse(task.fanOut().over()).ifPresent(all::add);
+    }
+    all.addAll(Condition.references(task.when().condition(), true));
+    all.addAll(Condition.references(task.get(TaskOption.REPEAT).until(), true));
+    return all;
+  }
+
+  /** Those in the written items of a loop that the run expands. */
+  public static List<Expression> inItems(TaskSpec task) {
+    return in(task.fanOut().items(), task);
+  }
+
+  /** The variables that a SQL program seems to read, except namespace variables and state. */
+  public static List<Expression> inSql(TaskSpec task) {
+    return task.action() instanceof Action.Database database
+        ? Stream.of(database.sql().setup(), database.sql().text())
+            .flatMap(text -> IN_SQL.matcher(text).results())
+            .flatMap(found -> Expression.parse(found.group(1)).stream())
+            .toList()
+        : List.of();
+  }
+
+  /** Whether the task's {@code if} reads its state. */
+  public static boolean conditionReadsState(TaskSpec task) {
+    return !task.get(TaskOption.STATE).isEmpty()
+        && Condition.references(task.when().condition(), true).stream().anyMatch(each -> each.root().equals("state"));
+  }
+
+  private static List<Expression> in(List<String> texts, TaskSpec task) {
+    return texts.stream().flatMap(References::braces).flatMap(each -> Expression.parse(each, task).stream()).toList();
+  }
+}

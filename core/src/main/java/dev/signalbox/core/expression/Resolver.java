@@ -1,0 +1,238 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.job.Action;
+import java.util.function.Function;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.signalbox.core.text.Quoting;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.collect.TreeMaps;
+import dev.signalbox.core.value.TypedValue;
+import java.util.function.UnaryOperator;
+import dev.signalbox.core.value.Values;
+/**
+ * Evaluates references, wherever they stand: in the texts of a task, in a condition, or in a loop.
+ * With {@code day} declared as a date and set to 2026-01-31:
+ *
+ * <pre>{@code
+ * text("in/${params.day | add 1d}.csv")   // "in/2026-02-01.csv"
+ * holds("params.day < '2026-03-01'")      // true
+ * }</pre>
+ *
+ * <p>A text is replaced in one pass, so a value that contains a reference stays as it is.
+ */
+public final class Resolver {
+  /** Twice what Linux accepts for the arguments and the environment of a process. */
+  private static final int INSERTED_CHARS_MAX = 4 * 1024 * 1024;
+
+  private final Scope scope;
+  private final Function<String, Optional<Expression>> grammar;
+  private final boolean expressions;
+
+  /** The tasks whose outputs may have fields. */
+  private final List<String> sources;
+
+  private Resolver(Scope scope, Function<String, Optional<Expression>> grammar, boolean expressions, List<String> sources) {
+    this.scope = scope;
+    this.grammar = grammar;
+    this.expressions = expressions;
+    this.sources = sources;
+  }
+
+  /** For the texts and conditions of a task. */
+  public static Resolver of(TaskSpec task, Scope scope) {
+    return task.get(TaskOption.EXPRESSIONS)
+        ? new Resolver(
+            scope,
+            text -> Expression.parse(text, task).or(() -> Expression.plain(text)),
+            true,
+            task.get(TaskOption.READS))
+        : plain(scope);
+  }
+
+  /** For references without fields, defaults or filters. Any others are literal text. */
+  public static Resolver plain(Scope scope) {
+    return new Resolver(scope, Expression::plain, false, List.of());
+  }
+
+  /** For references to variables. Any others are literal text. */
+  static Resolver ofVariables(Values values) {
+    return new Resolver(
+        Scope.of(values),
+        text -> Expression.plain(text).filter(each -> ValueNames.isVariable(each.path())),
+        false,
+        List.of());
+  }
+
+  public Values values() {
+    return scope.values();
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  boolean hasExpressions() {
+    return expressions;
+  }
+
+  /** The value of what stands between the braces of a reference; empty if it is not one. */
+  public Optional<TypedValue> value(String reference) throws ExpressionException {
+    Optional<Expression> expression = grammar.apply(reference);
+    return expression.isEmpty() ? Optional.empty() : Optional.of(evaluate(expression.get()));
+  }
+
+  /** The text with each reference replaced. */
+  public String text(String text) throws ExpressionException {
+    return new Pass(null).in(text);
+  }
+
+  /** The values with each reference replaced. */
+  public Map<String, String> texts(Map<String, String> texts) throws ExpressionException {
+    return new Pass(null).in(change -> TreeMaps.mapValues(texts, change));
+  }
+
+  /** The action with each reference replaced. */
+  public Action action(Action action) throws ExpressionException {
+    return new Pass(null).in(action::map);
+  }
+
+  /** The task with each reference replaced, except those to secrets. */
+  public TaskSpec task(TaskSpec task) throws ExpressionException {
+    return new Pass(null).in(task::mapTexts);
+  }
+
+  /** The environment of the task's process, with these secrets by name. */
+  public Map<String, String> environment(TaskSpec task, Map<String, String> secrets) throws ExpressionException {
+    return new Pass(secrets).in(change -> TreeMaps.mapValues(task.env(), change));
+  }
+
+  public boolean holds(String condition) throws ExpressionException {
+    return Condition.parse(condition, expressions).holds(this);
+  }
+
+  /** Like {@link #holds}, but a comparison or a test of a missing parameter is false. */
+  public boolean holdsIfPresent(String condition) throws ExpressionException {
+    return Condition.parse(condition, expressions).holdsIfPresent(this);
+  }
+
+  public TypedValue evaluate(Expression expression) throws ExpressionException {
+    String name = expression.name(sources);
+    String key = ValueNames.key(name);
+    String path = expression.path();
+    Optional<TypedValue> found = scope.find(key);
+    String fallback = expression.fallback();
+    if (found.isEmpty() && fallback == null) {
+      throw missing(key);
+    }
+    for (String field : Stream.of(path.substring(name.length()).split("\\.", -1)).skip(1).toList()) {
+      found = found.flatMap(value -> value.field(field)).filter(value -> !value.isNull());
+    }
+    if (found.isEmpty() && fallback == null) {
+      throw new ExpressionException(
+          "%s is missing or null in %s; give it a default, as in ${%1$s:-none}"
+              .formatted(path, Quoting.quote(scope.values().text(key).orElse(""))));
+    }
+    TypedValue value =
+        fallback == null
+            ? found.get()
+            : found.filter(each -> !each.isNullOrEmpty()).orElse(TypedValue.untyped(fallback));
+    for (Filter filter : expression.filters()) {
+      value = filter.apply(value, scope);
+    }
+    if (expressions && value.text().indexOf('\0') >= 0) {
+      throw new ExpressionException(path + " contains a NUL character");
+    }
+    return value;
+  }
+
+  private ExpressionException missing(String name) {
+    String advice = "; give it a default, as in ${" + name + ":-0}";
+    String message = howToSet(name);
+    String explanation = message;
+    if (ValueNames.isOutput(name)) {
+      String state = scope.values().text(ValueNames.outputsOf(ValueNames.taskOf(name)) + "state").orElse("succeeded");
+      if (!state.equals("succeeded")) {
+        explanation = name + " has no value, because the state of its task is " + state + advice;
+      }
+    } else if (name.contains(".") && !ValueNames.isVariable(name)) {
+      explanation = name + " has no value" + advice;
+    }
+    return new ExpressionException(expressions ? explanation : message, explanation);
+  }
+
+  private static String howToSet(String name) {
+    if (ValueNames.isVariable(name)) {
+      return "variable \"%s\" has no value; set it with: signalbox variable set %1$s VALUE"
+          .formatted(ValueNames.nameOfVariable(name));
+    }
+    if (!ValueNames.isOutput(name)) {
+      return "parameter \"%s\" has no value; give it in params, or with -p %1$s=…".formatted(name);
+    }
+    return ("task \"%s\" has no output \"%s\"; set it with: echo %2$s=… >>\"$SIGNALBOX_VALUES\","
+            + " or in SQL with: SELECT … AS \"values.%2$s\"")
+        .formatted(ValueNames.taskOf(name), name.substring(name.lastIndexOf('.') + 1));
+  }
+
+  /** Replaces references in several texts. A short text can insert a long value many times. */
+  private final class Pass {
+    /** Null if references to secrets stay. */
+    private final @Nullable Map<String, String> secrets;
+
+    private long inserted;
+
+    Pass(@Nullable Map<String, String> secrets) {
+      this.secrets = secrets;
+    }
+
+    <T> T in(Function<UnaryOperator<String>, T> map) throws ExpressionException {
+      try {
+        return map.apply(
+            text -> {
+              try {
+                return in(text);
+              } catch (ExpressionException e) {
+                throw new ExpressionException.Unchecked(e);
+              }
+            });
+      } catch (ExpressionException.Unchecked e) {
+        throw e.checked;
+      }
+    }
+
+    String in(String text) throws ExpressionException {
+      if (!text.contains("${")) {
+        return text;
+      }
+      Matcher braces = Expression.BRACES.matcher(text);
+      StringBuilder resolved = new StringBuilder();
+      while (braces.find()) {
+        String value = replacement(braces);
+        inserted += value.length();
+        if (inserted > INSERTED_CHARS_MAX) {
+          throw new ExpressionException(
+              "with the value of " + ValueNames.key(braces.group(1)) + " the task is larger than 4 MiB; pass long values as files");
+        }
+        braces.appendReplacement(resolved, Matcher.quoteReplacement(value));
+      }
+      return braces.appendTail(resolved).toString();
+    }
+
+    private String replacement(Matcher braces) throws ExpressionException {
+      Optional<String> secret = SecretReferences.nameIn(braces.group());
+      if (secrets == null || secret.isEmpty()) {
+        return value(braces.group(1)).map(TypedValue::text).orElse(braces.group());
+      }
+      String value = secrets.get(secret.get());
+      if (value == null) {
+        throw new ExpressionException("secret \"" + secret.get() + "\" has no value");
+      }
+      return value;
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.signalbox.core.job.Parameter;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
+/**
+ * The values that the references of one task or event can read.
+ *
+ * @param values by their {@link ValueNames}
+ * @param declared the parameters that have a type
+ * @param zone of the run's schedule; null if it has none, or its offset never changes
+ * @param level whose rules apply
+ */
+public record Scope(Values values, List<Parameter> declared, @Nullable TimeZoneRules zone, FeatureLevel level) {
+  private static final List<String> RUN_TIMES = List.of("run.time", "tick", "window_start", "window_end");
+
+  /** Values without declarations or a time zone, at the current level. */
+  public static Scope of(Values values) {
+    return new Scope(values, List.of(), null, FeatureLevel.CURRENT);
+  }
+
+  boolean isTyped() {
+    return level.has(Feature.TYPED_VALUES);
+  }
+
+  Optional<TypedValue> find(String name) {
+    return values.find(name).map(value -> new TypedValue(value.text(), typeOf(name, value.type())));
+  }
+
+  private ValueType typeOf(String name, ValueType stored) {
+    if (!isTyped()) {
+      // Approvals have always stored this type, but nothing read it.
+      return stored == ValueType.BOOLEAN ? ValueType.UNKNOWN : stored;
+    }
+    if (zone != null && RUN_TIMES.contains(name)) {
+      return ValueType.RUN_TIME;
+    }
+    return declaration(name).map(Parameter.Type::valueType).orElse(stored);
+  }
+
+  Optional<Parameter.Type> declaration(String name) {
+    return declared.stream().filter(each -> each.name().equals(name)).map(Parameter::type).findFirst();
+  }
+}

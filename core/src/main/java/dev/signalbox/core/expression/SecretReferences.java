@@ -1,0 +1,70 @@
+package dev.signalbox.core.expression;
+
+import dev.signalbox.core.job.Action;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskSpec;
+import java.util.TreeMap;
+import java.util.TreeSet;
+/** References to secrets, which may stand only in a task's environment. */
+public final class SecretReferences {
+  private static final String NAME = "([A-Za-z0-9_][A-Za-z0-9_.-]*)";
+  private static final Pattern SECRET = Pattern.compile("\\$\\{secrets\\." + NAME + "}");
+
+  /** The whole value of a variable that holds the path of a file with a secret. */
+  private static final Pattern FILE = Pattern.compile("\\$\\{secret-files\\." + NAME + "}");
+
+  private SecretReferences() {}
+
+  /** The reference to a secret's value. */
+  public static String to(String name) {
+    return "${secrets." + name + "}";
+  }
+
+  /** The reference to a file with a secret. */
+  public static String toFile(String name) {
+    return "${secret-files." + name + "}";
+  }
+
+  /** The secrets that the task's environment names, without the namespace. */
+  public static Set<String> names(TaskSpec task) {
+    Set<String> names = new TreeSet<>(files(task).values());
+    task.env().values().forEach(value -> namesIn(value).forEach(names::add));
+    return names;
+  }
+
+  /** The secrets that the task gets as files, by environment variable. */
+  public static Map<String, String> files(TaskSpec task) {
+    Map<String, String> names = new TreeMap<>();
+    task.env()
+        .forEach(
+            (variable, value) -> {
+              Matcher file = FILE.matcher(value);
+              if (file.matches()) {
+                names.put(variable, file.group(1));
+              }
+            });
+    return names;
+  }
+
+  /** Whether the task names a secret where other users of the machine could read it. */
+  public static boolean areExposed(TaskSpec task) {
+    // The targets of copies are not on a command line.
+    boolean copies = task.action() instanceof Action.Copy || task.action() instanceof Action.Loop;
+    return namesIn(task.workdir()).findAny().isPresent()
+        || (!copies && task.action().texts().stream().flatMap(SecretReferences::namesIn).findAny().isPresent());
+  }
+
+  /** The secret's name, if the text is exactly one reference to its value. */
+  static Optional<String> nameIn(String reference) {
+    return Optional.of(SECRET.matcher(reference)).filter(Matcher::matches).map(found -> found.group(1));
+  }
+
+  private static Stream<String> namesIn(String text) {
+    return text.contains("${secrets.") ? SECRET.matcher(text).results().map(found -> found.group(1)) : Stream.empty();
+  }
+}

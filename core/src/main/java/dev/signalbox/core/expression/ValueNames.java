@@ -1,0 +1,57 @@
+package dev.signalbox.core.expression;
+
+import java.util.List;
+import dev.signalbox.core.value.Values;
+/**
+ * The names under which a run has its values: {@code day} for a parameter, {@code vars.NAME} for a
+ * variable, and {@code tasks.TASK.NAME} for a task's output.
+ */
+public final class ValueNames {
+  /** The parameters of a scheduled run. A manual run of any job may also be given them. */
+  public static final List<String> OF_SCHEDULE = List.of("tick", "window_start", "window_end", "window_date");
+
+  static final String WORD = "[A-Za-z_][A-Za-z0-9_]*";
+
+  private static final String PARAMS = "params.";
+  private static final String VARS = "vars.";
+  private static final String TASKS = "tasks.";
+
+  private ValueNames() {}
+
+  /** The name that a reference looks up: {@code params.day} is {@code day}. */
+  public static String key(String reference) {
+    return reference.startsWith(PARAMS) ? reference.substring(PARAMS.length()) : reference;
+  }
+
+  public static boolean isVariable(String name) {
+    return name.startsWith(VARS);
+  }
+
+  public static String variable(String name) {
+    return VARS + name;
+  }
+
+  /** The inverse of {@link #variable}. */
+  public static String nameOfVariable(String name) {
+    return name.substring(VARS.length());
+  }
+
+  /** What a run was given, without the variables that it has read. */
+  public static Values withoutVariables(Values params) {
+    return params.filter(name -> !isVariable(name));
+  }
+
+  public static boolean isOutput(String name) {
+    return name.startsWith(TASKS);
+  }
+
+  /** What the names of a task's outputs start with. */
+  public static String outputsOf(String task) {
+    return TASKS + task + ".";
+  }
+
+  /** The task of an output. Its name may have dots. */
+  public static String taskOf(String output) {
+    return output.substring(TASKS.length(), output.lastIndexOf('.'));
+  }
+}

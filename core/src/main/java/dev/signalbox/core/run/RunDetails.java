@@ -1,0 +1,136 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Bounds;
+import java.util.function.Consumer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import dev.signalbox.core.value.TimeZoneRules;
+import java.util.TreeMap;
+/**
+ * What a run records about its start, where that does not follow from its {@link Cause} and its
+ * parameters. A null field is derived from those: see {@link RunMetadata}.
+ *
+ * @param trigger of the run that it repeats, or whose task started it
+ * @param latest whether no later scheduled time had passed
+ * @param time {@code run.time} of the run that it repeats, or whose task started it
+ * @param commit of its job's version; empty if that is not from git
+ * @param startsDownstream for a backfill, whether its dataset updates start other jobs
+ * @param appends by task, the run that first tried an append which may have committed
+ */
+public record RunDetails(
+    @Nullable RunKind kind,
+    @Nullable RunKind trigger,
+    @Nullable Boolean latest,
+    @Nullable String time,
+    String commit,
+    @Nullable Updates updates,
+    boolean startsDownstream,
+    Map<String, String> appends,
+    @Nullable TimeZoneRules zone) {
+  public static final RunDetails NONE = new Builder().build();
+
+  private static final String APPEND = "copy:";
+
+  /**
+   * The dataset updates that started a run.
+   *
+   * @param json an array of the latest ones, oldest first
+   * @param omitted how many earlier ones did not fit into it
+   * @param causes the jobs whose dataset triggers have led to the run, with its own
+   */
+  public record Updates(String json, long omitted, List<String> causes) {}
+
+  public RunDetails {
+    appends = Bounds.copy(appends);
+  }
+
+  /** A copy with some fields changed. */
+  RunDetails with(Consumer<Builder> change) {
+    Builder copy = new Builder();
+    copy.kind = kind;
+    copy.trigger = trigger;
+    copy.latest = latest;
+    copy.time = time;
+    copy.commit = commit;
+    copy.updates = updates;
+    copy.startsDownstream = startsDownstream;
+    copy.appends = appends;
+    copy.zone = zone;
+    change.accept(copy);
+    return copy.build();
+  }
+
+  /** The stored form of all fields but the zone. */
+  Map<String, String> encode() {
+    Map<String, String> map = new TreeMap<>();
+    Optional.ofNullable(kind).ifPresent(own -> map.put("run.kind", own.word()));
+    Optional.ofNullable(trigger).ifPresent(own -> map.put("run.trigger", own.word()));
+    Optional.ofNullable(latest).ifPresent(own -> map.put("run.latest", own.toString()));
+    Optional.ofNullable(time).ifPresent(own -> map.put("run.time", own));
+    if (!commit.isEmpty()) {
+      map.put("run.commit", commit);
+    }
+    if (updates != null) {
+      map.put("run.updates", updates.json());
+      map.put("run.updates_omitted", Long.toString(updates.omitted()));
+      map.put("dataset.causes", String.join(" ", updates.causes()));
+    }
+    if (startsDownstream) {
+      map.put("dataset.triggers", "true");
+    }
+    appends.forEach((task, run) -> map.put(APPEND + task, run));
+    return map;
+  }
+
+  static RunDetails decode(Map<String, String> map, @Nullable TimeZoneRules zone) {
+    if (map.isEmpty() && zone == null) {
+      return NONE;
+    }
+    Map<String, String> appends = new TreeMap<>();
+    map.forEach(
+        (key, run) -> {
+          if (key.startsWith(APPEND)) {
+            appends.put(key.substring(APPEND.length()), run);
+          }
+        });
+    String json = map.get("run.updates");
+    return new RunDetails(
+        kindOf(map.get("run.kind")),
+        kindOf(map.get("run.trigger")),
+        Optional.ofNullable(map.get("run.latest")).map(Boolean::valueOf).orElse(null),
+        map.get("run.time"),
+        map.getOrDefault("run.commit", ""),
+        json == null
+            ? null
+            : new Updates(
+                json,
+                Long.parseLong(map.getOrDefault("run.updates_omitted", "0")),
+                List.of(map.getOrDefault("dataset.causes", "").split(" ", -1))),
+        map.containsKey("dataset.triggers"),
+        appends,
+        zone);
+  }
+
+  private static @Nullable RunKind kindOf(@Nullable String word) {
+    return word == null ? null : RunKind.valueOf(word.toUpperCase(Locale.ROOT));
+  }
+
+  static final class Builder {
+    @Nullable RunKind kind;
+    @Nullable RunKind trigger;
+    @Nullable Boolean latest;
+    @Nullable String time;
+    String commit = "";
+    @Nullable Updates updates;
+    boolean startsDownstream;
+    Map<String, String> appends = Map.of();
+    @Nullable TimeZoneRules zone;
+
+    private RunDetails build() {
+      return new RunDetails(kind, trigger, latest, time, commit, updates, startsDownstream, appends, zone);
+    }
+  }
+}

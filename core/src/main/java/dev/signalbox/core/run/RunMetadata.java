@@ -1,0 +1,170 @@
+package dev.signalbox.core.run;
+
+import dev.signalbox.core.job.Action;
+import java.util.function.Consumer;
+import dev.signalbox.core.level.Feature;
+import dev.signalbox.core.level.FeatureLevel;
+import java.time.Instant;
+import dev.signalbox.core.registry.JobRegistry;
+import dev.signalbox.core.job.JobSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import dev.signalbox.core.job.TaskOption;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.core.value.TimeZoneRules;
+import dev.signalbox.core.text.Times;
+import dev.signalbox.core.value.TypedValue;
+import dev.signalbox.core.value.ValueType;
+import dev.signalbox.core.value.Values;
+import java.time.ZoneOffset;
+/** Records how a run was started in its {@link RunDetails}, and gives tasks {@code run.NAME}. */
+public final class RunMetadata {
+  private RunMetadata() {}
+
+  /** Whether a task of the job, or of a job that it calls, may read {@code run.NAME}. */
+  public static boolean mayBeRead(JobSpec job, FeatureLevel level) {
+    return level.has(Feature.EXPRESSIONS)
+        && job.tasks().stream().anyMatch(task -> isReadBy(task) || task.action() instanceof Action.JobCall);
+  }
+
+  /** The text of a SQL file is not known before its task starts, so it may read anything. */
+  public static boolean isReadBy(TaskSpec task) {
+    return task.get(TaskOption.EXPRESSIONS) || !task.files().sqlFile().isEmpty();
+  }
+
+  public static Submission startedByEvent(Submission run) {
+    return with(run, details -> details.kind = RunKind.EVENT);
+  }
+
+  public static Submission startedByWebhook(Submission run) {
+    return with(run, details -> details.kind = RunKind.WEBHOOK).withStartedBy("webhook");
+  }
+
+  public static Submission startedByUpdates(Submission run, RunDetails.Updates updates) {
+    return with(run, details -> details.updates = updates);
+  }
+
+  /** A run that a task starts is described like the task's run, as a nested job is. */
+  public static Submission startedBy(Run parent, Submission run) {
+    return with(
+        repeating(parent, run),
+        details -> {
+          details.kind = trigger(parent);
+          details.latest = isLatest(parent);
+        });
+  }
+
+  /** A retry keeps the time, the trigger and the updates of the run that it repeats. */
+  public static Submission repeating(Run earlier, Submission retry) {
+    return with(
+        retry,
+        details -> {
+          details.updates = of(earlier).updates();
+          details.startsDownstream = of(earlier).startsDownstream();
+          details.zone = of(earlier).zone();
+          details.time = time(earlier);
+          details.trigger = trigger(earlier);
+        });
+  }
+
+  /** For a run whose schedule has passed a later time. */
+  public static Submission outdated(Submission run) {
+    return with(run, details -> details.latest = false);
+  }
+
+  /** For a run of a backfill that includes the downstream jobs. */
+  public static Submission triggering(Submission run) {
+    return with(run, details -> details.startsDownstream = true);
+  }
+
+  /** Records the time zone of a run that has none yet, if its tasks may compute with times. */
+  public static Submission inZone(Submission run, Optional<TimeZoneRules> zone, FeatureLevel level) {
+    return zone.isPresent()
+            && level.has(Feature.TYPED_VALUES)
+            && run.origin().details().zone() == null
+            && mayBeRead(run.spec(), level)
+        ? with(run, details -> details.zone = zone.get())
+        : run;
+  }
+
+  /** Records the commit of the run's version, if it has one. */
+  public static Submission withCommit(Submission run, JobRegistry jobs) {
+    return run.origin().version() == 0
+        ? run
+        : jobs.get(run.spec().name())
+            .flatMap(job -> job.version(run.origin().version()))
+            .filter(version -> !version.source().isNone())
+            .map(version -> with(run, details -> details.commit = version.source().commit()))
+            .orElse(run);
+  }
+
+  /** For a retry of the same version, which may no longer be registered. */
+  public static Submission withCommitOf(Run earlier, Submission retry) {
+    return with(retry, details -> details.commit = of(earlier).commit());
+  }
+
+  /** See {@link RunDetails#appends}. */
+  public static Submission withAppends(Submission retry, Map<String, String> appends) {
+    return with(retry, details -> details.appends = appends);
+  }
+
+  private static Submission with(Submission run, Consumer<RunDetails.Builder> change) {
+    return run.withOrigin(run.origin().withDetails(run.origin().details().with(change)));
+  }
+
+  public static RunDetails of(Run run) {
+    return run.submission().origin().details();
+  }
+
+  /** The jobs whose dataset triggers have led to the run. */
+  public static List<String> causes(Run run) {
+    return Optional.ofNullable(of(run).updates()).map(RunDetails.Updates::causes).orElse(List.of());
+  }
+
+  /** Whether the run's dataset updates start other jobs. */
+  public static boolean triggers(Run run) {
+    return of(run).startsDownstream()
+        || !(run.submission().cause() == Cause.BACKFILL || of(run).trigger() == RunKind.BACKFILL);
+  }
+
+  /** When the run was created or, for a retry, the run that it repeats. */
+  public static long firstCreatedMs(Run run) {
+    return Times.parse(Objects.requireNonNullElse(of(run).time(), ""), ZoneOffset.UTC).orElse(run.createdMs());
+  }
+
+  /** The values of {@code run.NAME}, without that prefix. */
+  static Values values(Run run) {
+    RunDetails.Updates updates = Objects.requireNonNullElse(of(run).updates(), new RunDetails.Updates("[]", 0, List.of()));
+    Values.Builder values =
+        Values.NONE
+            .edit()
+            .putText("id", run.id().toString())
+            .putText("kind", kind(run).word())
+            .putText("trigger", trigger(run).word())
+            .putText("latest", Boolean.toString(isLatest(run)))
+            .putText("time", time(run))
+            .putText("date", time(run).split("[T ]", 2)[0])
+            .put("updates", new TypedValue(updates.json(), ValueType.JSON))
+            .putText("updates_omitted", Long.toString(updates.omitted()));
+    return (of(run).commit().isEmpty() ? values : values.putText("commit", of(run).commit())).build();
+  }
+
+  private static RunKind kind(Run run) {
+    return Objects.requireNonNullElse(of(run).kind(), RunKind.of(run.submission().cause()));
+  }
+
+  private static RunKind trigger(Run run) {
+    return Objects.requireNonNullElse(of(run).trigger(), kind(run));
+  }
+
+  private static boolean isLatest(Run run) {
+    return Objects.requireNonNullElse(of(run).latest(), trigger(run) != RunKind.BACKFILL);
+  }
+
+  private static String time(Run run) {
+    String created = Instant.ofEpochSecond(run.createdMs() / 1_000).toString();
+    return run.submission().values().text("tick").orElse(Objects.requireNonNullElse(of(run).time(), created));
+  }
+}

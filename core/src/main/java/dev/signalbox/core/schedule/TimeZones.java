@@ -1,0 +1,36 @@
+package dev.signalbox.core.schedule;
+
+import dev.signalbox.core.codec.ByteReader;
+import dev.signalbox.core.codec.ByteWriter;
+import java.util.Map;
+import java.util.Optional;
+import dev.signalbox.core.registry.Schedule;
+import dev.signalbox.core.value.TimeZoneRules;
+import java.util.TreeMap;
+/** The rules of the time zones that schedules use. The leader records them from its database. */
+public final class TimeZones {
+  private final Map<String, TimeZoneRules> byId = new TreeMap<>();
+
+  /** Empty for a zone with a fixed offset. */
+  public Optional<TimeZoneRules> of(Schedule schedule) {
+    return Optional.ofNullable(byId.get(schedule.timezone()));
+  }
+
+  public void put(TimeZoneRules zone) {
+    byId.put(zone.id(), zone);
+  }
+
+  public boolean isEmpty() {
+    return byId.isEmpty();
+  }
+
+  public void write(ByteWriter out) {
+    byId.values().forEach(zone -> zone.write(out));
+  }
+
+  public void read(ByteReader in) {
+    while (in.remaining() > 0) {
+      put(TimeZoneRules.read(in));
+    }
+  }
+}

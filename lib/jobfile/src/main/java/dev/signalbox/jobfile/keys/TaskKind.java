@@ -1,0 +1,164 @@
+package dev.signalbox.jobfile.keys;
+
+import dev.signalbox.core.job.Action;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.yaml.Fields;
+
+/**
+ * Which keys each kind of task accepts. The parser, {@code defaults}, the JSON Schema and the
+ * reference page all follow this table.
+ */
+public enum TaskKind {
+  COMMAND(TaskKeys.COMMAND, "", "", Group.PROGRAM, "", "datasource"),
+  SCRIPT(TaskKeys.SCRIPT, "", "", Group.PROGRAM, "", "datasource"),
+  DETACHED_JOB(TaskKeys.JOB, "", "wait: false", Group.CALL, "", ""),
+  NESTED_JOB(TaskKeys.JOB, "", "", Group.CALL, "repeat on-timeout", ""),
+  PYTHON(TaskKeys.PYTHON, "", "", Group.PROGRAM, "requirements params", ""),
+  DBT(TaskKeys.DBT, "", "", Group.PROGRAM, "requirements params", ""),
+  SQL(TaskKeys.SQL, "", "", Group.PROGRAM, "setup parallel retry into", "container"),
+  LOAD(TaskKeys.LOAD, "", "", Group.PROGRAM, "into", "container"),
+  FAKE(TaskKeys.FAKE, "", "", Group.PROGRAM, "", "datasource container"),
+  QUERY(TaskKeys.WAIT_FOR, "sql", "", Group.QUERY, "", "container"),
+  DELAY(TaskKeys.WAIT_FOR, "delay", "", Group.DELAY, "", "runs-on"),
+  TIME(TaskKeys.WAIT_FOR, "time", "", Group.WAIT, "", ""),
+  APPROVAL(TaskKeys.WAIT_FOR, "approval", "", Group.WAIT, "", ""),
+  DATASET_WAIT(TaskKeys.WAIT_FOR, "dataset", "", Group.WAIT, "", ""),
+  URL(TaskKeys.WAIT_FOR, "url", "", Group.WAIT, "", ""),
+  FILE(TaskKeys.WAIT_FOR, "file", "", Group.WAIT, "", "");
+
+  /** The keys that every kind accepts. */
+  public static final List<String> COMMON =
+      List.of("needs", "when", "optional", "if", "for-each", "at-most", "item-of", "produces", "reads");
+
+  /** An error for a key names the actions that accept it, if there are at most so many. */
+  private static final int NAMED_ACTIONS_MAX = 3;
+
+  /** The keys that several kinds share, and the error for any other. */
+  private enum Group {
+    PROGRAM(Group.PROCESS + " repeat", ""),
+    QUERY(Group.PROCESS + " setup parallel retry", "\"wait-for\""),
+    CALL("params wait", "\"job\"; set it in the tasks of that job"),
+    WAIT("tears-down timeout on-timeout runs-on", "\"wait-for\", which starts no program"),
+    DELAY("tears-down runs-on", "a delay");
+
+    private static final String PROCESS =
+        "tears-down datasource env secrets secret-files workdir artifacts artifacts-from retries"
+            + " timeout on-timeout exit-codes state pool priority grace limits runs-on container";
+
+    private final String keys;
+    private final String conflict;
+
+    Group(String keys, String conflict) {
+      this.keys = keys;
+      this.conflict = conflict;
+    }
+  }
+
+  private final String action;
+  private final String target;
+  private final String option;
+  private final Group group;
+  private final String keys;
+  private final String notInherited;
+
+  /**
+   * @param target the key inside {@code wait-for} that selects it, or empty
+   * @param option the task's key and value that select it, or empty
+   * @param more the keys that it accepts besides those of its group
+   * @param notInherited the keys that it accepts, but does not get from {@code defaults}
+   */
+  TaskKind(Key<TaskSpec, ?> action, String target, String option, Group group, String more, String notInherited) {
+    this.action = action.name();
+    this.target = target;
+    this.option = option;
+    this.group = group;
+    this.keys = " " + group.keys + " " + more + " ";
+    this.notInherited = " " + notInherited + " ";
+  }
+
+  /** The kind of a task as it is written. With several actions, the first counts. */
+  public static Optional<TaskKind> of(Fields task) {
+    return Stream.of(values())
+        .filter(kind -> task.has(kind.action))
+        .filter(kind -> kind.option.isEmpty() || task.node("wait").filter(node -> node.text().equalsIgnoreCase("false")).isPresent())
+        // A wait without a target is read as one for a file, which then reports it.
+        .filter(kind -> kind.target.isEmpty() || kind == FILE || WaitForKeys.has(task, kind.target))
+        .findFirst();
+  }
+
+  /** The kind of a parsed task. A wait for a query is stored as SQL that repeats. */
+  public static TaskKind of(Action action) {
+    return switch (action) {
+      case Action.Command _, Action.Sync _, Action.Loop _ -> COMMAND;
+      case Action.Script _ -> SCRIPT;
+      case Action.Python _ -> PYTHON;
+      case Action.Dbt _ -> DBT;
+      case Action.Sql _ -> SQL;
+      case Action.Copy copy -> copy.loadsFile() ? LOAD : SQL;
+      case Action.Fake _ -> FAKE;
+      case Action.DetachedJob _ -> DETACHED_JOB;
+      case Action.NestedJob _ -> NESTED_JOB;
+      case Action.Delay _ -> DELAY;
+      case Action.Until _ -> TIME;
+      case Action.Approval _ -> APPROVAL;
+      case Action.DatasetWait _ -> DATASET_WAIT;
+      case Action.Probe probe -> probe.url().isEmpty() ? FILE : URL;
+    };
+  }
+
+  /** The key that holds its action. */
+  public String action() {
+    return action;
+  }
+
+  /** The key inside {@code wait-for} that selects it, or empty. */
+  public String target() {
+    return target;
+  }
+
+  /** How a job file selects it, such as {@code wait-for: delay}. */
+  public String title() {
+    return action + (target.isEmpty() ? "" : ": " + target) + (option.isEmpty() ? "" : ", " + option);
+  }
+
+  public boolean accepts(Key<TaskSpec, ?> key) {
+    return key.name().equals(action) || COMMON.contains(key.name()) || keys.contains(" " + key.name() + " ");
+  }
+
+  /** Whether it gets the key from the job's {@code defaults}. */
+  public boolean inherits(Key<TaskSpec, ?> key) {
+    return accepts(key) && TaskKeys.DEFAULTS.keys().contains(key) && !notInherited.contains(" " + key.name() + " ");
+  }
+
+  /** Reports each key of the task that this kind does not accept. */
+  public void rejectOthers(Fields task) {
+    for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
+      if (key.isIn(task) && !accepts(key)) {
+        key.reject(task, whyNot(key));
+      }
+    }
+  }
+
+  private String whyNot(Key<TaskSpec, ?> key) {
+    if (TaskKeys.ACTIONS.contains(key)) {
+      return "conflicts with \"" + action + "\"; a task has only one action";
+    }
+    List<String> actions =
+        Stream.of(values())
+            .filter(kind -> kind.accepts(key) && kind != QUERY)
+            .map(kind -> "\"" + kind.action + "\"")
+            .distinct()
+            .toList();
+    if (actions.size() > NAMED_ACTIONS_MAX) {
+      return "cannot be used with " + group.conflict;
+    }
+    String first = String.join(", ", actions.subList(0, actions.size() - 1));
+    return "requires "
+        + (first.isEmpty() ? "" : first + " or ")
+        + actions.getLast()
+        + (key.equals(TaskKeys.PARAMS) ? "; declare the job's own parameters at the top level" : "");
+  }
+}

@@ -1,0 +1,65 @@
+package dev.signalbox.jobfile.tasks;
+
+import java.util.ArrayList;
+import dev.signalbox.core.job.Datasource;
+import java.util.EnumSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import dev.signalbox.core.job.TaskSpec;
+import dev.signalbox.jobfile.yaml.Fields;
+import dev.signalbox.jobfile.yaml.Problems;
+import dev.signalbox.jobfile.yaml.YamlNode;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
+
+/** Finds keys that a task accepts, but that have no effect with its other keys. */
+final class IdleKeys {
+  private final List<String> hints = new ArrayList<>();
+  private final Set<TaskKind> kinds = EnumSet.noneOf(TaskKind.class);
+
+  /** Call it before the task gets the job's defaults. */
+  void inTask(String name, TaskKind kind, Fields task, @Nullable Fields defaults) {
+    kinds.add(kind);
+    String prefix = "task " + Problems.quote(name) + ": ";
+    boolean retries = task.has("retries") || (defaults != null && defaults.has("retries"));
+    if (!retries && isText(task, TaskKeys.RETRY, "statement")) {
+      hints.add(prefix + "\"retry: statement\" has no effect without \"retries\"");
+    }
+    for (String key : List.of("no-retry", "retry-after")) {
+      if (!retries && hasInside(task, "exit-codes", key)) {
+        hints.add(prefix + "\"" + key + "\" has no effect without \"retries\"");
+      }
+    }
+    if (kind == TaskKind.QUERY && TaskKeys.PARALLEL.isIn(task)) {
+      hints.add(prefix + "\"parallel\" is deprecated, and has no effect");
+    }
+    if (kind == TaskKind.LOAD && TaskKeys.DATASOURCE.isIn(task) && (hasInside(task, "into", "datasource") || hasInside(task, "into", "artifact"))) {
+      hints.add(prefix + "\"datasource\" has no effect, because \"into\" says where the rows go");
+    }
+    if ((kind == TaskKind.COMMAND || kind == TaskKind.SCRIPT) && isText(task, TaskKeys.DATASOURCE, Datasource.DEFAULT)) {
+      hints.add(prefix + "\"datasource: default\" has no effect, because only SQL can open that database");
+    }
+  }
+
+  /** Those of the tasks, and one for each default that none of them can get. */
+  List<String> hints(@Nullable Fields defaults) {
+    List<String> all = new ArrayList<>(hints);
+    for (Key<TaskSpec, ?> key : TaskKeys.DEFAULTS.keys()) {
+      if (defaults != null && key.isIn(defaults) && kinds.stream().noneMatch(kind -> kind.inherits(key))) {
+        all.add(key + " in \"defaults\" has no effect, because no task of this job inherits it; set it in the tasks that need it");
+      }
+    }
+    return all;
+  }
+
+  private static boolean isText(Fields task, Key<?, ?> key, String text) {
+    return key.node(task).filter(node -> node.text().equals(text)).isPresent();
+  }
+
+  private static boolean hasInside(Fields task, String map, String key) {
+    return task.node(map).orElse(null) instanceof YamlNode.Mapping inner
+        && inner.entries().stream().anyMatch(entry -> entry.key().text().equals(key));
+  }
+}

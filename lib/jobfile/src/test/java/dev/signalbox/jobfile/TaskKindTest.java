@@ -1,0 +1,106 @@
+package dev.signalbox.jobfile;
+
+import dev.signalbox.core.state.Command;
+import dev.signalbox.core.state.Entry;
+import dev.signalbox.core.level.FeatureLevel;
+import dev.signalbox.core.job.JobSpec;
+import java.util.List;
+import dev.signalbox.core.run.Submission;
+import dev.signalbox.core.job.TaskSpec;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.signalbox.jobfile.keys.Key;
+import dev.signalbox.jobfile.keys.TaskKeys;
+import dev.signalbox.jobfile.keys.TaskKind;
+
+class TaskKindTest {
+  /** A valid value for each key that is not an action, other than its default. */
+  private static final List<String> KEYS =
+      List.of(
+          "needs: a", "when: all-done, needs: a", "tears-down: a", "optional: true", "if: 1 == 1",
+          "for-each: [x, y]", "at-most: 1, for-each: [x, y]", "item-of: t", "requirements: r.txt", "datasource: db",
+          "setup: select 2", "parallel: true", "retry: statement", "params: {p: q}", "wait: false",
+          "into: {table: u, mode: append}", "env: {A: b}", "secrets: [s]", "secret-files: [s]",
+          "workdir: /w", "artifacts: [f]", "artifacts-from: []", "retries: 1", "timeout: 1m",
+          "on-timeout: skip", "exit-codes: {skip: 3}", "repeat: {until: self.done, at-most: 2}",
+          "state: {s: t}", "produces: d", "reads: d", "pool: p", "priority: 1", "grace: 1s",
+          "limits: {open-files: 100}", "runs-on: gpu", "container: image");
+
+  private static String action(TaskKind kind) {
+    return switch (kind) {
+      case COMMAND -> "command: [x]";
+      case SCRIPT -> "script: x";
+      case PYTHON -> "python: 'a:b'";
+      case DBT -> "dbt: {select: m}";
+      case SQL -> "sql: select 1";
+      case LOAD -> "load: a.csv, into: {table: t, mode: replace}";
+      case FAKE -> "fake: succeed";
+      case DETACHED_JOB -> "job: j, wait: false";
+      case NESTED_JOB -> "job: j";
+      case QUERY -> "wait-for: {sql: select 1}";
+      case DELAY -> "wait-for: {delay: 1s}";
+      case TIME -> "wait-for: {time: '09:00'}";
+      case APPROVAL -> "wait-for: {approval: ok, by: admin}";
+      case DATASET_WAIT -> "wait-for: {dataset: e}";
+      case URL -> "wait-for: {url: 'https://example.com/'}";
+      case FILE -> "wait-for: {file: /f}";
+    };
+  }
+
+  private static String file(String keys) {
+    return "tasks: {a: {script: x}, t: {" + keys + "}}";
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void eachKeyHasAnEffectOrIsReported(TaskKind kind) {
+    JobSpec plain = JobDriver.parse(file(action(kind)));
+    for (Key<TaskSpec, ?> key : TaskKeys.TABLE.keys()) {
+      if (TaskKeys.ACTIONS.contains(key) || action(kind).contains(key.name() + ": ")) {
+        continue;
+      }
+      String written = KEYS.stream().filter(each -> each.startsWith(key.name() + ":")).findFirst().orElseThrow();
+      String file = file(action(kind) + ", " + written);
+      if (JobDriver.read(file) instanceof JobFile.Result.Good good) {
+        assertThat(kind.accepts(key)).as(file).isTrue();
+        assertThat(!good.spec().equals(plain) || !TypedValuesTest.hints(file).isEmpty()).as(file).isTrue();
+        var submit = new Command.SubmitRun(Submission.of(good.spec()));
+        assertThat(Entry.decodeCommand(Entry.encode(submit))).as(file).isEqualTo(submit);
+      } else {
+        // These also need a timeout, a program, or another name.
+        assertThat(kind.accepts(key) && !List.of("on-timeout", "container", "item-of").contains(key.name())).as(file).isFalse();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUERY")
+  void aParsedTaskHasTheKindThatWasWritten(TaskKind kind) {
+    assertThat(TaskKind.of(JobDriver.parse(file(action(kind))).tasks().getLast().action())).isEqualTo(kind);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "sql: select 1\nretry: statement",
+        "script: x\nexit-codes: {no-retry: 3}",
+        "script: x\ndatasource: default",
+        "defaults: {datasource: db}\ntasks: {t: {script: x}}",
+        "defaults: {retries: 2}\ntasks: {t: {job: j}}"
+      })
+  void aKeyWithoutEffectGetsAHint(String file) {
+    assertThat(TypedValuesTest.hints(file)).singleElement().asString().contains("has no effect");
+  }
+
+  @Test
+  void aDotInANameMakesNoLoopAndALoopMayHaveOne() {
+    JobSpec job = JobDriver.parse("tasks: {group.a: {job: j}, group.b: {job: j}, my.loop: {job: j, for-each: [x, y]}}");
+    var submit = (Command.SubmitRun) Entry.decodeCommand(Entry.encode(new Command.SubmitRun(Submission.of(job))));
+    assertThat(submit.submission().spec().tasks()).map(TaskSpec::listLoop).containsExactly("", "", "my.loop", "my.loop");
+    JobSpec older = job.withTasks(job.tasks().stream().map(task -> task.storableAt(FeatureLevel.L4)).toList());
+    assertThat(Entry.rejectionAt(FeatureLevel.L4, new Command.SubmitRun(Submission.of(older)))).isEmpty();
+  }
+}
